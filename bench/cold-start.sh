@@ -2,15 +2,17 @@
 # Compares clusters from their first second on: a row of loads, without a pause, on members that have just
 # started, in windows of 10 seconds, as a Markdown table. Each cell has the figures of the servers in
 # turn. Besides the rate there are the processor time and the context switches of all members together
-# for each request, and how much of the machine was idle.
+# for each request, and how much of the machine was idle. A second table has the latencies of each load.
 #
 #   bench/cold-start.sh > table.md
 #
 # Settings from the environment, besides those of bench/servers.sh:
 #   SERVERS  in turn; the ratio is that of the last to the first (etcd rocksdb)
-#   LOADS    what:clients:connections:seconds, separated by spaces. What is put or get (linearizable), the
-#            seconds are a multiple of 10 (put:8:6:130 put:100:12:20 put:1000:102:20 get:8:6:20
-#            get:1000:102:20)
+#   LOADS    what:clients:connections:seconds, separated by spaces, no two alike. The seconds are a multiple
+#            of 10 (put:8:6:130 put:100:12:20 put:1000:102:20 get:8:6:20 get:1000:102:20). What is one of
+#              put, get                  at all members; gets are linearizable
+#              put-leader, put-follower  at one member
+#              put-failover              at the other members, after kill -9 of the leader; as the last load
 #   ROUNDS   an odd number gives true medians (1)
 #   MEMBERS  (3)
 #
@@ -37,6 +39,22 @@ idle_ticks() { awk '/^cpu / { print $5 + $6 }' /proc/stat; }
 
 sample() { echo "$(server_cpu) $(switches) $(idle_ticks)"; }
 
+# Sets AT to the members that get a load.
+choose_members() { # what
+  local leads
+  leads=$(leader)
+  case $1 in
+    put-leader) AT=$leads ;;
+    put-follower) AT=$((leads % MEMBERS + 1)) ;;
+    put-failover)
+      AT=$(members | grep -vx "$leads")
+      kill -KILL -- "-${groups[$leads]}"
+      until healthy $((leads % MEMBERS + 1)); do sleep 0.05; done
+      ;;
+    *) AT='' ;;
+  esac
+}
+
 # Appends the figures of each window to a file: rate, processor ms, switches, idle per cent.
 measure_windows() { # file what clients connections seconds
   local file=$1 log=$results/load.log load window before after rate command=(put)
@@ -57,6 +75,7 @@ measure_windows() { # file what clients connections seconds
     before=$after
   done
   wait "$load"
+  echo "$(value "$results/load.json" p50) $(value "$results/load.json" p99)" >>"$file-latency"
 }
 
 # The medians of a column of the servers' files, with " / " between them.
@@ -74,6 +93,7 @@ for _ in $(seq "$ROUNDS"); do
     start_empty "$server"
     for load in $LOADS; do
       IFS=: read -r what clients conns seconds <<<"$load"
+      choose_members "$what"
       measure_windows "$results/$server-$load" "$what" "$clients" "$conns" "$seconds"
     done
     stop
@@ -93,4 +113,11 @@ for load in $LOADS; do
     echo "| $what | $clients | $((to - 10))–$to | $rates | $ratio | $(medians 2 2 "$load-$to") |" \
       "$(medians 3 0 "$load-$to") | $(medians 4 0 "$load-$to") |"
   done
+done
+echo
+echo "| load | clients | p50 ms | p99 ms |"
+echo "|---|--:|--:|--:|"
+for load in $LOADS; do
+  IFS=: read -r what clients _ <<<"$load"
+  echo "| $what | $clients | $(medians 1 2 "$load-latency") | $(medians 2 1 "$load-latency") |"
 done

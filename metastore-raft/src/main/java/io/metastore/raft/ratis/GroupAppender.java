@@ -46,8 +46,11 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 final class GroupAppender {
   /**
    * Minimum size in bytes of waiting entries that follow when the entry before is committed. Fewer
-   * wait until it is applied and its callers have had time to add theirs.
+   * wait until it is applied, so that more entries share the cost of a group.
    */
+  private static final int EARLY_BYTES_MIN = 256 << 10;
+
+  /** Minimum size in bytes of waiting entries that do not wait for callers to write again. */
   private static final int LARGE_BYTES_MIN = 16 << 10;
 
   /** Longest wait for callers to write again, also when a group takes long, as on a slow disk. */
@@ -67,6 +70,7 @@ final class GroupAppender {
 
   private final Function<byte[], CompletableFuture<Void>> log;
   private final long waitingBytesMax;
+  private final long earlyBytesMin;
   private final LongSupplier nanoTime;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition gathering = lock.newCondition();
@@ -102,6 +106,8 @@ final class GroupAppender {
       Function<byte[], CompletableFuture<Void>> log, long waitingBytesMax, LongSupplier nanoTime) {
     this.log = log;
     this.waitingBytesMax = waitingBytesMax;
+    // Entries follow early long before further ones are refused.
+    this.earlyBytesMin = Math.min(EARLY_BYTES_MIN, waitingBytesMax / 8);
     this.nanoTime = nanoTime;
   }
 
@@ -192,7 +198,7 @@ final class GroupAppender {
     lock.lock();
     try {
       long now = nanoTime.getAsLong();
-      boolean free = applying ? !replicating && waitingBytes >= LARGE_BYTES_MIN : isGathered(now);
+      boolean free = applying ? !replicating && waitingBytes >= earlyBytesMin : isGathered(now);
       long bytes = 0;
       while (free
           && !waiting.isEmpty()

@@ -71,8 +71,8 @@ record RocksDbSettings(Memory memory, Files files, int backgroundJobs, int openF
   // One to flush and one to compact: with a single one, a long compaction would delay every flush.
   private static final int JOBS_MIN = 2;
   private static final int JOBS_MAX = 64;
-  // A quarter leaves most of the memory to reads, and still gives files of a useful size.
-  private static final int WRITE_BUFFER_SHARE = 4;
+  // With a quarter, merging files takes twice the time. Reads have what commits do not use.
+  private static final int WRITE_BUFFER_SHARE = 2;
   private static final long WRITE_BUFFER_MIN = 4L << 20;
   // For records of a few hundred bytes, it holds more of what gets read than a cache of blocks.
   private static final int ROW_CACHE_SHARE = 4;

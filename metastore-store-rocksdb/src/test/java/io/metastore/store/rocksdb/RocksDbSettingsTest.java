@@ -60,7 +60,7 @@ final class RocksDbSettingsTest {
     assertEquals(256L << 20, settings.memory().totalBytes());
     assertEquals(CompressionType.LZ4_COMPRESSION, settings.files().compression());
     assertTrue(settings.backgroundJobs() >= 2);
-    assertEquals(64L << 20, settings.memory().writeBufferBytes());
+    assertEquals(128L << 20, settings.memory().writeBufferBytes());
     assertEquals(64L << 20, settings.memory().rowCacheBytes());
   }
 
@@ -73,17 +73,18 @@ final class RocksDbSettingsTest {
   @Test
   void writeBufferIsAPartOfTheMemory() {
     Map<String, String> small = Map.of("memory-bytes", "16777216");
-    assertEquals(4L << 20, read(small).memory().writeBufferBytes());
+    assertEquals(8L << 20, read(small).memory().writeBufferBytes());
     // The maximum is half of 256 MB.
     assertRefused("write-buffer-bytes", "134217729", "4194304 to 134217728");
   }
 
   @Test
   void rowCacheIsAPartOfTheMemoryBesideWriteBuffers() {
-    // The maximum is half of 192 MB.
-    assertRefused("row-cache-bytes", "100663297", "0 to 100663296");
-    Map<String, String> muchForCommits = Map.of("write-buffer-bytes", "134217728");
-    assertEquals(64L << 20, read(muchForCommits).memory().rowCacheBytes());
+    // The maximum is half of 128 MB.
+    assertRefused("row-cache-bytes", "67108865", "0 to 67108864");
+    Map<String, String> lessForCommits =
+        Map.of("write-buffer-bytes", "67108864", "row-cache-bytes", "100663296");
+    assertEquals(96L << 20, read(lessForCommits).memory().rowCacheBytes());
     assertEquals(0, read(Map.of("row-cache-bytes", "0")).memory().rowCacheBytes());
   }
 

@@ -27,6 +27,7 @@ import io.metastore.raft.archive.Archiver;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.NodeStorage;
 import io.metastore.raft.disk.MemberDisks;
+import io.metastore.raft.divergence.TableHashes;
 import io.metastore.raft.divergence.WholeHashes;
 import io.metastore.raft.log.NodeConsensus;
 import io.metastore.raft.log.Proposer;
@@ -102,6 +103,7 @@ final class NodeParts {
   final ApplyLoop applyLoop;
   final @Nullable Archiver archiver;
   final WholeHashes hashes;
+  final TableHashes tables;
 
   /**
    * Opens the engine and creates the parts around it.
@@ -153,11 +155,7 @@ final class NodeParts {
     TokenTable tokens = new TokenTable(System::nanoTime);
 
     // The API for clients.
-    quota =
-        new Quota(
-            options.maintenance().quotaBytes(),
-            () -> engine.sizes().totalBytes(),
-            System::nanoTime);
+    quota = newQuota();
     scans = newScanExecutor();
     snapshots = newSnapshotSender();
     storeSnapshots =
@@ -177,7 +175,13 @@ final class NodeParts {
                 membership::changed));
     applyLoop = new ApplyLoop(stateMachine, flusher, options.metrics());
     hashes = new WholeHashes(this::hash);
+    tables = new TableHashes(views, stateMachine.digests(), System::nanoTime);
     archiver = options.maintenance().archive().map(this::newArchiver).orElse(null);
+  }
+
+  private Quota newQuota() {
+    return new Quota(
+        options.maintenance().quotaBytes(), () -> engine.sizes().totalBytes(), System::nanoTime);
   }
 
   private SnapshotSender newSnapshotSender() {

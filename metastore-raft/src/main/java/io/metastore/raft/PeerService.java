@@ -10,6 +10,7 @@ import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.task.Failures;
 import io.metastore.raft.divergence.DivergenceCheck;
+import io.metastore.raft.divergence.TableHashes;
 import io.metastore.raft.divergence.WholeHashes;
 import io.metastore.raft.membership.Membership;
 import io.metastore.raft.peer.PeerClient;
@@ -32,6 +33,7 @@ final class PeerService {
   private final StoreSnapshots snapshots;
   private final StateMachine store;
   private final WholeHashes hashes;
+  private final TableHashes tables;
 
   /**
    * Creates the service.
@@ -43,7 +45,9 @@ final class PeerService {
       Membership membership,
       StoreSnapshots snapshots,
       StateMachine store,
-      WholeHashes hashes) {
+      WholeHashes hashes,
+      TableHashes tables) {
+    this.tables = tables;
     this.hashes = hashes;
     this.store = store;
     this.leases = leases;
@@ -103,7 +107,7 @@ final class PeerService {
       case SNAPSHOT_END -> snapshots.end(request.getSnapshotEnd());
       case DIGESTS ->
           CompletableFuture.completedFuture(
-              DivergenceCheck.answer(store.digests(), hashes, request.getDigests()));
+              DivergenceCheck.answer(store.digests(), hashes, tables, request.getDigests()));
       case CALL_NOT_SET ->
           CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NOT_CAPABLE));
     };

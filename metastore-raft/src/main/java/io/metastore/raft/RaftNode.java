@@ -139,7 +139,12 @@ final class RaftNode implements Node, TestHooks {
         directory,
         parts.membership,
         new PeerService(
-            leases, parts.membership, parts.storeSnapshots, parts.stateMachine, parts.hashes),
+            leases,
+            parts.membership,
+            parts.storeSnapshots,
+            parts.stateMachine,
+            parts.hashes,
+            parts.tables),
         replacement,
         parts.leaseExpirer::wake,
         this::failed);

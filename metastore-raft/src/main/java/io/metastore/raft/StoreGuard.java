@@ -74,13 +74,15 @@ final class StoreGuard {
             parts.log.status().memberId(),
             parts.stateMachine.digests(),
             hashes,
+            parts.tables,
             parts.peers::ask,
             options.atStart());
   }
 
   /** Starts the task in a scope. */
   void start(TaskScope scope) {
-    scope.fork("store-guard", this::run);
+    // A platform thread: it reads tables from the engine.
+    scope.forkPlatform("store-guard", this::run);
   }
 
   private void run() throws InterruptedException {
@@ -138,6 +140,7 @@ final class StoreGuard {
       }
       StoreState state = replacement.rebuild(this::source);
       hashes.forget();
+      parts.tables.forget();
       Files.delete(mark);
       parts.views.distrust(false);
       LOG.atInfo()

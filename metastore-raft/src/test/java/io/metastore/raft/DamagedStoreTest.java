@@ -24,6 +24,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Member with damaged data files, from its error message to its replacement. */
 class DamagedStoreTest {
@@ -62,8 +64,9 @@ class DamagedStoreTest {
     }
   }
 
-  @Test
-  void damagedMemberStopsNamingItsFileAndIsRebuiltFromItsPeers() throws Exception {
+  @ParameterizedTest(name = "while it runs: {0}")
+  @ValueSource(booleans = {false, true})
+  void damagedMemberStopsNamingItsFileAndIsRebuiltFromItsPeers(boolean running) throws Exception {
     try (TestCluster cluster = TestCluster.start(temp, "rocksdb", 3)) {
       Node through = cluster.node(cluster.leader());
       for (int n = 0; n < KEYS; n++) {
@@ -74,9 +77,14 @@ class DamagedStoreTest {
       long id = cluster.node(name).consensus().memberId();
       cluster.stop(name);
       Path file = dataFile(cluster.data(name));
-      damage(file);
-
+      if (!running) {
+        damage(file);
+      }
       Node damaged = cluster.start(name);
+      if (running) {
+        assertTrue(damaged.awaitReady(TIMEOUT));
+        damage(file);
+      }
       // The put reads the damaged record that it replaces.
       put(cluster.node(cluster.leader()), "key-7", "new");
       ExecutionException end =

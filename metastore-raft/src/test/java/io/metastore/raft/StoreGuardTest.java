@@ -8,16 +8,30 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.metastore.api.storage.Cursor;
+import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
+import io.metastore.api.storage.ScanDirection;
+import io.metastore.api.storage.StorageEngine;
+import io.metastore.api.storage.StorageOptions;
+import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
+import io.metastore.core.auth.Identity;
 import io.metastore.core.digest.ChangeDigests;
+import io.metastore.core.hash.StoreHash;
+import io.metastore.core.message.AuthCommand;
+import io.metastore.core.message.AuthRoleAddRequest;
+import io.metastore.core.message.AuthRoleAddResponse;
 import io.metastore.core.message.DeleteRangeRequest;
+import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.snapshot.StoreReplacement;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,6 +93,74 @@ final class StoreGuardTest {
             return cluster.figures(name).differences() > 0;
           });
       awaitRebuilt(cluster, name);
+    }
+  }
+
+  @EveryEngine
+  void aBitThatFlipsInAnyKeyspaceOfAStoppedMemberIsFound(String engine) throws Exception {
+    try (TestCluster cluster = TestCluster.start(temp, engine, 3)) {
+      fillEveryKeyspace(cluster);
+      String name = cluster.follower();
+      for (Keyspace keyspace :
+          List.of(
+              Keyspace.LEASE,
+              Keyspace.AUTH,
+              Keyspace.ALARM,
+              Keyspace.MEMBER,
+              Keyspace.CURRENT,
+              Keyspace.VERSIONS)) {
+        int before = cluster.figures(name).differences();
+        put(cluster.node(name), "a", keyspace.name());
+        ((RaftNode) cluster.node(name)).parts().flusher.flush();
+        cluster.stop(name);
+        flip(engine, new StoreFolders(cluster.data(name)).current(), keyspace);
+        cluster.start(name);
+        TestCluster.until(
+            "the difference in " + keyspace,
+            () -> {
+              if (!StoreHash.TABLES.contains(keyspace)) {
+                cluster.nodes().forEach(node -> ((RaftNode) node).parts().hashes.request());
+              }
+              return cluster.figures(name).differences() > before;
+            });
+        awaitRebuilt(cluster, name);
+      }
+    }
+  }
+
+  private static void fillEveryKeyspace(TestCluster cluster) throws Exception {
+    cluster.awaitPublished();
+    Node node = cluster.node(cluster.leader());
+    put(node, "z", "old");
+    put(node, "z", "new");
+    get(node.store().leaseGrant(LeaseGrantRequest.newBuilder().setTTL(3600).build(), TIMEOUT));
+    AuthCommand role =
+        AuthCommand.newBuilder()
+            .setRoleAdd(AuthRoleAddRequest.newBuilder().setName("role"))
+            .build();
+    get(node.auth().change(Identity.ANONYMOUS, role, AuthRoleAddResponse.class, TIMEOUT));
+  }
+
+  /**
+   * Flips a bit in the last record of a keyspace, through the engine, so that its checksums are
+   * right. An alarm would forbid the test's writes, so there the member gets one that no other has.
+   */
+  private static void flip(String engine, Path folder, Keyspace keyspace) {
+    try (StorageEngine store = Nodes.provider(engine).open(StorageOptions.of(folder));
+        StorageView view = store.view();
+        Cursor last = view.scan(keyspace, KeyRange.all(), ScanDirection.BACKWARD)) {
+      WriteBatch batch = new WriteBatch();
+      if (keyspace == Keyspace.ALARM) {
+        batch.put(keyspace, ByteBuffer.allocate(12).putInt(1).putLong(1).array(), new byte[0]);
+      } else {
+        assertTrue(last.next(), keyspace + " is empty");
+        batch.put(
+            keyspace,
+            last.key(),
+            Damage.flipped(last.value(), (last.value().length - 1) * Byte.SIZE));
+      }
+      store.commit(batch);
+      store.flush();
     }
   }
 

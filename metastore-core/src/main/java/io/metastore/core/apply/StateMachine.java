@@ -176,7 +176,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
             "commit " + commit.index() + " comes after " + lastIndex + " was applied");
       }
       lastIndex = commit.index();
-      digests.begin(lastIndex);
+      digests.begin(lastIndex, writer.revision());
       for (ByteBuffer entry : commit.entries()) {
         proposalCount += execute(commit, entry, writer, ledger, answers);
       }
@@ -211,12 +211,14 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
   public void reload() {
     SpillRecovery.recover(engine);
     PublishedView newest = StoreMeta.publish(engine);
+    // First, or the new tables would count as unchanged for a moment.
+    digests.restart(newest.state().appliedIndex());
     store.publish(newest, AuthTable.read(newest.view()));
     // The users that were deleted meanwhile are unknown, so all tokens are dropped.
     listeners.tokens().accept(List.of(new TokenChange.AllDropped()));
     cache.clear();
     applied = AppliedEntries.read(newest.view());
-    digests.restart(newest.state().appliedIndex());
+
     for (PublicationListener listener : listeners.publications()) {
       listener.published(newest, List.of());
     }

@@ -26,7 +26,7 @@ import java.util.zip.CRC32C;
  */
 public final class StoreHash {
   /** Keyspaces that contain neither history nor data of this member alone. */
-  private static final List<Keyspace> TABLES =
+  public static final List<Keyspace> TABLES =
       List.of(Keyspace.LEASE, Keyspace.AUTH, Keyspace.ALARM, Keyspace.MEMBER);
 
   private final CRC32C crc = new CRC32C();
@@ -76,17 +76,30 @@ public final class StoreHash {
             .putLong(state.keys())
             .array());
     hash.addVersions(view, state.revision());
-    for (Keyspace table : TABLES) {
-      try (Cursor cursor = view.view().scan(table, KeyRange.all(), ScanDirection.FORWARD)) {
-        while (cursor.next()) {
-          hash.add(cursor.key());
-          hash.add(cursor.value());
-        }
-      }
-    }
+    TABLES.forEach(table -> hash.addTable(view, table));
     return HashResponse.newBuilder()
         .setHeader(ResponseHeader.newBuilder().setRevision(state.revision()))
         .setHash((int) hash.crc.getValue());
+  }
+
+  /**
+   * Hashes one of the {@link #TABLES}.
+   *
+   * @param view held by the caller during the call
+   */
+  public static int table(PublishedView view, Keyspace table) {
+    StoreHash hash = new StoreHash();
+    hash.addTable(view, table);
+    return (int) hash.crc.getValue();
+  }
+
+  private void addTable(PublishedView view, Keyspace table) {
+    try (Cursor cursor = view.view().scan(table, KeyRange.all(), ScanDirection.FORWARD)) {
+      while (cursor.next()) {
+        add(cursor.key());
+        add(cursor.value());
+      }
+    }
   }
 
   private void addVersions(ReadState state, long newest) {

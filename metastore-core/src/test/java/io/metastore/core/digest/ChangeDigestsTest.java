@@ -98,6 +98,7 @@ final class ChangeDigestsTest {
       apply(slow, 1, ENTRIES + 1, 1);
       apply(fast, 1, ENTRIES + 1, 37);
       assertEquals(4, digests(slow).size());
+      assertEquals("log-index=64 revisions=55-109", fast.digests().describe(digests(fast).get(1)));
       assertEquals(digests(slow), digests(fast));
       assertEquals(digests(slow).subList(2, 4), slow.digests().windows(2));
     }

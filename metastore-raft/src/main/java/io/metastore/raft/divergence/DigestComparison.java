@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Comparison of a member's digests with those of the voters.
@@ -16,8 +17,10 @@ import java.util.Optional;
  *   second        a   b   x      12: equal      13: equal, the third has not finished it
  *   third         a       x      14: two of three agree on x, so this member's store is wrong
  * </pre>
+ *
+ * @param place returns the place of one of this member's windows in the history
  */
-record DigestComparison(Majority majority) {
+record DigestComparison(Majority majority, Function<DigestWindow, String> place) {
   /**
    * Returns the first window that shows this member's store to be wrong, else the first in which no
    * majority agrees.
@@ -40,9 +43,7 @@ record DigestComparison(Majority majority) {
               .map(
                   other ->
                       new Divergence(
-                          "log-index=" + window.firstIndex(),
-                          window.differences(other.value()),
-                          other.right()));
+                          place.apply(window), window.differences(other.value()), other.right()));
       if (found.filter(Divergence::wrongHere).isPresent()) {
         return found;
       }

@@ -6,8 +6,7 @@ import java.util.List;
 /**
  * Difference between the stores of members.
  *
- * @param where {@code log-index=} with the first index of the window in which they wrote different
- *     things, or {@code revision=} with the revision at which their stores have other hashes
+ * @param where log index or revisions at which they differ, for a log line
  * @param keyspaces keyspaces with other keys or values
  * @param wrongHere true if a majority agrees against this member; false if there is no majority, so
  *     that nobody knows which store is right

@@ -8,10 +8,12 @@ import io.metastore.core.message.Member;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.RevisionHash;
+import io.metastore.core.message.TableHash;
 import io.metastore.core.message.WriteDigests;
 import io.metastore.raft.divergence.WholeHashes.WholeHash;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +23,8 @@ import java.util.concurrent.CompletableFuture;
  * task.
  *
  * <p>Members that do not answer, or that run a release with other digests, are left out. They count
- * as voters all the same, so the others may then be no majority.
+ * as voters all the same, so the others may then be no majority. Such a difference is compared
+ * again, until a late answer decides it.
  */
 public final class DivergenceCheck {
   private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
@@ -36,11 +39,12 @@ public final class DivergenceCheck {
   private final long self;
   private final ChangeDigests digests;
   private final WholeHashes hashes;
+  private final TableHashes tables;
   private final Peers peers;
   // First window that was not compared.
   private long next;
-  // Newest revision at which whole stores were found to differ.
-  private long differing;
+  // Differences without a majority that the last comparison found. Each is reported once.
+  private List<Divergence> undecided = List.of();
   // True until the whole store was compared once.
   private boolean wholeWanted;
 
@@ -51,10 +55,16 @@ public final class DivergenceCheck {
    * @param wholeAtStart true to request a comparison of the whole stores at first
    */
   public DivergenceCheck(
-      long self, ChangeDigests digests, WholeHashes hashes, Peers peers, boolean wholeAtStart) {
+      long self,
+      ChangeDigests digests,
+      WholeHashes hashes,
+      TableHashes tables,
+      Peers peers,
+      boolean wholeAtStart) {
     this.self = self;
     this.digests = digests;
     this.hashes = hashes;
+    this.tables = tables;
     this.peers = peers;
     this.wholeWanted = wholeAtStart;
   }
@@ -68,6 +78,9 @@ public final class DivergenceCheck {
   public Optional<Divergence> run(List<Member> members, long revision) {
     List<Long> voters =
         members.stream().filter(member -> !member.getIsLearner()).map(Member::getID).toList();
+    if (members.size() > 1) {
+      tables.refresh();
+    }
     List<DigestWindow> own = digests.windows(next);
     DigestQuestion question =
         DigestQuestion.newBuilder().setFrom(next).setWhole(wholeWanted).build();
@@ -85,7 +98,17 @@ public final class DivergenceCheck {
         .filter(chosen -> chosen <= revision) // later ones when this member has them
         .forEach(hashes::choose);
     Majority majority = new Majority(voters.size(), voters.contains(self));
-    return compareWrites(majority, own, answers).or(() -> compareWhole(majority, answers));
+    List<TableHash> otherTables =
+        answers.stream().flatMap(answer -> answer.getTablesList().stream()).toList();
+    List<Divergence> found = new ArrayList<>();
+    compareWrites(majority, own, answers).ifPresent(found::add);
+    found.addAll(compareWhole(majority, answers));
+    tables.compare(majority, otherTables).ifPresent(found::add);
+    List<Divergence> known = undecided;
+    undecided = found.stream().filter(difference -> !difference.wrongHere()).toList();
+    return found.stream()
+        .filter(difference -> !known.contains(difference))
+        .max(Comparator.comparing(Divergence::wrongHere));
   }
 
   private CompletableFuture<PeerResponse> ask(long member, DigestQuestion question) {
@@ -111,16 +134,21 @@ public final class DivergenceCheck {
     }
     // The others are compared when all have finished them: a majority may be among those to come.
     long last = finished;
-    next = answers.isEmpty() ? next : last + 1;
-    return new DigestComparison(majority)
-        .compare(own.stream().filter(window -> window.number() <= last).toList(), others);
+    Optional<Divergence> found =
+        new DigestComparison(majority, digests::describe)
+            .compare(own.stream().filter(window -> window.number() <= last).toList(), others);
+    // A voter that is silent now may decide a difference later.
+    boolean open = found.isPresent() && answers.size() < majority.others();
+    if (!answers.isEmpty() && !open) {
+      next = last + 1;
+    }
+    return found;
   }
 
-  private Optional<Divergence> compareWhole(Majority majority, List<PeerResponse> answers) {
+  private List<Divergence> compareWhole(Majority majority, List<PeerResponse> answers) {
+    List<Divergence> found = new ArrayList<>();
     for (WholeHash own : hashes.hashes()) {
-      if (own.revision() <= differing) {
-        continue;
-      }
+
       List<WholeHash> others =
           answers.stream()
               .flatMap(answer -> answer.getHashesList().stream())
@@ -133,32 +161,29 @@ public final class DivergenceCheck {
                           && hash.compactedRevision() == own.compactedRevision())
               .toList();
       wholeWanted &= others.isEmpty();
-      Optional<Divergence> found =
-          majority
-              .against(own, others)
-              .map(
-                  other ->
-                      new Divergence(
-                          "revision=" + own.revision(),
-                          List.of(Keyspace.CURRENT, Keyspace.VERSIONS),
-                          other.right()));
-      if (found.isPresent()) {
-        differing = own.revision();
-        return found;
-      }
+      majority
+          .against(own, others)
+          .map(
+              other ->
+                  new Divergence(
+                      "revision=" + own.revision(),
+                      List.of(Keyspace.CURRENT, Keyspace.VERSIONS),
+                      other.right()))
+          .ifPresent(found::add);
     }
-    return Optional.empty();
+    return found;
   }
 
   /** Returns this member's answer to the same question of another one. */
   public static PeerResponse.Builder answer(
-      ChangeDigests digests, WholeHashes hashes, DigestQuestion question) {
+      ChangeDigests digests, WholeHashes hashes, TableHashes tables, DigestQuestion question) {
     if (question.getWhole()) {
       hashes.request();
     }
     PeerResponse.Builder answer =
         PeerResponse.newBuilder()
             .setDigestFormat(ChangeDigests.FORMAT)
+            .addAllTables(tables.hashes())
             .setHashRevision(hashes.revision());
     digests
         .windows(question.getFrom())

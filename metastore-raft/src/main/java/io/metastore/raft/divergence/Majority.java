@@ -36,6 +36,11 @@ record Majority(int voters, boolean voter) {
         .map(other -> new Opposition<>(other.getKey(), isMajority(other.getValue())));
   }
 
+  /** Returns the number of voters without this member. */
+  int others() {
+    return voter ? voters - 1 : voters;
+  }
+
   private boolean isMajority(int count) {
     return 2 * count > voters;
   }

@@ -11,7 +11,11 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class DigestComparisonTest {
-  private static final DigestComparison OF_THREE = new DigestComparison(new Majority(3, true));
+  private static final DigestComparison OF_THREE = comparison(new Majority(3, true));
+
+  private static DigestComparison comparison(Majority majority) {
+    return new DigestComparison(majority, window -> "log-index=" + window.firstIndex());
+  }
 
   /** Returns the digests of the windows from 3 on, in which only LEASE differs. */
   private static List<DigestWindow> windows(long... leases) {
@@ -55,7 +59,7 @@ final class DigestComparisonTest {
         difference(3, false), OF_THREE.compare(windows(1), List.of(windows(5), windows(6))));
     assertEquals(
         difference(3, false),
-        new DigestComparison(new Majority(2, true)).compare(windows(1), List.of(windows(5))));
+        comparison(new Majority(2, true)).compare(windows(1), List.of(windows(5))));
   }
 
   @Test
@@ -67,7 +71,7 @@ final class DigestComparisonTest {
 
   @Test
   void learnerDoesNotCountForItself() {
-    DigestComparison ofLearner = new DigestComparison(new Majority(1, false));
+    DigestComparison ofLearner = comparison(new Majority(1, false));
     assertEquals(difference(3, true), ofLearner.compare(windows(1), List.of(windows(5))));
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.Keyspace;
@@ -17,6 +18,7 @@ import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.task.TaskScope;
+import io.metastore.raft.Damage;
 import io.metastore.raft.Figures;
 import io.metastore.raft.HookedProvider;
 import io.metastore.raft.Nodes;
@@ -26,6 +28,7 @@ import io.metastore.raft.disk.WatchedDisk;
 import io.metastore.testkit.storage.TestThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +37,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -41,6 +45,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Transfer of a snapshot from one member's store to another's, without running members. */
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -62,13 +68,19 @@ final class SnapshotTransferTest {
 
   @BeforeEach
   void open() throws Exception {
-    source = memory("source");
+    open("memory");
+  }
+
+  private void open(String engine) throws Exception {
+    source =
+        Nodes.provider(engine)
+            .open(StorageOptions.of(Files.createDirectories(temp.resolve(engine))));
     WriteBatch batch = new WriteBatch();
     batch.put(Keyspace.META, KEY, new byte[VALUE_BYTES]);
     source.commit(batch);
     snapshots = new StoreSnapshots(source, temp.resolve("snapshots"), StoreSnapshots.IDLE_MAX);
     folders = new StoreFolders(Files.createDirectories(temp.resolve("member")));
-    Path unused = Files.createDirectory(folders.current());
+    Path unused = Files.createDirectories(folders.current());
   }
 
   @AfterEach
@@ -84,12 +96,16 @@ final class SnapshotTransferTest {
   }
 
   private SnapshotInstaller installer() {
+    return installer("memory");
+  }
+
+  private SnapshotInstaller installer(String engine) {
     return new SnapshotInstaller(
         (peer, question, timeout) ->
             answer(question).thenApply(PeerResponse.Builder::build).thenApply(a -> wire.apply(a)),
         folders,
         HookedProvider.restoring(
-            "memory",
+            engine,
             () -> {
               restores.release();
               if (restoreFails.get()) {
@@ -163,6 +179,42 @@ final class SnapshotTransferTest {
     assertEquals(List.of(true, false), figures.snapshots());
     TestThreads.await("the leader's snapshot is gone", this::leaderHasNone);
     assertNothingCounts();
+  }
+
+  /** A bit that flips before the piece gets its checksum is left to the engine's own ones. */
+  @ParameterizedTest(name = "{0}, before the checksum: {1}")
+  @CsvSource({"memory, false", "memory, true", "rocksdb, false", "rocksdb, true"})
+  void aFlippedBitInAnyPieceIsRefused(String engine, boolean beforeChecksum) throws Exception {
+    close();
+    open(engine);
+    SnapshotInstaller installer = installer(engine);
+    AtomicInteger ahead = new AtomicInteger();
+    wire =
+        answer ->
+            isPiece(answer) && ahead.decrementAndGet() == 0
+                ? flipped(answer, beforeChecksum)
+                : answer;
+    installer.discard(installer.fetch(LEADER));
+    int pieces = -ahead.get();
+    assertTrue(pieces > 1);
+    Class<? extends Exception> refusal =
+        beforeChecksum ? StorageException.class : IOException.class;
+    for (int piece = 1; piece <= pieces; piece++) {
+      TestThreads.await("the leader's snapshot is gone", this::leaderHasNone);
+      ahead.set(piece);
+      assertThrows(refusal, () -> installer.fetch(LEADER), "piece " + piece);
+      assertNothingCounts();
+    }
+  }
+
+  private static PeerResponse flipped(PeerResponse answer, boolean beforeChecksum) {
+    byte[] piece =
+        Damage.flipped(answer.getPiece().toByteArray(), answer.getPiece().size() * Byte.SIZE / 2);
+    return answer.toBuilder()
+        .setPiece(ByteString.copyFrom(piece))
+        .setPieceCrc(
+            beforeChecksum ? StoreSnapshots.crc(ByteBuffer.wrap(piece)) : answer.getPieceCrc())
+        .build();
   }
 
   @Test

@@ -14,7 +14,7 @@ import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Linearizable reads at a leader that was replaced and does not know it yet. */
+/** Linearizable reads at members that do not know of the last write yet. */
 class StaleReadTest {
   @TempDir private Path temp;
 
@@ -58,6 +58,49 @@ class StaleReadTest {
       assertFalse(
           ReadIndexes.ask(leader.ratis(), leader.consensus().memberId(), term).isDone(),
           "the leader counts once");
+    }
+  }
+
+  @Test
+  void aReadLeaseEndsBeforeAWriteIsAcknowledged() throws Exception {
+    try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
+      for (int round = 0; round < 60; round++) {
+        String name = cluster.leader();
+        RaftNode leader = (RaftNode) cluster.node(name);
+        RaftNode holder = round % 3 == 0 ? leader : (RaftNode) cluster.node(cluster.other(name));
+        TestCluster.until(
+            "a lease",
+            () ->
+                ReadIndexes.lease(leader.ratis(), holder.ratis())
+                    || !leader.consensus().isLeader());
+        Nodes.put(leader, "key", "v" + round);
+        assertFalse(holder.parts().log.isUpToDate(), "round " + round);
+      }
+    }
+  }
+
+  @Test
+  void aWriteWaitsForTheReadLeaseOfAFollowerThatIsCutOff() throws Exception {
+    try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
+      for (int round = 0; round < 3; round++) {
+        String name = cluster.leader();
+        RaftNode leader = (RaftNode) cluster.node(name);
+        String follower = cluster.other(name);
+        RaftNode holder = (RaftNode) cluster.node(follower);
+        Nodes.put(holder, "key", "old");
+        TestCluster.until(
+            "a lease",
+            () ->
+                ReadIndexes.lease(leader.ratis(), holder.ratis())
+                    || !leader.consensus().isLeader());
+        cluster.isolate(holder);
+        Nodes.put(leader, "key", "new");
+        assertFalse(holder.parts().log.isUpToDate(), "round " + round);
+        // So that the leader connects anew.
+        cluster.stop(follower);
+        cluster.heal();
+        cluster.start(follower);
+      }
     }
   }
 

@@ -26,6 +26,7 @@ final class ClientLoad {
   static final int KEYS = 4;
   private static final int CLIENTS_PER_MEMBER = 2;
   private static final long PACE_MILLIS = 70;
+  private static final int READS_IN_A_ROW = 8;
 
   private final ProcessCluster cluster;
   private final String name;
@@ -120,16 +121,18 @@ final class ClientLoad {
     List<Operation> unused = stop();
     for (String member : cluster.names()) {
       for (String key : keys()) {
-        cluster.await("a last read through " + member, () -> isRead(member, key));
+        cluster.await(
+            "a last read through " + member,
+            () -> isRead(member + "/end", cluster.client(member), key));
       }
     }
     return history.operations();
   }
 
-  private boolean isRead(String member, String key) {
+  private boolean isRead(String client, MemberClient member, String key) {
     Action get = new Action.Get();
-    HistoryRecorder.Running running = history.begin(member + "/end", key, get);
-    return running.end(cluster.client(member).run(key, get)).outcome().isAcknowledged();
+    HistoryRecorder.Running running = history.begin(client, key, get);
+    return running.end(member.run(key, get)).outcome().isAcknowledged();
   }
 
   private void run(String client, MemberClient member, Random random, AtomicLong count) {
@@ -144,6 +147,9 @@ final class ClientLoad {
         if (outcome.isAcknowledged()) {
           count.incrementAndGet();
           remember(last, key, action, outcome);
+          if (random.nextInt(READS_IN_A_ROW) == 0) {
+            readInARow(client, member, key);
+          }
         }
         if (stop.await(PACE_MILLIS / 2 + random.nextLong(PACE_MILLIS), TimeUnit.MILLISECONDS)) {
           return;
@@ -151,6 +157,14 @@ final class ClientLoad {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Reads without a pause, so that the member takes read leases. */
+  private void readInARow(String client, MemberClient member, String key) {
+    int reads = 0;
+    while (reads < READS_IN_A_ROW && isRead(client, member, key)) {
+      reads++;
     }
   }
 

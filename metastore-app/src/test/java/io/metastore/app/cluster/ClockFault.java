@@ -14,13 +14,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** Faults of a member's wall clock. They need Debian's faketime. */
 enum ClockFault implements FaultRun.Trouble {
   /**
-   * The leader's clock jumps by hours, forward and back. It must have no effect, because elections,
-   * read leases and leases use the monotonic clock.
+   * The leader's clock jumps by hours, forward and back, and then stands still. It must have no
+   * effect, because elections, read leases and leases use the monotonic clock.
    */
   CLOCK_JUMPS {
     @Override
@@ -37,16 +38,22 @@ enum ClockFault implements FaultRun.Trouble {
       String member = run.follower();
       Path clock = cluster.data(member).resolveSibling("clock");
       cluster.kill(member);
-      set(clock, Duration.ZERO);
+      set(clock, "+0");
       cluster.launch(member, environment(clock));
       cluster.moveLeader(member);
-      long lease = grant(cluster, member);
+      long lease = grant(cluster, member, TTL_SECONDS);
       for (int hours : List.of(2, -2)) {
-        set(clock, Duration.ofHours(hours));
-        awaitClock(cluster, member, Duration.ofHours(hours));
+        set(clock, "%+dh".formatted(hours));
+        awaitClock(cluster, member, () -> Instant.now().plus(Duration.ofHours(hours)));
         load.awaitProgress(cluster.names(), 4);
         assertTrue(remaining(cluster, member, lease) > TTL_SECONDS / 2);
       }
+      set(clock, "2020-02-02 02:02:02");
+      awaitClock(cluster, member, () -> Instant.parse("2020-02-02T02:02:02Z"));
+      load.awaitProgress(cluster.names(), 4);
+      long brief = grant(cluster, member, 1);
+      cluster.await(
+          "a lease ends while the clock stands", () -> remaining(cluster, member, brief) < 0);
       cluster.kill(member);
       cluster.launch(member);
     }
@@ -80,23 +87,25 @@ enum ClockFault implements FaultRun.Trouble {
         // The JVM waits by the monotonic clock. With a changed one, its waits would end at once.
         "FAKETIME_FORCE_MONOTONIC_FIX",
         "0",
+        "TZ",
+        "UTC",
         "FAKETIME_DONT_RESET",
         "1");
   }
 
   /** Replaces the file atomically, because it may be read at any time. */
-  private static void set(Path clock, Duration offset) throws IOException {
+  private static void set(Path clock, String time) throws IOException {
     Path next = clock.resolveSibling("clock.next");
-    Files.writeString(next, String.format("%+d", offset.toSeconds()));
+    Files.writeString(next, time);
     Files.move(next, clock, StandardCopyOption.ATOMIC_MOVE);
   }
 
   /** Causes log lines of a member and waits until one has the changed time. */
-  private static void awaitClock(ProcessCluster cluster, String member, Duration offset)
+  private static void awaitClock(ProcessCluster cluster, String member, Supplier<Instant> time)
       throws Exception {
     String other = cluster.names().get(cluster.names().indexOf(member) == 0 ? 1 : 0);
     cluster.await(
-        member + " has its clock set by " + offset,
+        member + " has its clock set to " + time.get(),
         () -> {
           cluster.moveLeader(other);
           cluster.moveLeader(member);
@@ -106,13 +115,13 @@ enum ClockFault implements FaultRun.Trouble {
                   .reduce((before, line) -> line)
                   .map(line -> Instant.parse(line.group(1)))
                   .orElse(Instant.EPOCH);
-          Duration ahead = Duration.between(Instant.now(), last);
-          return ahead.minus(offset).abs().compareTo(Duration.ofMinutes(1)) < 0;
+          Duration ahead = Duration.between(time.get(), last);
+          return ahead.abs().compareTo(Duration.ofMinutes(1)) < 0;
         });
   }
 
-  private static long grant(ProcessCluster cluster, String member) {
-    LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build();
+  private static long grant(ProcessCluster cluster, String member, long seconds) {
+    LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
     return Await.answer("a lease", () -> cluster.client(member).leases().leaseGrant(grant)).getID();
   }
 

@@ -48,7 +48,7 @@ abstract class ClusterFaults {
               ClientFault.CUT_CLIENTS,
               ClientFault.SILENCE_CLIENTS),
           List.of(NetworkFault.values()),
-          List.of(StallFault.values()),
+          StallFault.all(),
           List.of(
               MembershipFault.COME_AND_GO,
               MembershipFault.LEADER_REMOVED,

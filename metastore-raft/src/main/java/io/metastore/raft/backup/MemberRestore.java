@@ -146,7 +146,7 @@ public record MemberRestore(
             founder.founders(),
             founder.learner());
     FoundingLog.create(
-        directory.createLog(new RaftLogOptions(logDirectory, true), identity.memberId()),
+        directory.createLog(new RaftLogOptions(logDirectory, true, true), identity.memberId()),
         identity,
         state);
     return new Filled(identity, state);

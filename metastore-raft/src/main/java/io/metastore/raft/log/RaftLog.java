@@ -27,10 +27,10 @@ public interface RaftLog {
   CompletableFuture<Void> readIndex();
 
   /**
-   * Returns true if this member is the only voter. Then no other member has acknowledged a write
-   * that this one has not applied.
+   * Returns true if this member knows without asking that it has applied every acknowledged write:
+   * it is the only voter, or holds a {@linkplain ReadLeases read lease}.
    */
-  boolean isSoleVoter();
+  boolean isUpToDate();
 
   /**
    * Returns true if an entry can be committed now, as far as this member knows: there is a leader,

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * acknowledged before the read arrived.
  *
  * <p>A round asks the leader for the read index once. It must begin after a read arrives, so all
- * reads that arrive during a round share the next one. The only voter of a cluster needs no round:
- * it has published every acknowledged write.
+ * reads that arrive during a round share the next one. The only voter of a cluster needs no round,
+ * nor does a member with a {@linkplain ReadLeases read lease}: it has published every acknowledged
+ * write.
  *
  * <p>There is no task for that, because each hand-over between threads costs more than a read. The
  * first caller begins a round, and the thread with its outcome begins the next one.
@@ -84,7 +85,7 @@ public final class ReadBarrier implements AutoCloseable {
    * io.metastore.core.consensus.Consensus#readBarrier}.
    */
   public CompletableFuture<Void> await() {
-    if (log.isSoleVoter()) {
+    if (log.isUpToDate()) {
       return PASSED;
     }
     CompletableFuture<Void> caller = new CompletableFuture<>();

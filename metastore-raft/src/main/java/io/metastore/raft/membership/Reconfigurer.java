@@ -6,7 +6,6 @@ import io.metastore.raft.log.Followers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -196,7 +195,7 @@ final class Reconfigurer {
   CompletableFuture<Boolean> transferToBest(Duration timeout) {
     Followers followers = log.followers();
     ClusterLog.Configuration now = log.configuration();
-    Map<Long, Long> able = new HashMap<>(followers.matchIndex());
+    Map<Long, Long> able = new TreeMap<>(followers.matchIndex());
     able.keySet().removeIf(id -> !followers.isActive(id, electionTimeout) || !now.isVoter(id));
     if (unwilling.containsAll(able.keySet())) {
       unwilling.clear();

@@ -4,14 +4,15 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Place and durability of a member's Raft log.
+ * Place of a member's Raft log, and what its guarantees rely on.
  *
  * @param directory directory for the log; empty for a folder of the data directory, or for the
  *     place that the log has already
  * @param synced false to acknowledge writes before they are on the disk. A crash of the machine
  *     then loses them
+ * @param readLeases false if linearizable reads must not rely on the rates of clocks
  */
-public record RaftLogOptions(Optional<Path> directory, boolean synced) {
+public record RaftLogOptions(Optional<Path> directory, boolean synced, boolean readLeases) {
   /** Log in the data directory, with every write on the disk before it is acknowledged. */
-  public static final RaftLogOptions DEFAULT = new RaftLogOptions(Optional.empty(), true);
+  public static final RaftLogOptions DEFAULT = new RaftLogOptions(Optional.empty(), true, true);
 }

@@ -9,16 +9,21 @@ import org.apache.ratis.protocol.RaftPeerId;
  *
  * @param member id of the member
  * @param term latest term that the member knew after the read had arrived
+ * @param wantsLease true if the member asks for a read lease
  */
-record Confirmation(long member, long term) {
+record Confirmation(long member, long term, boolean wantsLease) {
   /** Returns the confirmation in the body of a request. */
   static Confirmation parse(byte[] body) {
     ByteBuffer fields = ByteBuffer.wrap(body);
-    return new Confirmation(fields.getLong(), fields.getLong());
+    return new Confirmation(fields.getLong(), fields.getLong(), fields.get() != 0);
   }
 
   byte[] encoded() {
-    return ByteBuffer.allocate(2 * Long.BYTES).putLong(member).putLong(term).array();
+    return ByteBuffer.allocate(2 * Long.BYTES + 1)
+        .putLong(member)
+        .putLong(term)
+        .put((byte) (wantsLease ? 1 : 0))
+        .array();
   }
 
   RaftPeerId peer() {

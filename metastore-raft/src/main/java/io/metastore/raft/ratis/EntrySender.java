@@ -2,6 +2,7 @@ package io.metastore.raft.ratis;
 
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.log.RaftLog.RetryableException;
+import io.metastore.raft.log.ReadLeases;
 import io.metastore.raft.transport.RequestKind;
 import io.metastore.raft.transport.SerialConnection;
 import java.io.IOException;
@@ -82,7 +83,7 @@ final class EntrySender extends LogAppenderBase {
 
   @Override
   public void start() {
-    peers.reads().add(this);
+    peers.reads().add(this, term);
     super.start();
     heartbeats.start();
   }
@@ -174,6 +175,8 @@ final class EntrySender extends LogAppenderBase {
 
   private void append(AppendEntriesRequestProto request) throws IOException, InterruptedException {
     getFollower().updateLastRpcSendTime(false);
+    ReadLeases leases = peers.settings().leases();
+    leases.see(term, request.getEntriesList().getLast().getIndex());
     byte[] encoded = request.toByteArray();
     byte[] answer = connection().ask(RequestKind.APPEND, encoded);
     count(encoded, answer);
@@ -184,6 +187,7 @@ final class EntrySender extends LogAppenderBase {
         toldCommitted = Math.max(toldCommitted, request.getLeaderCommit());
         // Also if it has confirmed them before, and then lost its data.
         getFollower().updateNextIndex(reply.getMatchIndex() + 1);
+        leases.awaitHolders(RatisIds.member(getFollowerId()), term, reply.getMatchIndex());
         if (getFollower().updateMatchIndex(reply.getMatchIndex())) {
           getLeaderState().onFollowerSuccessAppendEntries(getFollower());
         }

@@ -65,7 +65,7 @@ final class Heartbeats {
         triggered.drainPermits();
         List<CompletableFuture<Void>> wanted = takeConfirmations();
         try {
-          if (beat()) {
+          if (!isStuck() && beat()) {
             wanted.forEach(Heartbeats::complete);
           } else {
             putBack(wanted);
@@ -88,6 +88,15 @@ final class Heartbeats {
     } finally {
       disconnect();
     }
+  }
+
+  /**
+   * Returns true if a disk has stalled before this leader could serve. Ratis transfers no such
+   * leadership, so the leader falls silent, and the others elect a new one.
+   */
+  private boolean isStuck() {
+    return !peers.settings().receivers().electable().getAsBoolean()
+        && !sender.getServer().getInfo().isLeaderReady();
   }
 
   /** Completes a confirmation on another thread, because it may go on with a read. */

@@ -1,13 +1,14 @@
 package io.metastore.raft.ratis;
 
 import io.metastore.raft.log.RaftLog.RetryableException;
+import io.metastore.raft.log.ReadIndex;
+import io.metastore.raft.log.ReadLeases;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,6 +32,7 @@ import org.apache.ratis.server.RaftServer;
  */
 final class LeaderReads {
   private final Function<RaftPeerId, CompletableFuture<Long>> latestTerm;
+  private final ReadLeases leases;
   private final Map<RaftPeerId, EntrySender> senders = new ConcurrentHashMap<>();
 
   /**
@@ -38,12 +40,14 @@ final class LeaderReads {
    *
    * @param latestTerm asks another member for the latest term that it knows
    */
-  LeaderReads(Function<RaftPeerId, CompletableFuture<Long>> latestTerm) {
+  LeaderReads(Function<RaftPeerId, CompletableFuture<Long>> latestTerm, ReadLeases leases) {
     this.latestTerm = latestTerm;
+    this.leases = leases;
   }
 
   /** Adds the sender to a follower, in the place of the one of an earlier term. */
-  void add(EntrySender sender) {
+  void add(EntrySender sender, long term) {
+    leases.lead(term);
     senders.put(sender.getFollowerId(), sender);
   }
 
@@ -52,25 +56,12 @@ final class LeaderReads {
   }
 
   /**
-   * Returns the read index for a read of this member.
+   * Returns the read index for a read of this member or another one.
    *
+   * @param asker confirmation of the member with the read, made after the read had arrived there
    * @return fails with {@link RetryableException} if this member does not lead, or not any more
    */
-  CompletableFuture<Long> next(RaftServer.Division division) {
-    return next(division, Optional.empty());
-  }
-
-  /**
-   * Returns the read index for a read of another member.
-   *
-   * @param asker confirmation of the other member, made after the read had arrived there
-   * @return see {@link #next(RaftServer.Division)}
-   */
-  CompletableFuture<Long> next(RaftServer.Division division, Confirmation asker) {
-    return next(division, Optional.of(asker));
-  }
-
-  private CompletableFuture<Long> next(RaftServer.Division division, Optional<Confirmation> asker) {
+  CompletableFuture<ReadIndex> next(RaftServer.Division division, Confirmation asker) {
     // Before the commit index: both must be of the same term as the senders.
     long term = division.getInfo().getCurrentTerm();
     if (!division.getInfo().isLeaderReady()) {
@@ -78,14 +69,35 @@ final class LeaderReads {
           new RetryableException("this member does not lead, or has not applied its log", null));
     }
     long committed = division.getRaftLog().getLastCommittedIndex();
+    RaftConfiguration configuration = division.getRaftConf();
     Set<RaftPeerId> confirmed = ConcurrentHashMap.newKeySet();
     confirmed.add(division.getId());
-    asker
-        .filter(confirmation -> confirmation.term() <= term)
-        .ifPresent(confirmation -> confirmed.add(confirmation.peer()));
-    return isMajority(division.getRaftConf(), confirmed)
-        ? CompletableFuture.completedFuture(committed)
-        : ask(division.getRaftConf(), confirmed, term).thenApply(majority -> committed);
+    if (asker.term() <= term) {
+      confirmed.add(asker.peer());
+    }
+    boolean leasable = asker.wantsLease() && asker.term() == term && needsFollowers(configuration);
+    CompletableFuture<Void> majority =
+        isMajority(configuration, confirmed)
+            ? CompletableFuture.completedFuture(null)
+            : ask(configuration, confirmed, term);
+    return majority.thenApply(
+        leads -> new ReadIndex(committed, leasable && grant(division.getId(), asker, committed)));
+  }
+
+  /** Returns true if the next entry, whatever it is, needs a follower's copy to be committed. */
+  private static boolean needsFollowers(RaftConfiguration configuration) {
+    return configuration.getPreviousPeers().isEmpty() && configuration.getCurrentPeers().size() > 1;
+  }
+
+  /** Grants a read lease, but not to a follower that lacks entries: writes would wait for it. */
+  private boolean grant(RaftPeerId self, Confirmation asker, long index) {
+    if (asker.peer().equals(self)) {
+      return true; // the leader sees each entry first, so no write waits for it
+    }
+    EntrySender sender = senders.get(asker.peer());
+    return sender != null
+        && sender.getFollower().getMatchIndex() >= index
+        && leases.grant(asker.member(), asker.term(), index);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.metastore.raft.ratis;
 
+import io.metastore.raft.log.ReadIndex;
 import io.metastore.raft.transport.RequestKind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -47,7 +48,7 @@ final class PeerRequests {
       }
       case VOTE -> done(server.requestVote(RequestVoteRequestProto.parseFrom(body)).toByteArray());
       case ELECTION -> {
-        if (!settings.electable().getAsBoolean()) {
+        if (!settings.receivers().electable().getAsBoolean()) {
           throw new ServerNotReadyException("a disk of this member stalls");
         }
         yield done(
@@ -58,16 +59,19 @@ final class PeerRequests {
       case SNAPSHOT ->
           done(server.installSnapshot(InstallSnapshotRequestProto.parseFrom(body)).toByteArray());
       case READ_INDEX ->
-          reads.next(division(), Confirmation.parse(body)).thenApply(PeerRequests::number);
+          reads.next(division(), Confirmation.parse(body)).thenApply(ReadIndex::encoded);
       case TERM -> done(number(division().getInfo().getCurrentTerm()));
-      case PROPOSAL -> settings.proposals().apply(body).thenApply(appended -> DONE);
-      case QUESTION -> settings.questions().apply(body);
+      case PROPOSAL -> settings.receivers().proposals().apply(body).thenApply(appended -> DONE);
+      case QUESTION -> settings.receivers().questions().apply(body);
     };
   }
 
   /** Appends entries, waits until there is room for more, and counts a failure. */
   private CompletableFuture<AppendEntriesReplyProto> take(
       long leader, AppendEntriesRequestProto request, int size) {
+    if (request.getEntriesCount() > 0) {
+      settings.leases().see(request.getLeaderTerm(), request.getEntriesList().getLast().getIndex());
+    }
     CompletableFuture<AppendEntriesReplyProto> reply;
     try {
       RaftServer.Division division = division();
@@ -78,6 +82,7 @@ final class PeerRequests {
                 done ->
                     done.getResult() == AppendResult.SUCCESS
                         ? settings
+                            .receivers()
                             .unapplied()
                             .add(
                                 request.getEntries(0).getIndex(),

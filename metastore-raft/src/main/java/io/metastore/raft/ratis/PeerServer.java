@@ -2,6 +2,7 @@ package io.metastore.raft.ratis;
 
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.task.TaskScope;
+import io.metastore.raft.log.ReadLeases;
 import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.PeerLink;
 import io.metastore.raft.transport.PeerListener;
@@ -58,28 +59,36 @@ final class PeerServer implements RaftServerRpc {
    *
    * @param listen address of the peer port; empty for none
    * @param own this member's end of connections
-   * @param proposals appends an entry that another member has sent to this one as the leader
-   * @param unapplied entries of other members as the leader that are not applied
-   * @param questions answers questions outside the log
-   * @param electable false while this member must not be offered the leadership
    * @param heartbeatInterval between heartbeats to a follower
    * @param silenceMax after which a member that does not answer counts as lost
    */
   record Settings(
       Optional<InetSocketAddress> listen,
       LocalPeer own,
-      Function<byte[], CompletableFuture<Void>> proposals,
-      UnappliedEntries unapplied,
-      Function<byte[], CompletableFuture<byte[]>> questions,
-      BooleanSupplier electable,
+      Receivers receivers,
+      ReadLeases leases,
       NodeMetrics metrics,
       Duration heartbeatInterval,
       Duration silenceMax) {}
 
+  /**
+   * Parts of this member that requests of other members go to.
+   *
+   * @param proposals appends an entry that another member has sent to this one as the leader
+   * @param unapplied entries of other members as the leader that are not applied
+   * @param questions answers questions outside the log
+   * @param electable false while this member must not be offered the leadership
+   */
+  record Receivers(
+      Function<byte[], CompletableFuture<Void>> proposals,
+      UnappliedEntries unapplied,
+      Function<byte[], CompletableFuture<byte[]>> questions,
+      BooleanSupplier electable) {}
+
   private final RpcType type;
   private final RaftServer server;
   private final Settings settings;
-  private final LeaderReads reads = new LeaderReads(this::latestTerm);
+  private final LeaderReads reads;
   private final PeerRequests requests;
   private final PeerLink link;
   private final TaskScope heartbeats;
@@ -91,6 +100,7 @@ final class PeerServer implements RaftServerRpc {
     this.type = type;
     this.server = server;
     this.settings = settings;
+    this.reads = new LeaderReads(this::latestTerm, settings.leases());
     this.requests = new PeerRequests(server, settings, reads);
     String name = RatisIds.peer(settings.own().greeting().member()).toString();
     this.link = new PeerLink(name + "/raft", settings.own(), settings.silenceMax());

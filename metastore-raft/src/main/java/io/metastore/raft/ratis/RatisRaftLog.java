@@ -7,9 +7,10 @@ import io.metastore.core.task.TaskScope;
 import io.metastore.raft.log.Followers;
 import io.metastore.raft.log.RaftLog;
 import io.metastore.raft.log.RaftLog.RetryableException;
+import io.metastore.raft.log.ReadIndex;
+import io.metastore.raft.log.ReadLeases;
 import io.metastore.raft.transport.PeerLink;
 import io.metastore.raft.transport.RequestKind;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -148,19 +149,22 @@ public final class RatisRaftLog implements RaftLog, AutoCloseable {
     if (leader == null) {
       return noLeader();
     }
+    ReadLeases.Round round = ratis.leases().begin();
     long term = info.getCurrentTerm();
-    CompletableFuture<Long> readIndex =
+    Confirmation own = new Confirmation(ratis.identity().memberId(), term, round.wantsLease());
+    CompletableFuture<ReadIndex> asked =
         leader.equals(ratis.peerId())
-            ? ratis.peers().reads().next(ratis.division())
-            : readIndexOf(leader, term);
+            ? ratis.peers().reads().next(ratis.division(), own)
+            : askLeader(readLink, leader, RequestKind.READ_INDEX, own.encoded())
+                .thenApply(ReadIndex::parse);
     return unwrapped(
-        readIndex.thenCompose(ratis.applied()::await).thenRun(() -> caughtUpTerm = term));
+        asked.thenCompose(
+            answer -> applied(answer.index()).thenRun(() -> caughtUp(round, term, answer))));
   }
 
-  private CompletableFuture<Long> readIndexOf(RaftPeerId leader, long term) {
-    Confirmation own = new Confirmation(ratis.identity().memberId(), term);
-    return askLeader(readLink, leader, RequestKind.READ_INDEX, own.encoded())
-        .thenApply(index -> ByteBuffer.wrap(index).getLong());
+  private void caughtUp(ReadLeases.Round round, long term, ReadIndex answer) {
+    caughtUpTerm = term;
+    ratis.leases().end(round, term, answer);
   }
 
   /** Sends a request to the leader. Every failure is a {@link RetryableException}. */
@@ -271,7 +275,11 @@ public final class RatisRaftLog implements RaftLog, AutoCloseable {
   }
 
   @Override
-  public boolean isSoleVoter() {
+  public boolean isUpToDate() {
+    return ratis.leases().isHeld() || isSoleVoter();
+  }
+
+  private boolean isSoleVoter() {
     if (!isAlone()) {
       return false;
     }

@@ -4,6 +4,7 @@ import io.metastore.core.consensus.Backlog;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.disk.MemberDisks;
 import io.metastore.raft.log.Followers;
+import io.metastore.raft.log.ReadLeases;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.transport.LocalPeer;
 import java.io.IOException;
@@ -55,6 +56,7 @@ public final class RatisServer implements AutoCloseable {
   private final RaftGroupId groupId;
   private final LocalPeer localPeer;
   private final MemberDisks disks;
+  private final ReadLeases leases;
   // Null until the start.
   private volatile @Nullable Running running;
 
@@ -81,6 +83,9 @@ public final class RatisServer implements AutoCloseable {
     this.groupId = RatisIds.group(identity.clusterId());
     this.localPeer = localPeer;
     this.disks = disks;
+    this.leases =
+        new ReadLeases(
+            options.member().log().readLeases(), System::nanoTime, System::currentTimeMillis);
   }
 
   /**
@@ -102,7 +107,10 @@ public final class RatisServer implements AutoCloseable {
     RatisThreads.leaveProcessAlone();
     LogWorkers.watch();
     RatisMetrics.receive(groupName(), options.metrics(), disks.log());
-    AtomicFileOutputStream.watch(logDirectory, stateMachine::fileNotWritten);
+    AtomicFileOutputStream.watch(
+        logDirectory,
+        new AtomicFileOutputStream.Watch(
+            () -> disks.log().write()::close, stateMachine::fileNotWritten));
     List<RaftPeer> founders = new ArrayList<>();
     if (identity.learner()) {
       founders.add(RatisIds.reachable(identity.memberId(), address, true));
@@ -118,11 +126,13 @@ public final class RatisServer implements AutoCloseable {
                     new PeerServer.Settings(
                         options.member().peerListen(),
                         localPeer,
-                        proposals,
-                        new UnappliedEntries(
-                            UnappliedEntries.BYTES_MAX, stateMachine.applied()::await),
-                        questions,
-                        disks::work,
+                        new PeerServer.Receivers(
+                            proposals,
+                            new UnappliedEntries(
+                                UnappliedEntries.BYTES_MAX, stateMachine.applied()::await),
+                            questions,
+                            disks::work),
+                        leases,
                         options.metrics(),
                         options.tuning().heartbeatInterval(),
                         silenceMax())))
@@ -175,7 +185,15 @@ public final class RatisServer implements AutoCloseable {
 
   /** Returns the size of the entries that this member has received and not applied. */
   public Backlog backlog() {
-    return peers().settings().unapplied().backlog(division().getInfo().getLastAppliedIndex());
+    return peers()
+        .settings()
+        .receivers()
+        .unapplied()
+        .backlog(division().getInfo().getLastAppliedIndex());
+  }
+
+  ReadLeases leases() {
+    return leases;
   }
 
   boolean hasPeerPort() {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FrameSocket implements AutoCloseable {
   /** "MSP" and the version of the protocol. */
-  private static final int MAGIC = 0x4d535001;
+  private static final int MAGIC = 0x4d535002;
 
   /** First two bytes of a client that uses TLS, and of a server that refuses one without it. */
   private static final int TLS_HANDSHAKE = 0x1603;

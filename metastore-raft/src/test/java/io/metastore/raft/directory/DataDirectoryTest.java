@@ -87,7 +87,7 @@ final class DataDirectoryTest {
   }
 
   private static RaftLogOptions in(Path directory) {
-    return new RaftLogOptions(Optional.of(directory), true);
+    return new RaftLogOptions(Optional.of(directory), true, true);
   }
 
   @Test

@@ -68,7 +68,7 @@ public final class FakeRaftLog implements RaftLog {
   }
 
   @Override
-  public boolean isSoleVoter() {
+  public boolean isUpToDate() {
     return soleVoter;
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.raft.Nodes;
+import io.metastore.raft.log.ReadLeases;
 import io.metastore.raft.transport.Greeting;
 import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.RequestKind;
@@ -46,7 +47,9 @@ class PeerRequestsTest {
   private static final RaftPeerId FOLLOWER = RatisIds.peer(1);
   private static final RaftPeerId LEADER = RatisIds.peer(2);
   private static final RaftGroupId GROUP = RatisIds.group(1);
-  private static final LeaderReads NO_READS = new LeaderReads(member -> new CompletableFuture<>());
+  private static final ReadLeases NO_LEASES = new ReadLeases(false, () -> 0, () -> 0);
+  private static final LeaderReads NO_READS =
+      new LeaderReads(member -> new CompletableFuture<>(), NO_LEASES);
 
   @TempDir private Path temp;
 
@@ -57,10 +60,12 @@ class PeerRequestsTest {
       new PeerServer.Settings(
           Optional.empty(),
           LocalPeer.unsecured(new Greeting(1, 1)),
-          entry -> CompletableFuture.failedFuture(new IOException()),
-          new UnappliedEntries(0, this::applied),
-          question -> CompletableFuture.failedFuture(new IOException()),
-          electable::get,
+          new PeerServer.Receivers(
+              entry -> CompletableFuture.failedFuture(new IOException()),
+              new UnappliedEntries(0, this::applied),
+              question -> CompletableFuture.failedFuture(new IOException()),
+              electable::get),
+          NO_LEASES,
           new NodeMetrics() {
             @Override
             public void peerReceiveFailed(long member) {

@@ -32,6 +32,8 @@ final class Client {
   /** Entries of this many puts are answered by a loop of their own. */
   private static final int PUTS = 70;
 
+  private static final int GETS = 6;
+
   private static final int LARGE_VALUE_BYTES = 17_000;
 
   /** Failure of a request. */
@@ -92,12 +94,18 @@ final class Client {
       case PUTS -> putMany(step);
       case LARGE_PUT -> put(step.member(), key, value + "x".repeat(LARGE_VALUE_BYTES));
       case GET -> get(step.member(), key);
+      case GETS -> {
+        for (int i = 0; i < GETS; i++) {
+          get(step.member(), key);
+        }
+      }
       case LOOK -> look(step.member(), key);
       case DELETE -> delete(step.member(), key);
       case SWAP -> swap(step.member(), key, value);
       case LOCK -> new LockHolder(this, invariants, step, random).run();
       case WATCH -> watch(step.member());
-      case CRASH, STOP, ISOLATE, PAUSE, ELECT -> throw new IllegalStateException(step.toString());
+      case CRASH, STOP, ISOLATE, PAUSE, ELECT, REPLACE ->
+          throw new IllegalStateException(step.toString());
     }
   }
 

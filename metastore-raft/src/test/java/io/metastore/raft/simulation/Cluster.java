@@ -1,15 +1,14 @@
 package io.metastore.raft.simulation;
 
-import io.metastore.raft.log.RaftLog.RetryableException;
 import io.metastore.raft.simulation.Reign.Entry;
 import io.metastore.raft.simulation.Scheduler.Task;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,18 +27,20 @@ final class Cluster {
   private static final long ENTRIES_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(30);
   private static final long STOP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long STOP_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
-  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private final Scheduler scheduler;
   private final SplittableRandom random;
   private final Invariants invariants;
   final Network network;
+  final Identities identities = new Identities();
+  final Replication replication;
   private final boolean checkpoints;
   private final Program program;
   private final SimulatedDisk[] disks = new SimulatedDisk[SIZE];
   private final @Nullable Member[] members = new Member[SIZE];
   private final boolean[] started = new boolean[SIZE];
-  private final List<Entry> committed = new ArrayList<>();
+  private final boolean[] left = new boolean[SIZE];
+  private boolean changing;
   private Reign reign = new Reign(0, 0, 0, List.of());
   private boolean electing;
   private long disturbedAt;
@@ -55,6 +56,7 @@ final class Cluster {
     this.random = random;
     this.invariants = invariants;
     this.network = new Network(scheduler, random, members);
+    this.replication = new Replication(scheduler, this);
     this.checkpoints = random.nextBoolean();
     for (int i = 0; i < SIZE; i++) {
       disks[i] = new SimulatedDisk(random);
@@ -93,7 +95,7 @@ final class Cluster {
 
   /** Starts a member, if it does not run. */
   void start(int number) {
-    if (started[number]) {
+    if (started[number] || left[number]) {
       return;
     }
     started[number] = true;
@@ -104,8 +106,7 @@ final class Cluster {
         "start",
         () -> {
           Member member =
-              new Member(
-                  this, number, machine, disks[number], invariants, program, checkpoints, random);
+              new Member(this, number, machine, invariants, program, checkpoints, random);
           members[number] = member;
           disturbed("member " + number + " runs");
           inform(number);
@@ -148,10 +149,10 @@ final class Cluster {
             scheduler.wake(caller);
           });
       long end = scheduler.now() + STOP_NANOS_MAX;
-      while (!closed[0] && scheduler.now() < end) {
+      while (!closed[0] && !member.machine.dead && scheduler.now() < end) {
         scheduler.park(end - scheduler.now());
       }
-      if (!closed[0]) {
+      if (!closed[0] && !member.machine.dead) {
         throw new Violation("members stop", "member " + number + " still runs");
       }
       // Its last answers are on their way.
@@ -221,7 +222,7 @@ final class Cluster {
 
   /** Returns true if there has been no fault for some time, and all members know the leader. */
   boolean isQuiet() {
-    return scheduler.now() - disturbedAt > SETTLING_NANOS && isSettled();
+    return scheduler.now() - disturbedAt > SETTLING_NANOS && !changing && isSettled();
   }
 
   long disturbedAt() {
@@ -265,136 +266,123 @@ final class Cluster {
     return reign.term > 0 && !reign.lost && isAble(reign.leader);
   }
 
-  private boolean isAble(int number) {
+  /** Returns true if no later leader was elected, and this one has not given up. */
+  boolean isPresent(Reign one) {
+    return one == reign && !one.lost;
+  }
+
+  /** Returns true if a member runs and can be reached. */
+  boolean isAble(int number) {
     Member member = members[number];
     return member != null
         && !network.isIsolated(number)
         && member.machine.pausedUntil <= scheduler.now();
   }
 
+  private boolean canWin(int number) {
+    return isAble(number)
+        && replication.isEligible(reign, number)
+        && replication.isMajority(reign, this::isAble);
+  }
+
   /** Elects a leader, also if there is one. */
   void elect() {
-    List<Integer> able = new ArrayList<>();
-    for (int i = 0; i < SIZE; i++) {
-      if (isAble(i)) {
-        able.add(i);
-      }
-    }
-    if (able.size() <= SIZE / 2) {
+    int[] able = IntStream.range(0, SIZE).filter(this::canWin).toArray();
+    if (able.length == 0) {
       expectElection();
-      return;
+    } else {
+      elect(able[random.nextInt(able.length)]);
     }
+  }
+
+  private void elect(int leader) {
     List<Entry> tail = List.copyOf(reign.uncommitted);
     reign =
         new Reign(
             reign.term + 1,
-            able.get(random.nextInt(able.size())),
-            committed.size(),
+            leader,
+            replication.committedIndex(),
             tail.subList(0, random.nextInt(tail.size() + 1)));
-    disturbed("member " + reign.leader + " is elected in term " + reign.term);
-    inform(reign.leader);
-    for (int i = 0; i < SIZE; i++) {
-      if (i != reign.leader) {
-        int number = i;
-        scheduler.after(network.delay(), () -> inform(number));
-      }
-    }
-    replicate(reign);
+    disturbed("member " + leader + " is elected in term " + reign.term);
+    informAll();
+    replication.replicate(reign);
   }
 
-  /** Tells a member who leads, and how far the log is committed. */
+  /** Elects a member at the request of a leader. Returns false if that is not possible. */
+  boolean transfer(Reign from, int to) {
+    boolean possible = isPresent(from) && canWin(to);
+    if (possible) {
+      elect(to);
+    }
+    return possible;
+  }
+
+  private void informAll() {
+    IntStream.range(0, SIZE)
+        .forEach(i -> scheduler.after(i == reign.leader ? 0 : network.delay(), () -> inform(i)));
+  }
+
+  /** Tells a member who leads and how far the log is committed, or that it was removed. */
   private void inform(int number) {
     Reign present = reign;
-    if (present.term > 0 && !present.lost && !network.isCut(present.leader, number)) {
+    if (present.term == 0 || present.lost || network.isCut(present.leader, number)) {
+      return;
+    }
+    if (replication.reaches(present, number)) {
       network.tell(
           number,
           member -> {
             disturbed("member " + number + " knows the leader of term " + present.term);
             member.log.follow(present);
-            member.log.committed(committed.size());
+            member.log.committed(replication.committedIndex());
             network.abandon(number, present.leader);
           });
+    } else if (replication.wasMember(identities.id(number))) {
+      network.tell(number, Member::standInVain);
     }
   }
 
   /** Appends an entry to the log of a member that believes to lead. */
-  CompletableFuture<Void> append(Reign by, byte[] group) {
-    CompletableFuture<Void> applied = by.append(group);
+  CompletableFuture<Void> append(Reign by, Entry entry) {
+    by.append(entry);
     entries++;
     if (waiting != null) {
       scheduler.wake(waiting);
     }
-    replicate(by);
-    return applied;
+    replication.replicate(by);
+    return entry.reply;
   }
 
-  private void replicate(Reign by) {
-    long end = by.appended;
-    scheduler.after(network.delay() + network.delay(), () -> commit(by, end));
+  /** Called when a configuration is committed. */
+  void reconfigured() {
+    disturbed("the configuration has " + replication.configuration().size() + " members");
+    informAll();
   }
 
-  private void commit(Reign by, long end) {
-    if (by != reign || by.lost) {
-      return;
+  /** Called when the replacement of a member begins or ends. Requests may fail in between. */
+  void setChanging(boolean begins) {
+    changing = begins;
+    disturbed("the replacement of a member " + (begins ? "begins" : "ends"));
+  }
+
+  /** Called when a member ends by itself, because it was removed. */
+  void leave(int number) {
+    if (Replication.has(replication.configuration(), identities.id(number))) {
+      throw new Violation("a removed member stays while its vote counts", number + " has left");
     }
-    if (!isLed()) {
-      scheduler.after(RETRY_NANOS, () -> commit(by, end));
-      return;
-    }
-    while (by.committed < end) {
-      committed.add(by.uncommitted.remove());
-      by.committed++;
-    }
-    scheduler.note(() -> "committed up to " + committed.size());
-    for (int i = 0; i < SIZE; i++) {
-      int number = i;
-      scheduler.after(i == by.leader ? 0 : network.delay(), () -> informOfCommits(by, number));
-    }
+    left[number] = true;
+    crash(number);
   }
 
-  private void informOfCommits(Reign by, int number) {
-    Member member = members[number];
-    if (member != null && !network.isCut(by.leader, number) && member.log.isIn(by)) {
-      member.log.committed(committed.size());
-    }
+  boolean hasLeft(int number) {
+    return left[number];
   }
 
-  /** Asks a majority whether a member still leads, and then returns an index. */
-  CompletableFuture<Long> confirm(Reign by, Machine machine, long index) {
-    CompletableFuture<Long> outcome = new CompletableFuture<>();
-    confirm(by, machine, index, outcome);
-    return outcome;
-  }
-
-  private void confirm(Reign by, Machine machine, long index, CompletableFuture<Long> outcome) {
-    scheduler.after(
-        network.delay() + network.delay(),
-        () -> {
-          if (by != reign || by.lost) {
-            scheduler.forkAfter(
-                machine,
-                network.delay(),
-                "deposed",
-                () -> outcome.completeExceptionally(new RetryableException("deposed", null)));
-          } else if (isLed()) {
-            scheduler.forkAfter(
-                machine, network.delay(), "confirmed", () -> outcome.complete(index));
-          } else if (!machine.dead) {
-            scheduler.after(RETRY_NANOS, () -> confirm(by, machine, index, outcome));
-          }
-        });
-  }
-
-  Entry entry(long index) {
-    return committed.get((int) index - 1);
-  }
-
-  /** Returns the index of the last committed entry that has an effect on the store; 0 for none. */
-  long lastEffect() {
-    int index = committed.size();
-    while (index > 0 && committed.get(index - 1).isEmpty()) {
-      index--;
-    }
-    return index;
+  /** Starts a new member in the place of one that has left. */
+  void startEmpty(int number, long id) {
+    identities.replace(number, id);
+    disks[number] = new SimulatedDisk(random);
+    left[number] = false;
+    start(number);
   }
 }

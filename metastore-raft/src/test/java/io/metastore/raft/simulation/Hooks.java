@@ -1,6 +1,11 @@
 package io.metastore.raft.simulation;
 
 import io.metastore.core.task.TaskScope;
+import io.metastore.raft.options.RemovedException;
+import io.metastore.raft.transport.PeerLink;
+import io.metastore.raft.transport.RequestKind;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -116,7 +121,12 @@ public final class Hooks {
     return task -> scheduler.forkAfter(machine, unit.toNanos(time), "delayed", task);
   }
 
-  /** {@link TaskScope#fork} and {@link TaskScope#forkPlatform} */
+  /** {@link TaskScope#forkPlatform} */
+  public static void forkPlatform(TaskScope scope, String name, TaskScope.Task body) {
+    fork(scope, name, body);
+  }
+
+  /** {@link TaskScope#fork} */
   public static void fork(TaskScope scope, String name, TaskScope.Task body) {
     Scheduler scheduler = Scheduler.current();
     scheduler.fork(
@@ -125,6 +135,10 @@ public final class Hooks {
         () -> {
           try {
             body.run();
+          } catch (RemovedException e) {
+            member().leave();
+          } catch (Violation e) {
+            scheduler.fail(e);
           } catch (Exception e) {
             scheduler.fail(new IllegalStateException("task " + name + " failed: " + e, e));
           }
@@ -134,5 +148,20 @@ public final class Hooks {
   /** {@link TaskScope#pause} */
   public static void pause(long nanos) {
     Scheduler.current().pause(nanos);
+  }
+
+  /** {@link System#currentTimeMillis()} */
+  public static long currentTimeMillis() {
+    return TimeUnit.NANOSECONDS.toMillis(Scheduler.current().now());
+  }
+
+  /** {@link PeerLink#ask} */
+  public static CompletableFuture<byte[]> ask(
+      PeerLink link, String address, RequestKind kind, byte[] body, Duration timeout) {
+    return orTimeout(member().ask(address, body), timeout.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  private static Member member() {
+    return Objects.requireNonNull(Scheduler.current().running().machine.member);
   }
 }

@@ -32,6 +32,8 @@ import java.util.function.Supplier;
  *   <li>watches miss nothing;
  *   <li>views are monotone;
  *   <li>all members are equal at the end;
+ *   <li>changes of members end, are durable, and concern one member at a time;
+ *   <li>a removed member stays while its vote counts;
  *   <li>nothing waits without a reason: without a fault, every request succeeds soon.
  * </ul>
  */

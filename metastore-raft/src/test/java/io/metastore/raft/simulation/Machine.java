@@ -1,5 +1,7 @@
 package io.metastore.raft.simulation;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Simulated process: tasks that stop together, and their clock. Belongs to the simulation's thread.
  */
@@ -7,6 +9,9 @@ final class Machine {
   final String name;
   // Monotonic clocks of two processes have nothing in common.
   final long clockOffset;
+  // Null on the machine of a client.
+  @Nullable Member member;
+
   boolean dead;
   long pausedUntil;
 

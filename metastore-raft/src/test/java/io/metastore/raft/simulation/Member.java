@@ -1,7 +1,5 @@
 package io.metastore.raft.simulation;
 
-import io.metastore.api.error.ErrorCode;
-import io.metastore.api.error.MetastoreException;
 import io.metastore.core.ReplicatedStore;
 import io.metastore.core.apply.ApplyListeners;
 import io.metastore.core.apply.PublishedStore;
@@ -16,18 +14,26 @@ import io.metastore.core.quota.Quota;
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.watch.WatchHub;
 import io.metastore.core.watch.WatchHubOptions;
+import io.metastore.raft.PeerServices;
 import io.metastore.raft.apply.ApplyLoop;
 import io.metastore.raft.apply.Flusher;
 import io.metastore.raft.log.NodeConsensus;
 import io.metastore.raft.log.Proposer;
 import io.metastore.raft.log.ReadBarrier;
+import io.metastore.raft.membership.Membership;
+import io.metastore.raft.peer.PeerClient;
 import io.metastore.raft.simulation.Step.Kind;
+import io.metastore.raft.snapshot.StoreSnapshots;
+import io.metastore.raft.transport.Greeting;
+import io.metastore.raft.transport.LocalPeer;
+import io.metastore.raft.transport.PeerLink;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 
 /**
  * Member that runs: the product's classes, composed as in a real one, on a simulated log and disk.
@@ -54,15 +60,20 @@ final class Member {
           Path.of("."),
           NodeMetrics.NONE);
 
+  /** Link that never connects, because its calls go to {@link Hooks#ask}. */
+  private static final PeerLink LINK =
+      new PeerLink("simulation", LocalPeer.unsecured(new Greeting(1, 1)), TIMEOUT);
+
   final Machine machine;
   final MemberLog log;
   final ReplicatedStore store;
   final PublishedStore views;
+  final Membership membership;
   private final Proposer proposer;
   private final ReadBarrier barrier;
   private final ApplyLoop applyLoop;
   private final WatchHub hub;
-  private final LeaseRenewer leases;
+  private final Function<byte[], CompletableFuture<byte[]>> service;
   private final Cluster cluster;
   private final int number;
   // True from the moment at which the member refuses calls, because it stops.
@@ -75,7 +86,6 @@ final class Member {
       Cluster cluster,
       int number,
       Machine machine,
-      SimulatedDisk disk,
       Invariants invariants,
       Program program,
       boolean checkpoints,
@@ -83,6 +93,7 @@ final class Member {
     this.cluster = cluster;
     this.number = number;
     this.machine = machine;
+    SimulatedDisk disk = cluster.disk(number);
     views = PublishedStore.open(disk);
     LeaseExpirer[] expirer = new LeaseExpirer[1];
     log =
@@ -111,6 +122,15 @@ final class Member {
             views,
             revision -> consensus.status().header(revision),
             WatchHubOptions.of(Duration.ofMinutes(10), 1 << 20));
+    PeerClient peers = new PeerClient(LINK, this::address);
+    membership =
+        new Membership(
+            Identities.options(number),
+            cluster.identities.identity(number),
+            new MemberConfiguration(cluster, number, log),
+            consensus,
+            views,
+            peers);
     StateMachine stateMachine =
         StateMachine.of(
             disk,
@@ -124,23 +144,32 @@ final class Member {
                   expirer[0].applied(changes);
                 },
                 changes -> {},
-                () -> {}));
+                membership::changed));
     Flusher flusher = new Flusher(disk, views);
     applyLoop = new ApplyLoop(stateMachine, flusher, NodeMetrics.NONE);
-    leases = new LeaseRenewer(consensus, expirer[0], LeasePeers.NONE, NodeMetrics.NONE);
+    service =
+        PeerServices.of(
+            new LeaseRenewer(consensus, expirer[0], LeasePeers.NONE, NodeMetrics.NONE),
+            membership,
+            new StoreSnapshots(disk, Path.of("."), StoreSnapshots.IDLE_MAX),
+            stateMachine);
     store =
-        newStore(
-            consensus,
-            hub,
-            new LeaseRenewer(consensus, expirer[0], new Leader(), NodeMetrics.NONE));
+        newStore(consensus, hub, new LeaseRenewer(consensus, expirer[0], peers, NodeMetrics.NONE));
+    start(program, expirer[0], flusher);
+  }
 
+  private void start(Program program, LeaseExpirer expirer, Flusher flusher) {
+    machine.member = this;
     TaskScope scope = TaskScope.open("member");
     applyLoop.start(scope);
     proposer.start(scope);
+    if (program.has(Kind.REPLACE)) {
+      membership.start(scope);
+    }
     if (program.has(Kind.WATCH) || program.has(Kind.LOCK)) {
       hub.start(scope);
     }
-    Hooks.fork(scope, "lease-expirer", expirer[0]::run);
+    Hooks.fork(scope, "lease-expirer", expirer::run);
     Hooks.fork(scope, "group-appender", log::appendLoop);
     Hooks.fork(scope, "updater", () -> log.updateLoop(applyLoop));
     if (program.has(Kind.CRASH) || program.has(Kind.STOP)) {
@@ -159,6 +188,7 @@ final class Member {
   /** Stops as a real member does: every call gets an answer. Runs on the member's machine. */
   void close() throws InterruptedException {
     hub.close();
+    membership.close();
     proposer.close();
     barrier.close();
     applyLoop.close();
@@ -182,24 +212,27 @@ final class Member {
             new ReplicatedStore.Settings(TTL_SECONDS, 1 << 20, 128, "3.6.0")));
   }
 
-  /** Renewals at the leader, as {@code PeerClient} and {@code PeerService} forward them. */
-  private final class Leader implements LeasePeers {
-    @Override
-    public CompletableFuture<Long> renew(long leader, long id, Duration timeout) {
-      return cluster
-          .network
-          .ask(number, machine, (int) leader - 1, target -> target.leases.renew(id, timeout))
-          .exceptionally(
-              failure -> {
-                throw refusal(failure);
-              });
-    }
+  /** Runs for election after its removal, and is rejected by the others. */
+  void standInVain() {
+    Hooks.pause(Cluster.ELECTION_NANOS);
+    log.loseLeader();
+    membership.rejected();
+  }
 
-    private static MetastoreException refusal(Throwable failure) {
-      Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-      return cause instanceof MetastoreException refused && refused.code() != ErrorCode.NOT_LEADER
-          ? refused
-          : MetastoreException.of(ErrorCode.LEADER_CHANGED);
-    }
+  /** Called when a task of this member finds that it was removed. */
+  void leave() {
+    cluster.leave(number);
+  }
+
+  private Optional<String> address(long id) {
+    return Optional.of(cluster.identities.number(id))
+        .filter(to -> to >= 0)
+        .map(Identities::address);
+  }
+
+  /** Sends an encoded question to another member. */
+  CompletableFuture<byte[]> ask(String address, byte[] question) {
+    return cluster.network.ask(
+        number, machine, Identities.number(address), target -> target.service.apply(question));
   }
 }

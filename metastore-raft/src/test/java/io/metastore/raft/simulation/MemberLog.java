@@ -5,10 +5,14 @@ import io.metastore.core.apply.EntryGroup;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.raft.apply.ApplyLoop;
 import io.metastore.raft.log.RaftLog;
+import io.metastore.raft.log.ReadIndex;
+import io.metastore.raft.log.ReadLeases;
 import io.metastore.raft.ratis.LogParts;
 import io.metastore.raft.simulation.Scheduler.Task;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +25,13 @@ final class MemberLog implements RaftLog {
   private final Machine machine;
   private final Runnable leadershipChanged;
   private final LogParts parts;
+  private final long id;
+
+  // With a wall clock that stands still, and so ends no lease.
+  private final ReadLeases leases = new ReadLeases(true, Hooks::nanoTime, () -> 0);
   private int leader = NOBODY;
   private long term;
+  private long termBegan;
   private @Nullable Reign reign;
   private long committed;
   private long delivered;
@@ -39,6 +48,8 @@ final class MemberLog implements RaftLog {
     this.member = member;
     this.machine = machine;
     this.leadershipChanged = leadershipChanged;
+    this.id = cluster.identities.id(member);
+    this.committed = applied;
     this.delivered = applied;
     this.parts = new LogParts(this::appendGroup, applied);
   }
@@ -54,7 +65,11 @@ final class MemberLog implements RaftLog {
 
   @Override
   public CompletableFuture<Void> readIndex() {
-    return atLeader(MemberLog::confirmedIndex).thenCompose(parts::await);
+    ReadLeases.Round round = leases.begin();
+    long known = term;
+    return atLeader(log -> log.confirmedIndex(member, known, round.wantsLease()))
+        .thenCompose(
+            answer -> parts.await(answer.index()).thenRun(() -> leases.end(round, known, answer)));
   }
 
   private <T> CompletableFuture<T> atLeader(Function<MemberLog, CompletableFuture<T>> request) {
@@ -83,14 +98,56 @@ final class MemberLog implements RaftLog {
 
   private CompletableFuture<Void> appendGroup(byte[] group) {
     Reign mine = reign;
-    return mine == null || !isReady(mine) ? refused("not the leader") : cluster.append(mine, group);
-  }
-
-  private CompletableFuture<Long> confirmedIndex() {
-    Reign mine = reign;
     return mine == null || !isReady(mine)
         ? refused("not the leader")
-        : cluster.confirm(mine, machine, committed);
+        : cluster.append(mine, new Reign.Entry(mine.term, group, List.of()));
+  }
+
+  private CompletableFuture<ReadIndex> confirmedIndex(int asker, long known, boolean wantsLease) {
+    Reign mine = reign;
+    if (mine == null || !isReady(mine)) {
+      return refused("not the leader");
+    }
+    long index = committed;
+    boolean leasable = wantsLease && known == mine.term;
+    return cluster
+        .replication
+        .confirm(mine, machine)
+        .thenApply(
+            leads ->
+                new ReadIndex(
+                    index, leasable && (asker == member || leases.grant(asker, known, index))));
+  }
+
+  /** Sends the log up to an index to a follower, and waits. Returns true if its copy counts. */
+  boolean send(Reign by, int follower, long index) {
+    leases.lead(by.term);
+    leases.see(by.term, index);
+    try {
+      Hooks.get(cluster.network.ask(member, machine, follower, to -> to.log.store(by, index)));
+      leases.awaitHolders(follower, by.term, index);
+      return true;
+    } catch (ExecutionException | InterruptedException e) {
+      return false;
+    }
+  }
+
+  private CompletableFuture<Void> store(Reign by, long index) {
+    leases.see(by.term, index);
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /** Returns the reign in which this member believes to lead; null if it follows. */
+  @Nullable Reign reign() {
+    return reign;
+  }
+
+  boolean isLeaderReady() {
+    return reign != null && isReady(reign);
+  }
+
+  long roleMillis() {
+    return (Scheduler.current().now() - termBegan) / 1_000_000;
   }
 
   private boolean isReady(Reign mine) {
@@ -115,6 +172,7 @@ final class MemberLog implements RaftLog {
       return;
     }
     term = next.term;
+    termBegan = Scheduler.current().now();
     leader = next.leader;
     Reign before = reign;
     reign = next.leader == member ? next : null;
@@ -154,10 +212,11 @@ final class MemberLog implements RaftLog {
         Scheduler.current().park();
       }
       long index = delivered + 1;
-      Reign.Entry entry = cluster.entry(index);
+      Reign.Entry entry = cluster.replication.entry(index);
       if (entry.isEmpty()) {
         parts.advance(index);
         delivered = index;
+        applied(entry);
         leadershipChanged.run();
       } else {
         deliver(applyLoop, index, entry);
@@ -177,14 +236,13 @@ final class MemberLog implements RaftLog {
     CompletableFuture<Void> done = applyLoop.commit(commit);
     parts.advance(index, done);
     delivered = index;
-    var unused =
-        done.thenRun(
-            () -> {
-              Reign mine = reign;
-              if (mine != null) {
-                mine.applied(entry);
-              }
-            });
+    var unused = done.thenRun(() -> applied(entry));
+  }
+
+  private void applied(Reign.Entry entry) {
+    if (reign != null) {
+      reign.applied(entry);
+    }
   }
 
   /** Runs the leader's task for entries that wait; see {@link LogParts#run}. */
@@ -193,8 +251,8 @@ final class MemberLog implements RaftLog {
   }
 
   @Override
-  public boolean isSoleVoter() {
-    return false;
+  public boolean isUpToDate() {
+    return leases.isHeld();
   }
 
   @Override
@@ -212,6 +270,7 @@ final class MemberLog implements RaftLog {
 
   @Override
   public ConsensusStatus status() {
-    return new ConsensusStatus(1, member + 1L, leader + 1L, term, committed, delivered, false);
+    long leaderId = leader == NOBODY ? 0 : cluster.identities.id(leader);
+    return new ConsensusStatus(1, id, leaderId, term, committed, delivered, false);
   }
 }

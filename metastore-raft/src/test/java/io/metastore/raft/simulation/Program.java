@@ -57,6 +57,11 @@ record Program(List<Step> steps) {
               random.nextInt(1 + requests / 2),
               locks ? random.nextInt(LOCK_MILLIS) : 0));
     }
+    int replacements = random.nextInt(8) == 0 ? 1 + random.nextInt(2) : 0;
+    for (int i = 0; i < replacements; i++) {
+      int member = random.nextInt(Cluster.SIZE);
+      steps.add(new Step(steps.size(), Kind.REPLACE, Step.OPERATOR, member, 0, random.nextInt(20)));
+    }
     return new Program(steps);
   }
 
@@ -74,7 +79,8 @@ record Program(List<Step> steps) {
     }
     return switch (lot % 8) {
       case 0, 1, 2 -> Kind.PUT;
-      case 3, 4 -> Kind.GET;
+      case 3 -> Kind.GET;
+      case 4 -> Kind.GETS;
       case 5 -> Kind.LOOK;
       case 6 -> Kind.DELETE;
       default -> Kind.SWAP;

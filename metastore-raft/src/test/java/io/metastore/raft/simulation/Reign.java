@@ -1,5 +1,6 @@
 package io.metastore.raft.simulation;
 
+import io.metastore.core.message.Member;
 import io.metastore.raft.log.RaftLog.RetryableException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -14,10 +15,14 @@ final class Reign {
     final long term;
     // Entries of the members; empty for an entry that the log makes for itself.
     final byte[] group;
+
+    // Members from this entry on; empty if they stay the same.
+    final List<Member> configuration;
     // Completes when the leader that appended the entry has applied it.
     final CompletableFuture<Void> reply = new CompletableFuture<>();
 
-    Entry(long term, byte[] group) {
+    Entry(long term, byte[] group, List<Member> configuration) {
+      this.configuration = configuration;
       this.term = term;
       this.group = group;
     }
@@ -28,7 +33,7 @@ final class Reign {
 
     /** Returns the entry in the log of a later leader, of which the sender hears nothing. */
     Entry inherited() {
-      return new Entry(term, group);
+      return new Entry(term, group, configuration);
     }
   }
 
@@ -38,8 +43,10 @@ final class Reign {
   final long startIndex;
   final Deque<Entry> uncommitted = new ArrayDeque<>();
   private final List<Entry> unanswered = new ArrayList<>();
-  long appended;
-  long committed;
+  long lastIndex;
+
+  // Index up to which each follower has confirmed the log.
+  final long[] stored = new long[Cluster.SIZE];
   // True when the leader cannot commit any more, because it was lost or has given up.
   boolean lost;
 
@@ -48,16 +55,24 @@ final class Reign {
     this.leader = leader;
     this.startIndex = committedBefore + inherited.size() + 1;
     inherited.forEach(entry -> uncommitted.add(entry.inherited()));
-    uncommitted.add(new Entry(term, new byte[0]));
-    appended = uncommitted.size();
+    uncommitted.add(new Entry(term, new byte[0], List.of()));
+    lastIndex = startIndex;
   }
 
-  CompletableFuture<Void> append(byte[] group) {
-    Entry entry = new Entry(term, group);
+  /** Returns the configuration that is not committed yet; empty if there is none. */
+  List<Member> nextConfiguration() {
+    for (Entry entry : uncommitted) {
+      if (!entry.configuration.isEmpty()) {
+        return entry.configuration;
+      }
+    }
+    return List.of();
+  }
+
+  void append(Entry entry) {
     uncommitted.add(entry);
     unanswered.add(entry);
-    appended++;
-    return entry.reply;
+    lastIndex++;
   }
 
   /** Called when the leader has applied an entry. */

@@ -37,36 +37,28 @@ final class Rewriting extends ClassVisitor {
           "java/util/concurrent/Semaphore", HERE + "SimulatedSemaphore",
           "java/util/concurrent/LinkedBlockingQueue", HERE + "SimulatedQueue");
 
-  /** Replaced calls, and the names of their hooks. */
-  private static final Map<String, String> CALLED =
-      Map.of(
+  /** Replaced calls. Each has a hook of the same name. */
+  private static final Set<String> CALLED =
+      Set.of(
           "java/lang/System.nanoTime",
-          "nanoTime",
+          "java/lang/System.currentTimeMillis",
+          "io/metastore/raft/transport/PeerLink.ask",
           FUTURE + ".get",
-          "get",
           FUTURE + ".join",
-          "join",
           FUTURE + ".orTimeout",
-          "orTimeout",
           FUTURE + ".completeOnTimeout",
-          "completeOnTimeout",
           FUTURE + ".delayedExecutor",
-          "delayedExecutor",
           SCOPE + ".fork",
-          "fork",
           SCOPE + ".forkPlatform",
-          "fork",
-          SCOPE + ".pause",
-          "pause");
+          SCOPE + ".pause");
 
-  /** Calls that would leave the simulation. */
+  /** Calls that would leave the simulation, unless they are given an executor. */
   private static final Set<String> FORBIDDEN =
       Set.of(
           "java/lang/Thread.start",
           "java/lang/Thread.sleep",
           "java/lang/Thread.join",
           "java/lang/Object.wait",
-          "java/lang/System.currentTimeMillis",
           "java/util/concurrent/locks/LockSupport.park",
           "java/util/concurrent/locks/LockSupport.parkNanos",
           FUTURE + ".runAsync");
@@ -207,12 +199,11 @@ final class Rewriting extends ClassVisitor {
         hook("point", "()V");
       }
       String call = owner + "." + method;
-      String hook = CALLED.get(call);
-      if (hook != null) {
-        hook(hook, hookType(opcode == Opcodes.INVOKESTATIC, owner, type));
+      if (CALLED.contains(call)) {
+        hook(method, hookType(opcode == Opcodes.INVOKESTATIC, owner, type));
         return;
       }
-      if (FORBIDDEN.contains(call)) {
+      if (FORBIDDEN.contains(call) && !type.contains("Executor;")) {
         super.visitLdcInsn(call);
         hook("notSimulated", "(Ljava/lang/String;)V");
       }
@@ -257,11 +248,10 @@ final class Rewriting extends ClassVisitor {
 
     /** Returns what a method reference refers to in the simulation. */
     private Handle reference(Handle handle) {
-      String hook = CALLED.get(handle.getOwner() + "." + handle.getName());
-      if (hook != null) {
+      if (CALLED.contains(handle.getOwner() + "." + handle.getName())) {
         boolean isStatic = handle.getTag() == Opcodes.H_INVOKESTATIC;
         String type = hookType(isStatic, handle.getOwner(), handle.getDesc());
-        return new Handle(Opcodes.H_INVOKESTATIC, HOOKS, hook, type, false);
+        return new Handle(Opcodes.H_INVOKESTATIC, HOOKS, handle.getName(), type, false);
       }
       String created = CREATED.get(handle.getOwner());
       return created != null && handle.getTag() == Opcodes.H_NEWINVOKESPECIAL

@@ -1,5 +1,6 @@
 package io.metastore.raft.simulation;
 
+import io.metastore.core.member.MemberTable;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
@@ -188,6 +189,9 @@ public final class Simulation implements LongFunction<String> {
     for (int number : clients) {
       if (number == Step.NATURE) {
         fork(new Machine("nature", 0), this::causeFaults);
+      } else if (number == Step.OPERATOR) {
+        Operator operator = new Operator(new Machine("operator", 0), cluster, random);
+        fork(operator.machine(), () -> operator.run(program.of(number)));
       } else {
         Client client = new Client("client " + number, cluster, invariants, random);
         fork(client.machine(), () -> client.run(program.of(number)));
@@ -203,6 +207,8 @@ public final class Simulation implements LongFunction<String> {
       last.get(random.nextInt(Cluster.SIZE), "k" + key);
     }
     await("leases end", () -> !program.has(Kind.LOCK) || hasNoLease());
+    await(
+        "the configuration follows the table", () -> !program.has(Kind.REPLACE) || isConfigured());
     await("members catch up", this::isEverythingApplied);
     await("watches catch up", invariants::areWatchesUpToDate);
     requireAcknowledged(Objects.requireNonNull(cluster.member(0)));
@@ -271,10 +277,22 @@ public final class Simulation implements LongFunction<String> {
     }
   }
 
+  /** Returns true if all members have announced themselves, and have their roles in the log. */
+  private boolean isConfigured() {
+    try (PublishedView view = Objects.requireNonNull(cluster.member(0)).views.acquire()) {
+      var table = MemberTable.list(view.view());
+      var configuration = cluster.replication.configuration();
+      return table.size() == configuration.size()
+          && table.stream().allMatch(member -> member.getClientURLsCount() > 0)
+          && MemberConfiguration.unmatched(table, configuration).findAny().isEmpty();
+    }
+  }
+
   private boolean isEverythingApplied() {
     for (int i = 0; i < Cluster.SIZE; i++) {
       Member member = cluster.member(i);
-      if (member == null || member.views.state().appliedIndex() < cluster.lastEffect()) {
+      if (member == null
+          || member.views.state().appliedIndex() < cluster.replication.lastEffect()) {
         return false;
       }
     }

@@ -54,11 +54,27 @@ class SimulationTest {
     assertTrue(found.contains("acknowledged writes are durable"), found);
   }
 
+  @Test
+  void aReadLeaseThatOutlastsAWriteIsFound() {
+    String found =
+        find(new Planted("io.metastore.raft.log.ReadLeases", "ReadLeases$Position.isAfter", false));
+    assertTrue(found.contains("reads are linearizable"), found);
+  }
+
+  @Test
+  void aRemovedMemberThatLeavesTooEarlyIsFound() {
+    String found =
+        find(new Planted("io.metastore.raft.membership.OwnMembership", "Attendance.leave", null));
+    assertTrue(found.contains("a removed member stays while its vote counts"), found);
+  }
+
   /** Returns the report on the first schedule on which a planted fault is found. */
   private static String find(Planted fault) {
+    boolean ofMembers = fault.type().contains(".membership.");
     LongFunction<String> simulation = new SimulatedClasses(fault).simulation();
     for (long seed = 1; seed <= PLANTED_MAX; seed++) {
-      String found = simulation.apply(seed);
+      boolean suits = Program.of(seed).has(Step.Kind.REPLACE) == ofMembers;
+      String found = suits ? simulation.apply(seed) : "";
       if (!found.isEmpty()) {
         return found;
       }

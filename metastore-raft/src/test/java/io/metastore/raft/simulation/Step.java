@@ -13,6 +13,9 @@ record Step(int number, Kind kind, int client, int member, int key, int pauseMil
   /** Client that causes the faults. */
   static final int NATURE = -1;
 
+  /** Client that changes the members. */
+  static final int OPERATOR = -2;
+
   /** What happens. */
   enum Kind {
     PUT,
@@ -21,6 +24,8 @@ record Step(int number, Kind kind, int client, int member, int key, int pauseMil
     /** A put with a value that fills a log entry. */
     LARGE_PUT,
     GET,
+    /** Reads one after the other, for which a member takes read leases. */
+    GETS,
     /** A serializable read, which may be old. */
     LOOK,
     DELETE,
@@ -37,7 +42,9 @@ record Step(int number, Kind kind, int client, int member, int key, int pauseMil
     STOP,
     ISOLATE,
     PAUSE,
-    ELECT
+    ELECT,
+    /** Removes a member, and adds an empty one as a voter, or as a learner that is promoted. */
+    REPLACE
   }
 
   private boolean isFault() {

@@ -35,7 +35,7 @@ final class MalformedPeerInputTest {
 
   /** Greeting of a member, as {@link FrameSocket} writes it. */
   private static final byte[] GREETING =
-      ByteBuffer.allocate(20).putInt(0x4d535001).putLong(7).putLong(2).array();
+      ByteBuffer.allocate(20).putInt(0x4d535002).putLong(7).putLong(2).array();
 
   /** Returns a greeting and frames. In half of the inputs, some bytes are changed. */
   private static byte[] input(Random random) {

@@ -1,8 +1,8 @@
 package io.metastore.app;
 
-import io.metastore.app.config.LogFormat;
-import io.metastore.app.config.LogLevel;
 import io.metastore.app.config.ServerConfig;
+import io.metastore.app.config.value.LogFormat;
+import io.metastore.app.config.value.LogLevel;
 import io.metastore.app.logging.Logging;
 import io.metastore.app.server.Server;
 import java.util.List;

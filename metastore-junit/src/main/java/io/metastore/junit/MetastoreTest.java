@@ -36,7 +36,7 @@ public @interface MetastoreTest {
   String storage() default "memory";
 
   /**
-   * Whether all connections use TLS. Members and clients then need certificates, which {@link
+   * True if all connections use TLS. Members and clients then need certificates, which {@link
    * TestStore#certificates()} returns.
    */
   boolean tls() default false;

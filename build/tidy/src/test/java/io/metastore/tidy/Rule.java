@@ -34,6 +34,7 @@ record Rule(
     Function<JavaSource, List<String>> check) {
   static final int FILE_LINES_MAX = 400;
   static final int METHOD_LINES_MAX = 70;
+  static final int PARAMETERS_MAX = 7;
 
   /** Packages whose code every member runs on the same entries with the same result. */
   static final Set<String> APPLY_PACKAGES =
@@ -83,6 +84,16 @@ record Rule(
               "a method that is seen at once can be checked at once: give its parts names",
               source -> true,
               Rule::longMethods),
+          new Rule(
+              "constructorsAreShort",
+              "a long list of arguments hides their order: put those that belong together in a record",
+              source -> true,
+              Rule::longConstructors),
+          new Rule(
+              "commentsSayWhatAThingIs",
+              "a comment that begins with a question word is a riddle: begin with a noun or a verb",
+              source -> true,
+              Rule::questionWords),
           new Rule(
               "nothingIsSynchronized",
               "on Java 21 a virtual thread that blocks in it holds its carrier: use ReentrantLock",
@@ -245,6 +256,40 @@ record Rule(
       }
     }.scan(source.unit(), null);
     return found;
+  }
+
+  /** Constructors with too many parameters, and records with too many components. */
+  private static List<String> longConstructors(JavaSource source) {
+    List<String> found = new ArrayList<>();
+    new TreeScanner<Void, Void>() {
+      @Override
+      public Void visitClass(ClassTree type, Void unused) {
+        long components = 0;
+        long parameters = 0;
+        for (Tree member : type.getMembers()) {
+          if (member instanceof MethodTree method && method.getName().contentEquals("<init>")) {
+            parameters = Math.max(parameters, method.getParameters().size());
+          } else if (type.getKind() == Tree.Kind.RECORD
+              && member instanceof VariableTree field
+              && !field.getModifiers().getFlags().contains(Modifier.STATIC)) {
+            components++;
+          }
+        }
+        if (Math.max(components, parameters) > PARAMETERS_MAX) {
+          found.add(source.firstLine(type) + ": " + type.getSimpleName());
+        }
+        return super.visitClass(type, null);
+      }
+    }.scan(source.unit(), null);
+    return found;
+  }
+
+  private static List<String> questionWords(JavaSource source) {
+    return Pattern.compile("/[*][*][\\s*]*(What|How|Who|Whom|Whose|Which|Whether|Where) ")
+        .matcher(source.text())
+        .results()
+        .map(word -> source.text().substring(0, word.end()).lines().count() + ": " + word.group(1))
+        .toList();
   }
 
   private static List<String> synchronizedCode(JavaSource source) {

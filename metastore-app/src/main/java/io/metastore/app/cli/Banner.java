@@ -1,7 +1,7 @@
 package io.metastore.app.cli;
 
-import io.metastore.app.config.LogFormat;
 import io.metastore.app.config.ServerConfig;
+import io.metastore.app.config.value.LogFormat;
 import io.metastore.app.version.Versions;
 import java.io.PrintStream;
 import java.net.URI;

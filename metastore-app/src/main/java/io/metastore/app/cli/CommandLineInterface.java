@@ -2,10 +2,10 @@ package io.metastore.app.cli;
 
 import io.metastore.app.config.ConfigException;
 import io.metastore.app.config.EtcdFlags;
-import io.metastore.app.config.Names;
-import io.metastore.app.config.Nearest;
-import io.metastore.app.config.Setting;
 import io.metastore.app.config.Settings;
+import io.metastore.app.config.value.Names;
+import io.metastore.app.config.value.Nearest;
+import io.metastore.app.config.value.Setting;
 import io.metastore.app.version.Versions;
 import io.metastore.bench.BenchCommand;
 import io.metastore.core.backup.BackupException;

@@ -1,6 +1,6 @@
 package io.metastore.app.cli;
 
-import io.metastore.app.config.Setting;
+import io.metastore.app.config.value.Setting;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

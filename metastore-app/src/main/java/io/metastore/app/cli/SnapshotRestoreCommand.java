@@ -2,8 +2,8 @@ package io.metastore.app.cli;
 
 import io.metastore.app.config.ConfigException;
 import io.metastore.app.config.ServerConfig;
-import io.metastore.app.config.Setting;
 import io.metastore.app.config.Settings;
+import io.metastore.app.config.value.Setting;
 import io.metastore.app.plugin.StorageEngines;
 import io.metastore.app.snapshot.SnapshotFile;
 import io.metastore.core.archive.RestorePoint;

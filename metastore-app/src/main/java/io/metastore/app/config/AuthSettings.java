@@ -1,10 +1,12 @@
 package io.metastore.app.config;
 
-import static io.metastore.app.config.Setting.Group.AUTH;
+import static io.metastore.app.config.value.Setting.Group.AUTH;
 
 import io.metastore.app.auth.TokenKey;
-import io.metastore.app.config.Setting.Parser;
-import io.metastore.app.config.Setting.Refusal;
+import io.metastore.app.config.value.Parsers;
+import io.metastore.app.config.value.Setting;
+import io.metastore.app.config.value.Setting.Parser;
+import io.metastore.app.config.value.Setting.Refusal;
 import io.metastore.core.tls.SignatureKeys;
 import io.metastore.core.tls.TlsException;
 import java.nio.file.Path;

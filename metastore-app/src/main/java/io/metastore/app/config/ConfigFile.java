@@ -1,5 +1,7 @@
 package io.metastore.app.config;
 
+import io.metastore.app.config.value.Nearest;
+import io.metastore.app.config.value.Setting;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

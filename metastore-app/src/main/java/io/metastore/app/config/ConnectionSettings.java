@@ -1,7 +1,9 @@
 package io.metastore.app.config;
 
-import static io.metastore.app.config.Setting.Group.LIMITS;
+import static io.metastore.app.config.value.Setting.Group.LIMITS;
 
+import io.metastore.app.config.value.Parsers;
+import io.metastore.app.config.value.Setting;
 import java.time.Duration;
 import java.util.List;
 

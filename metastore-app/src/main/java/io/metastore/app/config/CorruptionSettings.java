@@ -1,7 +1,9 @@
 package io.metastore.app.config;
 
-import static io.metastore.app.config.Setting.Group.STORAGE;
+import static io.metastore.app.config.value.Setting.Group.STORAGE;
 
+import io.metastore.app.config.value.Parsers;
+import io.metastore.app.config.value.Setting;
 import io.metastore.raft.options.DivergenceOptions;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,9 @@
 package io.metastore.app.config;
 
-import static io.metastore.app.config.Setting.Group.CLUSTER;
+import static io.metastore.app.config.value.Setting.Group.CLUSTER;
 
+import io.metastore.app.config.value.Parsers;
+import io.metastore.app.config.value.Setting;
 import java.util.List;
 
 /** Settings for finding the members of a new cluster in DNS. */

@@ -1,6 +1,6 @@
 package io.metastore.app.config;
 
-import io.metastore.app.config.Setting.Refusal;
+import io.metastore.app.config.value.Setting.Refusal;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;

@@ -1,5 +1,6 @@
 package io.metastore.app.config;
 
+import io.metastore.app.config.value.Names;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

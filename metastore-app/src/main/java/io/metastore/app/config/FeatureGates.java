@@ -1,8 +1,10 @@
 package io.metastore.app.config;
 
-import static io.metastore.app.config.Setting.Group.CLUSTER;
+import static io.metastore.app.config.value.Setting.Group.CLUSTER;
 
-import io.metastore.app.config.Setting.Refusal;
+import io.metastore.app.config.value.Parsers;
+import io.metastore.app.config.value.Setting;
+import io.metastore.app.config.value.Setting.Refusal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

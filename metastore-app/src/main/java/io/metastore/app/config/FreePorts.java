@@ -1,5 +1,6 @@
 package io.metastore.app.config;
 
+import io.metastore.app.config.value.Urls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

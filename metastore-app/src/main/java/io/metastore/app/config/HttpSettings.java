@@ -1,7 +1,10 @@
 package io.metastore.app.config;
 
-import static io.metastore.app.config.Setting.Group.HTTP;
+import static io.metastore.app.config.value.Setting.Group.HTTP;
 
+import io.metastore.app.config.value.Parsers;
+import io.metastore.app.config.value.Setting;
+import io.metastore.app.config.value.UrlParser;
 import java.net.URI;
 import java.util.Arrays;
 import java.util.List;

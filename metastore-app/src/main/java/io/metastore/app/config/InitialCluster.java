@@ -1,5 +1,6 @@
 package io.metastore.app.config;
 
+import io.metastore.app.config.value.Setting;
 import io.metastore.raft.Node;
 import java.net.URI;
 import java.nio.file.Path;

@@ -1,5 +1,7 @@
 package io.metastore.app.config;
 
+import io.metastore.app.config.value.Setting;
+import io.metastore.app.config.value.Urls;
 import java.net.URI;
 import java.util.List;
 import java.util.Locale;

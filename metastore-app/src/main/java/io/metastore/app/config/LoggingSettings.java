@@ -1,7 +1,11 @@
 package io.metastore.app.config;
 
-import static io.metastore.app.config.Setting.Group.LOGGING;
+import static io.metastore.app.config.value.Setting.Group.LOGGING;
 
+import io.metastore.app.config.value.LogFormat;
+import io.metastore.app.config.value.LogLevel;
+import io.metastore.app.config.value.Parsers;
+import io.metastore.app.config.value.Setting;
 import java.util.List;
 
 /** Settings of the log of the process. */

@@ -1,7 +1,10 @@
 package io.metastore.app.config;
 
-import static io.metastore.app.config.Setting.Group.BACKUPS;
+import static io.metastore.app.config.value.Setting.Group.BACKUPS;
 
+import io.metastore.app.config.value.CompactionRetention;
+import io.metastore.app.config.value.Parsers;
+import io.metastore.app.config.value.Setting;
 import io.metastore.raft.options.ArchiveOptions;
 import io.metastore.raft.options.MaintenanceOptions;
 import java.nio.file.Path;

@@ -1,7 +1,11 @@
 package io.metastore.app.config;
 
-import static io.metastore.app.config.Setting.Group.STORAGE;
+import static io.metastore.app.config.value.Setting.Group.CLUSTER;
+import static io.metastore.app.config.value.Setting.Group.STORAGE;
 
+import io.metastore.app.config.value.Parsers;
+import io.metastore.app.config.value.Setting;
+import io.metastore.raft.options.RaftLogOptions;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -26,7 +30,17 @@ final class RaftLogSettings {
           "Acknowledge writes before they are on the disk. For tests only: a crash of the machine"
               + " loses data.");
 
-  static final List<Setting<?>> ALL = List.of(WAL_DIR, UNSAFE_NO_FSYNC);
+  static final Setting<Boolean> READ_LEASES =
+      new Setting<>(
+          "read-leases",
+          CLUSTER,
+          Setting.BOOLEAN,
+          Boolean.toString(RaftLogOptions.DEFAULT.readLeases()),
+          Parsers.bool(),
+          "Let a member answer linearizable reads for up to 20 ms without asking the others. Turn it off"
+              + " where a machine can be frozen together with its clocks.");
+
+  static final List<Setting<?>> ALL = List.of(WAL_DIR, UNSAFE_NO_FSYNC, READ_LEASES);
 
   /** Warning about a log that is not synced, for the start of the server. */
   static final String UNSAFE =

@@ -1,6 +1,9 @@
 package io.metastore.app.config;
 
-import io.metastore.app.config.Setting.Refusal;
+import io.metastore.app.config.value.Names;
+import io.metastore.app.config.value.Nearest;
+import io.metastore.app.config.value.Setting;
+import io.metastore.app.config.value.Setting.Refusal;
 import io.metastore.raft.options.SystemText;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,5 +1,10 @@
 package io.metastore.app.config;
 
+import io.metastore.app.config.value.ClusterState;
+import io.metastore.app.config.value.LogFormat;
+import io.metastore.app.config.value.LogLevel;
+import io.metastore.app.config.value.MetricsDetail;
+import io.metastore.app.config.value.Setting;
 import io.metastore.raft.options.ClusterOptions;
 import io.metastore.raft.options.MaintenanceOptions;
 import io.metastore.raft.options.RaftLogOptions;
@@ -73,20 +78,26 @@ public record ServerConfig(
    * @param requestTimeout longest time of a request
    * @param auth authentication of clients
    * @param connections limits of each client's connection
-   * @param security TLS of the ports for clients and metrics
+   * @param tls TLS of all ports
    * @param http HTTP/1.1 for clients
-   * @param peers TLS between members
    * @param metrics what {@code /metrics} shows
    */
   public record ServiceSettings(
       Duration requestTimeout,
       AuthOptions auth,
       ConnectionLimits connections,
-      ClientSecurity security,
+      Tls tls,
       HttpOptions http,
-      PeerSecurity peers,
       MetricsDetail metrics,
       LogSettings log) {}
+
+  /**
+   * TLS of a server.
+   *
+   * @param clients TLS of the ports for clients and metrics
+   * @param peers TLS between members
+   */
+  public record Tls(ClientSecurity clients, PeerSecurity peers) {}
 
   /**
    * Log of the process.
@@ -187,7 +198,8 @@ public record ServerConfig(
         found.present(RaftLogSettings.WAL_DIR)
             ? Optional.of(Resolution.absolute(found.get(RaftLogSettings.WAL_DIR)))
             : Optional.empty(),
-        !found.get(RaftLogSettings.UNSAFE_NO_FSYNC));
+        !found.get(RaftLogSettings.UNSAFE_NO_FSYNC),
+        found.get(RaftLogSettings.READ_LEASES));
   }
 
   private static TuningOptions tuning(Resolution found, Duration election) throws ConfigException {
@@ -215,9 +227,8 @@ public record ServerConfig(
             : REQUEST_TIMEOUT_BASE.plus(election).plus(election),
         AuthSettings.options(found),
         ConnectionSettings.limits(found),
-        security,
+        new Tls(security, peers),
         http,
-        peers,
         found.get(Settings.METRICS),
         new LogSettings(
             found.get(LoggingSettings.LOG_LEVEL),

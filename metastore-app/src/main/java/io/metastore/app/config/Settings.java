@@ -1,11 +1,18 @@
 package io.metastore.app.config;
 
-import static io.metastore.app.config.Setting.Group.CLUSTER;
-import static io.metastore.app.config.Setting.Group.FILE;
-import static io.metastore.app.config.Setting.Group.LIMITS;
-import static io.metastore.app.config.Setting.Group.MEMBER;
-import static io.metastore.app.config.Setting.Group.STORAGE;
+import static io.metastore.app.config.value.Setting.Group.CLUSTER;
+import static io.metastore.app.config.value.Setting.Group.FILE;
+import static io.metastore.app.config.value.Setting.Group.LIMITS;
+import static io.metastore.app.config.value.Setting.Group.MEMBER;
+import static io.metastore.app.config.value.Setting.Group.STORAGE;
 
+import io.metastore.app.config.value.ClusterState;
+import io.metastore.app.config.value.CompactionMode;
+import io.metastore.app.config.value.MetricsDetail;
+import io.metastore.app.config.value.Names;
+import io.metastore.app.config.value.Parsers;
+import io.metastore.app.config.value.Setting;
+import io.metastore.app.config.value.UrlParser;
 import io.metastore.raft.options.TuningOptions;
 import java.net.URI;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.metastore.app.config;
 
+import io.metastore.app.config.value.SnapshotSchedule;
 import java.nio.file.Path;
 
 /**

@@ -1,7 +1,10 @@
 package io.metastore.app.config;
 
-import static io.metastore.app.config.Setting.Group.BACKUPS;
+import static io.metastore.app.config.value.Setting.Group.BACKUPS;
 
+import io.metastore.app.config.value.Parsers;
+import io.metastore.app.config.value.Setting;
+import io.metastore.app.config.value.SnapshotSchedule;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

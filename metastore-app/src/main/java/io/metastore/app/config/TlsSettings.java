@@ -1,7 +1,10 @@
 package io.metastore.app.config;
 
-import static io.metastore.app.config.Setting.Group.TLS;
+import static io.metastore.app.config.value.Setting.Group.TLS;
 
+import io.metastore.app.config.value.Parsers;
+import io.metastore.app.config.value.Setting;
+import io.metastore.app.config.value.TlsParsers;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;

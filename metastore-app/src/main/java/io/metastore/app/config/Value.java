@@ -1,5 +1,7 @@
 package io.metastore.app.config;
 
+import io.metastore.app.config.value.Setting;
+
 /**
  * Value of a setting before it is parsed, with its origin.
  *

@@ -3,8 +3,8 @@ package io.metastore.app.logging;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.core.spi.ContextAwareBase;
-import io.metastore.app.config.LogFormat;
-import io.metastore.app.config.LogLevel;
+import io.metastore.app.config.value.LogFormat;
+import io.metastore.app.config.value.LogLevel;
 
 /**
  * Logback's configuration until {@link Logging#start} is called: warnings, to standard error. A

@@ -36,13 +36,13 @@ record Comparison(RemoteCluster source, RemoteCluster copy, long revision) {
   Result run() throws IOException, InterruptedException {
     CRC32C hash = new CRC32C();
     long keys = 0;
-    ByteString from = Keys.FIRST;
+    ByteString from = AllKeys.FIRST;
     long limit = KEYS_FIRST;
     while (true) {
       RangeRequest page =
           RangeRequest.newBuilder()
               .setKey(from)
-              .setRangeEnd(Keys.FIRST)
+              .setRangeEnd(AllKeys.FIRST)
               .setRevision(revision)
               .setLimit(limit)
               .build();
@@ -56,7 +56,7 @@ record Comparison(RemoteCluster source, RemoteCluster copy, long revision) {
       if (!theirs.getMore()) {
         return new Result(keys, (int) hash.getValue(), "");
       }
-      from = theirs.getKvs(theirs.getKvsCount() - 1).getKey().concat(Keys.FIRST);
+      from = theirs.getKvs(theirs.getKvsCount() - 1).getKey().concat(AllKeys.FIRST);
       long bytes = Math.max(1, theirs.getSerializedSize());
       limit = Math.clamp(limit * PAGE_BYTES / bytes, 1, KEYS_MAX);
     }

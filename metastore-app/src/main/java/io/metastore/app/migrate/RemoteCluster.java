@@ -231,7 +231,7 @@ final class RemoteCluster implements AutoCloseable {
 
   private static RangeRequest oneKey(long revision) {
     return RangeRequest.newBuilder()
-        .setKey(Keys.FIRST)
+        .setKey(AllKeys.FIRST)
         .setRevision(revision)
         .setCountOnly(true)
         .build();

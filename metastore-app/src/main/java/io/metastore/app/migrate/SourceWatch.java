@@ -54,8 +54,8 @@ final class SourceWatch implements AutoCloseable {
         WatchRequest.newBuilder()
             .setCreateRequest(
                 WatchCreateRequest.newBuilder()
-                    .setKey(Keys.FIRST)
-                    .setRangeEnd(Keys.FIRST)
+                    .setKey(AllKeys.FIRST)
+                    .setRangeEnd(AllKeys.FIRST)
                     .setStartRevision(revision)
                     .setFragment(true))
             .build());

@@ -1,6 +1,6 @@
 package io.metastore.app.port;
 
-import io.metastore.app.config.Urls;
+import io.metastore.app.config.value.Urls;
 import io.metastore.raft.options.StartException;
 import java.io.IOException;
 import java.net.InetAddress;

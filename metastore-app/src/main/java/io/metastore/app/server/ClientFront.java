@@ -40,12 +40,12 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Front end of a node: its client port, and its port for health and metrics if there is one. The
@@ -94,7 +94,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
   }
 
   /**
-   * Where a front end records what it does.
+   * Receivers of the measurements of a front end.
    *
    * @param registry registry for the metrics of the node and of calls
    * @param process counts health checks
@@ -102,32 +102,29 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
    */
   record Monitoring(PrometheusRegistry registry, ProcessGauges process, boolean callTimes) {}
 
-  private final ClientPort port;
-  private final HttpPort metrics;
+  /** Open ports, and their TLS if they have any. */
+  private record Ports(ClientPort clients, HttpPort metrics, Optional<PortSecurity> security) {}
+
+  private final Ports ports;
   private final EtcdServices services;
   private final AtomicBoolean serving;
   private final Duration drain;
   private final ExecutorService scraping;
   private final Passwords passwords;
-  private final @Nullable PortSecurity security;
 
   private ClientFront(
-      ClientPort port,
-      HttpPort metrics,
+      Ports ports,
       EtcdServices services,
       AtomicBoolean serving,
       Duration drain,
       ExecutorService scraping,
-      Passwords passwords,
-      @Nullable PortSecurity security) {
-    this.port = port;
-    this.metrics = metrics;
+      Passwords passwords) {
+    this.ports = ports;
     this.services = services;
     this.serving = serving;
     this.drain = drain;
     this.scraping = scraping;
     this.passwords = passwords;
-    this.security = security;
   }
 
   /**
@@ -188,14 +185,12 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
                 limits.connections(),
                 DescriptorShares.ofProcess().clients());
         return new ClientFront(
-            port,
-            metrics,
+            new Ports(port, metrics, addresses.clients().security()),
             services,
             serving,
             limits.drain(),
             scraping,
-            passwords,
-            addresses.clients().security().orElse(null));
+            passwords);
       } catch (StartException | RuntimeException e) {
         metrics.close(Duration.ZERO);
         throw e;
@@ -246,7 +241,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
 
   /** Returns the hosts and ports of the client port, without Unix sockets. */
   List<InetSocketAddress> addresses() {
-    return port.addresses();
+    return ports.clients().addresses();
   }
 
   /**
@@ -257,20 +252,18 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
   public void drain() {
     serving.set(false);
     services.stopServing();
-    port.drain(drain);
+    ports.clients().drain(drain);
   }
 
   /** Closes the ports. */
   @Override
   public void close() {
     try {
-      port.close();
+      ports.clients().close();
       services.close();
     } finally {
-      metrics.close(METRICS_DRAIN);
-      if (security != null) {
-        security.close();
-      }
+      ports.metrics().close(METRICS_DRAIN);
+      ports.security().ifPresent(PortSecurity::close);
       passwords.close();
       scraping.shutdownNow();
     }

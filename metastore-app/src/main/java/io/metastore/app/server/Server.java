@@ -1,8 +1,8 @@
 package io.metastore.app.server;
 
 import io.metastore.api.storage.StorageEngineProvider;
-import io.metastore.app.config.MetricsDetail;
 import io.metastore.app.config.ServerConfig;
+import io.metastore.app.config.value.MetricsDetail;
 import io.metastore.app.metrics.BackupMetrics;
 import io.metastore.app.metrics.CertificateGauge;
 import io.metastore.app.metrics.ProcessGauges;

@@ -3,7 +3,7 @@ package io.metastore.app.server;
 import io.metastore.app.config.ClientSecurity;
 import io.metastore.app.config.PeerSecurity;
 import io.metastore.app.config.ServerConfig;
-import io.metastore.app.config.Urls;
+import io.metastore.app.config.value.Urls;
 import io.metastore.app.metrics.CertificateGauge;
 import io.metastore.app.port.PortSecurity;
 import io.metastore.core.tls.AutoCertificate;
@@ -36,7 +36,7 @@ final class ServerCertificates {
    */
   static Optional<PortSecurity> open(ServerConfig config, CertificateGauge gauge)
       throws StartException {
-    ClientSecurity security = config.service().security();
+    ClientSecurity security = config.service().tls().clients();
     List<URI> secured =
         Stream.of(
                 config.member().clientUrls(),
@@ -68,7 +68,7 @@ final class ServerCertificates {
    * @throws StartException if a certificate cannot be written
    */
   static Optional<TlsOptions> ofPeers(ServerConfig config) throws StartException {
-    PeerSecurity security = config.service().peers();
+    PeerSecurity security = config.service().tls().peers();
     if (security.port().options().isEmpty()) {
       return Optional.empty();
     }

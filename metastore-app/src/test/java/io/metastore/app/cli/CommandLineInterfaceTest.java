@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.app.config.Setting;
 import io.metastore.app.config.Settings;
+import io.metastore.app.config.value.Setting;
 import io.metastore.app.version.Versions;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.app.config.value.Urls;
 import io.metastore.core.tls.KeyFiles;
 import io.metastore.core.tls.ProtocolOptions;
 import io.metastore.core.tls.TlsOptions;
@@ -42,7 +43,7 @@ final class ClientSecurityTest {
   }
 
   private static TlsOptions tls(String... flags) throws ConfigException {
-    return config(flags).service().security().tls().orElseThrow();
+    return config(flags).service().tls().clients().tls().orElseThrow();
   }
 
   @Test
@@ -55,7 +56,7 @@ final class ClientSecurityTest {
   @Test
   void trustedAuthorityDemandsCertificatesOfClients() throws Exception {
     ServerConfig config = config(SECURE, "cert-file=/c", "key-file=/k", "trusted-ca-file=/ca");
-    ClientSecurity security = config.service().security();
+    ClientSecurity security = config.service().tls().clients();
     assertEquals(Verified.BOTH, security.tls().orElseThrow().trust().verified());
     assertEquals(false, security.identifiesUsers());
   }
@@ -76,7 +77,7 @@ final class ClientSecurityTest {
               allowed-hostname:
               auto-tls: false
             """);
-    ClientSecurity security = config("config-file=" + file).service().security();
+    ClientSecurity security = config("config-file=" + file).service().tls().clients();
     assertEquals(
         new TrustOptions(
             Verified.BOTH,
@@ -107,10 +108,19 @@ final class ClientSecurityTest {
   void serverMakesItsCertificateWhereEtcdDoes() throws Exception {
     ServerConfig config =
         config(SECURE, "auto-tls=true", "data-dir=/d", "self-signed-cert-validity=2");
-    assertEquals(Optional.of(Duration.ofDays(730)), config.service().security().autoValidity());
+    assertEquals(
+        Optional.of(Duration.ofDays(730)), config.service().tls().clients().autoValidity());
     assertEquals(
         Path.of("/d/fixtures/client/cert.pem"),
-        config.service().security().tls().orElseThrow().identity().orElseThrow().certificate());
+        config
+            .service()
+            .tls()
+            .clients()
+            .tls()
+            .orElseThrow()
+            .identity()
+            .orElseThrow()
+            .certificate());
   }
 
   @ParameterizedTest

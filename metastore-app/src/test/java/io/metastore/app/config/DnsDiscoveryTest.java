@@ -3,7 +3,7 @@ package io.metastore.app.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.metastore.app.config.Setting.Refusal;
+import io.metastore.app.config.value.Setting.Refusal;
 import io.metastore.testkit.TestThread;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;

@@ -27,7 +27,7 @@ final class PeerSecurityTest {
       int equals = flag.indexOf('=');
       given.put(flag.substring(0, equals), List.of(flag.substring(equals + 1)));
     }
-    return ServerConfig.of(given, Map.of()).service().peers();
+    return ServerConfig.of(given, Map.of()).service().tls().peers();
   }
 
   @Test

@@ -99,6 +99,7 @@ final class SampleFileTest {
               skip-client-san-verification: true
             """)
             .service()
+            .tls()
             .peers();
     assertEquals(
         security(
@@ -119,6 +120,6 @@ final class SampleFileTest {
       String[] parts = flag.substring(2).split("=", 2);
       given.put(parts[0], List.of(parts[1]));
     }
-    return ServerConfig.of(given, Map.of()).service().peers();
+    return ServerConfig.of(given, Map.of()).service().tls().peers();
   }
 }

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.app.config.value.LogLevel;
+import io.metastore.app.config.value.SnapshotSchedule;
 import io.metastore.raft.options.ArchiveOptions;
 import io.metastore.raft.options.ClusterOptions;
 import io.metastore.raft.options.DivergenceOptions;
@@ -435,7 +437,8 @@ final class ServerConfigTest {
   void unsafeLogIsWarnedOf() throws Exception {
     assertEquals(RaftLogOptions.DEFAULT, config(Map.of()).engine().log());
     ServerConfig config = config(Map.of("ETCD_UNSAFE_NO_FSYNC", "true"), "wal-dir=/w");
-    assertEquals(new RaftLogOptions(Optional.of(Path.of("/w")), false), config.engine().log());
+    assertEquals(
+        new RaftLogOptions(Optional.of(Path.of("/w")), false, true), config.engine().log());
     assertEquals(
         List.of("ETCD_UNSAFE_NO_FSYNC=true: " + RaftLogSettings.UNSAFE),
         config.remarks().warnings());

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.metastore.app.TestServer;
 import io.metastore.app.config.ConnectionLimits;
-import io.metastore.app.config.LogFormat;
-import io.metastore.app.config.LogLevel;
+import io.metastore.app.config.value.LogFormat;
+import io.metastore.app.config.value.LogLevel;
 import io.metastore.app.logging.Logging;
 import io.metastore.core.tls.AutoCertificate;
 import io.metastore.core.tls.KeyFiles;

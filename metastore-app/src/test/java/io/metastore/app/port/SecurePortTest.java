@@ -72,7 +72,7 @@ final class SecurePortTest {
   void start() throws Exception {
     config = config(folder);
     server = TestServer.start(config);
-    KeyFiles own = config.service().security().tls().orElseThrow().identity().orElseThrow();
+    KeyFiles own = config.service().tls().clients().tls().orElseThrow().identity().orElseThrow();
     client =
         TlsCredentials.open(
             "test",

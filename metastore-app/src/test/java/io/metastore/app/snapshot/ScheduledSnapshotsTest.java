@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.metastore.app.FakeStore;
 import io.metastore.app.config.SnapshotOptions;
-import io.metastore.app.config.SnapshotSchedule;
+import io.metastore.app.config.value.SnapshotSchedule;
 import io.metastore.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package io.metastore.app.config;
+package io.metastore.app.config.value;
 
 /** Unit of {@code --auto-compaction-retention}. */
 public enum CompactionMode {

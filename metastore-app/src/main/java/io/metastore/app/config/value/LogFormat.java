@@ -1,4 +1,4 @@
-package io.metastore.app.config;
+package io.metastore.app.config.value;
 
 /** Format of a log line. */
 public enum LogFormat {

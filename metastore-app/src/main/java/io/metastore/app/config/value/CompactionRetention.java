@@ -1,6 +1,6 @@
-package io.metastore.app.config;
+package io.metastore.app.config.value;
 
-import io.metastore.app.config.Setting.Refusal;
+import io.metastore.app.config.value.Setting.Refusal;
 import java.time.Duration;
 
 /**
@@ -14,14 +14,14 @@ import java.time.Duration;
  * @param period time for which history is kept, or zero
  * @param revisions number of revisions that are kept, or zero
  */
-record CompactionRetention(Duration period, long revisions) {
+public record CompactionRetention(Duration period, long revisions) {
   /** Shortest period. There are ten checks per period, which would otherwise be a busy loop. */
   private static final Duration PERIOD_MIN = Duration.ofMillis(1);
 
   /** Longest period whose nanoseconds fit into 64 bits, as in Go. */
   private static final long HOURS_MAX = 2_562_047;
 
-  static CompactionRetention parse(CompactionMode mode, String text) throws Refusal {
+  public static CompactionRetention parse(CompactionMode mode, String text) throws Refusal {
     return switch (mode) {
       case REVISION -> new CompactionRetention(Duration.ZERO, whole(text, Long.MAX_VALUE));
       case PERIODIC -> new CompactionRetention(period(text), 0);

@@ -1,4 +1,4 @@
-package io.metastore.app.config;
+package io.metastore.app.config.value;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -40,7 +40,7 @@ public sealed interface SnapshotSchedule {
   }
 
   /** Returns a parser of an interval, such as {@code 6h}, or of times of the day. */
-  static Setting.Parser<SnapshotSchedule> parser() {
+  public static Setting.Parser<SnapshotSchedule> parser() {
     return text -> {
       if (!text.contains(":")) {
         return new Every(Parsers.duration(Duration.ofSeconds(1)).parse(text));

@@ -1,7 +1,7 @@
-package io.metastore.app.config;
+package io.metastore.app.config.value;
 
-import io.metastore.app.config.Setting.Parser;
-import io.metastore.app.config.Setting.Refusal;
+import io.metastore.app.config.value.Setting.Parser;
+import io.metastore.app.config.value.Setting.Refusal;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.StringJoiner;
 
 /** Parsers of the values of settings. */
-final class Parsers {
+public final class Parsers {
   private Parsers() {}
 
   /** Returns a parser of text that must not be empty. */
-  static Parser<String> text() {
+  public static Parser<String> text() {
     return text -> {
       if (text.isBlank()) {
         throw new Refusal("must not be empty");
@@ -26,7 +26,7 @@ final class Parsers {
   }
 
   /** Returns a parser of a member's name, which must not contain the separators of member lists. */
-  static Parser<String> memberName() {
+  public static Parser<String> memberName() {
     return text -> {
       if (text.isBlank() || text.chars().anyMatch(c -> c == ',' || c == '=' || c <= ' ')) {
         throw new Refusal("must be a name without spaces, commas and equals signs");
@@ -36,7 +36,7 @@ final class Parsers {
   }
 
   /** Returns a parser of a path. */
-  static Parser<Path> path() {
+  public static Parser<Path> path() {
     return text -> {
       try {
         if (!text.isBlank()) {
@@ -50,7 +50,7 @@ final class Parsers {
   }
 
   /** Returns a parser of a boolean. */
-  static Parser<Boolean> bool() {
+  public static Parser<Boolean> bool() {
     return text ->
         switch (text.strip()) {
           // The values that Go accepts.
@@ -61,19 +61,19 @@ final class Parsers {
   }
 
   /** Returns a parser of a whole number within bounds. */
-  static Parser<Integer> number(int min, int max) {
+  public static Parser<Integer> number(int min, int max) {
     return text -> Math.toIntExact(whole(text, min, max, ""));
   }
 
   /**
    * Returns a parser of an unsigned 32-bit number. Larger numbers than an {@code int} are capped.
    */
-  static Parser<Integer> unsigned() {
+  public static Parser<Integer> unsigned() {
     return text -> (int) Math.min(Integer.MAX_VALUE, whole(text, 1, 0xFFFF_FFFFL, ""));
   }
 
   /** Returns a parser of a number of bytes, which may be negative. */
-  static Parser<Long> bytes() {
+  public static Parser<Long> bytes() {
     return text -> {
       try {
         return Long.parseLong(text.strip());
@@ -84,12 +84,12 @@ final class Parsers {
   }
 
   /** Returns a parser of a number of milliseconds within bounds. */
-  static Parser<Duration> millis(long min, long max) {
+  public static Parser<Duration> millis(long min, long max) {
     return text -> Duration.ofMillis(whole(text, min, max, " of milliseconds"));
   }
 
   /** Returns a parser of a duration in Go's format, such as {@code 1h30m}, with a minimum. */
-  static Parser<Duration> duration(Duration min) {
+  public static Parser<Duration> duration(Duration min) {
     return text -> {
       Duration found = GoDuration.parse(text.strip());
       if (found.compareTo(min) < 0) {
@@ -112,7 +112,7 @@ final class Parsers {
   }
 
   /** Returns a parser of an enum constant in lower case. */
-  static <E extends Enum<E>> Parser<E> oneOf(Class<E> type) {
+  public static <E extends Enum<E>> Parser<E> oneOf(Class<E> type) {
     return text -> {
       StringJoiner allowed = new StringJoiner(", ");
       for (E constant : type.getEnumConstants()) {
@@ -127,7 +127,7 @@ final class Parsers {
   }
 
   /** Returns a parser of a log level. etcd's levels above error are for its own end. */
-  static Parser<LogLevel> logLevel() {
+  public static Parser<LogLevel> logLevel() {
     return text ->
         switch (text) {
           case "dpanic", "panic", "fatal" -> LogLevel.ERROR;
@@ -136,7 +136,7 @@ final class Parsers {
   }
 
   /** Returns a parser of the outputs of the log. */
-  static Parser<List<String>> logOutputs() {
+  public static Parser<List<String>> logOutputs() {
     return text -> {
       List<String> outputs = new ArrayList<>();
       for (String part : text.split(",", -1)) {
@@ -153,7 +153,7 @@ final class Parsers {
   }
 
   /** Returns a parser of {@code key=value,key=value}, which may be empty. */
-  static Parser<Map<String, String>> pairs() {
+  public static Parser<Map<String, String>> pairs() {
     return text -> {
       Map<String, String> pairs = new LinkedHashMap<>();
       for (String part : text.isBlank() ? new String[0] : text.split(",", -1)) {

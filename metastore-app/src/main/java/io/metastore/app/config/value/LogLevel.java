@@ -1,4 +1,4 @@
-package io.metastore.app.config;
+package io.metastore.app.config.value;
 
 /** Minimum severity of the messages that are logged. */
 public enum LogLevel {

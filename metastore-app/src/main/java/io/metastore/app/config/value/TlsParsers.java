@@ -1,7 +1,7 @@
-package io.metastore.app.config;
+package io.metastore.app.config.value;
 
-import io.metastore.app.config.Setting.Parser;
-import io.metastore.app.config.Setting.Refusal;
+import io.metastore.app.config.value.Setting.Parser;
+import io.metastore.app.config.value.Setting.Refusal;
 import io.metastore.core.tls.ProtocolOptions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Parsers of the settings for TLS. An empty value means that the setting is not set. */
-final class TlsParsers {
-  static final String TLS_1_2 = "TLS1.2";
-  static final String TLS_1_3 = "TLS1.3";
+public final class TlsParsers {
+  public static final String TLS_1_2 = "TLS1.2";
+  public static final String TLS_1_3 = "TLS1.3";
 
   private static final int YEARS_MAX = 100;
 
@@ -23,11 +23,11 @@ final class TlsParsers {
 
   private TlsParsers() {}
 
-  static Parser<Optional<Path>> file() {
+  public static Parser<Optional<Path>> file() {
     return text -> text.isBlank() ? Optional.empty() : Optional.of(Parsers.path().parse(text));
   }
 
-  static Parser<List<String>> names() {
+  public static Parser<List<String>> names() {
     return text ->
         Arrays.stream(text.split(",", -1))
             .map(String::strip)
@@ -35,11 +35,11 @@ final class TlsParsers {
             .toList();
   }
 
-  static Parser<Duration> years() {
+  public static Parser<Duration> years() {
     return text -> Duration.ofDays(365L * Parsers.number(1, YEARS_MAX).parse(text));
   }
 
-  static Parser<String> version() {
+  public static Parser<String> version() {
     return text -> {
       if (text.isEmpty() || text.equals(TLS_1_2) || text.equals(TLS_1_3)) {
         return text;
@@ -48,7 +48,7 @@ final class TlsParsers {
     };
   }
 
-  static Parser<List<String>> cipherSuites() {
+  public static Parser<List<String>> cipherSuites() {
     return text -> {
       List<String> suites = new ArrayList<>();
       for (String name : names().parse(text)) {

@@ -1,4 +1,4 @@
-package io.metastore.app.config;
+package io.metastore.app.config.value;
 
 /** Level of detail of {@code /metrics}. */
 public enum MetricsDetail {

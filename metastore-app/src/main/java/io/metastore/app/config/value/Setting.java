@@ -1,4 +1,4 @@
-package io.metastore.app.config;
+package io.metastore.app.config.value;
 
 /**
  * Setting of a server. Its name is the same everywhere: {@code --data-dir} on the command line,
@@ -24,7 +24,7 @@ public record Setting<T>(
     String help) {
 
   /** Label of settings that are {@code true} or {@code false}. */
-  static final String BOOLEAN = "true|false";
+  public static final String BOOLEAN = "true|false";
 
   /** Headings of the help page, in its order. */
   public enum Group {
@@ -75,13 +75,14 @@ public record Setting<T>(
     }
 
     /** Returns the reason, which says what is allowed. */
-    String reason() {
+    public String reason() {
       return reason;
     }
   }
 
   /** Creates a setting that is not repeatable: the last value counts. */
-  Setting(String name, Group group, String label, String fallback, Parser<T> parser, String help) {
+  public Setting(
+      String name, Group group, String label, String fallback, Parser<T> parser, String help) {
     this(name, group, label, fallback, false, parser, help);
   }
 

@@ -1,4 +1,4 @@
-package io.metastore.app.config;
+package io.metastore.app.config.value;
 
 import java.util.Locale;
 
@@ -8,7 +8,7 @@ public final class Names {
 
   private Names() {}
 
-  static String of(Enum<?> constant) {
+  public static String of(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
@@ -23,7 +23,7 @@ public final class Names {
   }
 
   /** Returns the name of the environment variable without {@code METASTORE_} or {@code ETCD_}. */
-  static String upper(String name) {
+  public static String upper(String name) {
     return name.replace('-', '_').toUpperCase(Locale.ROOT);
   }
 }

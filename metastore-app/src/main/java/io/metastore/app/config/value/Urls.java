@@ -1,4 +1,4 @@
-package io.metastore.app.config;
+package io.metastore.app.config.value;
 
 import java.net.URI;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.metastore.app.config;
+package io.metastore.app.config.value;
 
 /**
  * Choice between making a new cluster and joining a running one, for a member with an empty data

@@ -1,4 +1,4 @@
-package io.metastore.app.config;
+package io.metastore.app.config.value;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

@@ -1,4 +1,4 @@
-package io.metastore.app.config;
+package io.metastore.app.config.value;
 
 import java.util.Collection;
 import java.util.Comparator;

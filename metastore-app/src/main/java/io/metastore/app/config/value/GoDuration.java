@@ -1,6 +1,6 @@
-package io.metastore.app.config;
+package io.metastore.app.config.value;
 
-import io.metastore.app.config.Setting.Refusal;
+import io.metastore.app.config.value.Setting.Refusal;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;

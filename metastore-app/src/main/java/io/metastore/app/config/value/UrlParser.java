@@ -1,7 +1,7 @@
-package io.metastore.app.config;
+package io.metastore.app.config.value;
 
-import io.metastore.app.config.Setting.Parser;
-import io.metastore.app.config.Setting.Refusal;
+import io.metastore.app.config.value.Setting.Parser;
+import io.metastore.app.config.value.Setting.Refusal;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
@@ -16,23 +16,23 @@ import java.util.stream.Collectors;
  * @param schemes schemes that are allowed
  * @param portMin smallest port: 0 if it may be any free port
  */
-record UrlParser(List<String> schemes, int portMin) implements Parser<List<URI>> {
+public record UrlParser(List<String> schemes, int portMin) implements Parser<List<URI>> {
   private static final String EXAMPLE = "http://127.0.0.1:2379";
   private static final int PORT_MAX = 65_535;
   private static final List<String> CLIENT_SCHEMES = List.of("http", "https", "unix", "unixs");
   private static final List<String> PEER_SCHEMES = List.of("http", "https");
 
   /** Parser of URLs on which clients are served. */
-  static final UrlParser CLIENT_LISTEN = new UrlParser(CLIENT_SCHEMES, 0);
+  public static final UrlParser CLIENT_LISTEN = new UrlParser(CLIENT_SCHEMES, 0);
 
   /** Parser of URLs that clients connect to. */
-  static final UrlParser CLIENT_ADVERTISE = new UrlParser(CLIENT_SCHEMES, 0);
+  public static final UrlParser CLIENT_ADVERTISE = new UrlParser(CLIENT_SCHEMES, 0);
 
   /** Parser of URLs on which other members are served. */
-  static final UrlParser PEER_LISTEN = new UrlParser(PEER_SCHEMES, 0);
+  public static final UrlParser PEER_LISTEN = new UrlParser(PEER_SCHEMES, 0);
 
   /** Parser of URLs that other members connect to. */
-  static final UrlParser PEER_ADVERTISE = new UrlParser(PEER_SCHEMES, 0);
+  public static final UrlParser PEER_ADVERTISE = new UrlParser(PEER_SCHEMES, 0);
 
   private static final UrlParser MEMBER = new UrlParser(PEER_SCHEMES, 1);
 
@@ -78,7 +78,7 @@ record UrlParser(List<String> schemes, int portMin) implements Parser<List<URI>>
   }
 
   /** Returns a parser of {@code name=url,name=url}. A name with several URLs is repeated. */
-  static Parser<Map<String, List<URI>>> members() {
+  public static Parser<Map<String, List<URI>>> members() {
     return text -> {
       Map<String, List<URI>> members = new LinkedHashMap<>();
       for (String part : text.split(",", -1)) {

@@ -48,7 +48,7 @@ choose_members() { # what
     put-follower) AT=$((leads % MEMBERS + 1)) ;;
     put-failover)
       AT=$(members | grep -vx "$leads")
-      kill -KILL -- "-${groups[$leads]}"
+      kill_member "$leads"
       until healthy $((leads % MEMBERS + 1)); do sleep 0.05; done
       ;;
     *) AT='' ;;

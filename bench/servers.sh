@@ -128,19 +128,28 @@ leader() {
   exit 1
 }
 
+# Waits until a member answers.
+await_member() { # name member
+  local end=$((SECONDS + START_SECONDS_MAX))
+  until healthy "$2"; do
+    if [ $SECONDS -ge $end ] || ! alive "$2"; then
+      say "server $1 does not answer on port $(client_port "$2"), see $WORK/server-$1-m$2.log"
+      exit 1
+    fi
+    sleep 0.01
+  done
+}
+
+kill_member() { # member
+  kill -KILL -- "-${groups[$1]}"
+  while alive "$1"; do sleep 0.05; done
+}
+
 # Starts a server on the data it has and waits until every member answers.
 start() { # name
-  local m end=$((SECONDS + START_SECONDS_MAX))
+  local m
   for m in $(members); do launch "$1" "$m"; done
-  for m in $(members); do
-    until healthy "$m"; do
-      if [ $SECONDS -ge $end ] || ! alive "$m"; then
-        say "server $1 does not answer on port $(client_port "$m"), see $WORK/server-$1-m$m.log"
-        exit 1
-      fi
-      sleep 0.01
-    done
-  done
+  for m in $(members); do await_member "$1" "$m"; done
 }
 
 # The same on an empty data directory.

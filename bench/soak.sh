@@ -6,23 +6,23 @@
 #
 # After each round of load the history is compacted up to the end of the round before. In turn, in every fifth
 # round, a member is killed and started again, or removed and added with an empty disk. The load then goes to
-# the others.
+# the others. The first member runs from the start to the end, or no leak could grow.
 #
 # It needs curl. Settings from the environment, besides those of bench/servers.sh:
 #   SERVER   (rocksdb)
-#   ROUNDS   (120)
+#   MINUTES  (120)
 #   SECONDS_EACH  length of a round (60)
-#   RATE     puts per second; there are as many transactions (100)
+#   RATE     puts per second; as many transactions and gets, a tenth as many watched puts and renewals (100)
 #   KEYS     different keys (20000)
 #   MEMBERS  (3)
 #
-# ROUNDS=10 SECONDS_EACH=15 tries it. The samples stay in WORK/results/samples: round, series, member, value.
+# MINUTES=3 SECONDS_EACH=15 tries it. The samples stay in WORK/results/samples: round, series, member, value.
 set -euo pipefail
 MEMBERS=${MEMBERS:-3}
 # shellcheck source=bench/servers.sh
 . "$(dirname "$0")/servers.sh"
 SERVER=${SERVER:-rocksdb}
-ROUNDS=${ROUNDS:-120}
+MINUTES=${MINUTES:-120}
 SECONDS_EACH=${SECONDS_EACH:-60}
 RATE=${RATE:-100}
 KEYS=${KEYS:-20000}
@@ -32,20 +32,8 @@ faults=$results/faults
 command=SERVER_$SERVER
 plain=${!command}
 
-# The first member that answers, for requests that any member can take.
-any() {
-  local m
-  for m in $(members); do
-    if healthy "$m"; then
-      echo "$m"
-      return
-    fi
-  done
-  return 1
-}
-
 post() { # path json
-  curl -sf --max-time 30 -d "$2" "$(endpoints "$(any)")/v3/$1"
+  curl -sf --max-time 120 --retry 5 -d "$2" "$(endpoints 1)/v3/$1"
 }
 
 revision() {
@@ -56,38 +44,22 @@ member_id() { # member
   post cluster/member/list '{}' | tr '{' '\n' | sed -n "s/.*\"ID\":\"\([0-9]*\)\",\"name\":\"m$1\".*/\1/p"
 }
 
-end_member() { # member
-  kill -KILL -- "-${groups[$1]}"
-  while alive "$1"; do sleep 0.05; done
-}
-
-await_member() { # member
-  local end=$((SECONDS + START_SECONDS_MAX))
-  until healthy "$1"; do
-    if [ $SECONDS -ge $end ] || ! alive "$1"; then
-      say "m$1 does not answer, see $WORK/server-$SERVER-m$1.log"
-      exit 1
-    fi
-    sleep 0.1
-  done
-}
-
 restart() { # member
-  end_member "$1"
+  kill_member "$1"
   sleep 3
   launch "$SERVER" "$1"
-  await_member "$1"
+  await_member "$SERVER" "$1"
 }
 
 replace() { # member
   post cluster/member/remove "{\"ID\":\"$(member_id "$1")\"}" >/dev/null
-  end_member "$1"
+  kill_member "$1"
   rm -rf "$WORK/data-$SERVER/m$1"
   post cluster/member/add "{\"peerURLs\":[\"$(peer_url "$1")\"]}" >/dev/null
   printf -v "$command" '%s' "$plain --initial-cluster-state existing"
   launch "$SERVER" "$1"
   printf -v "$command" '%s' "$plain"
-  await_member "$1"
+  await_member "$SERVER" "$1"
 }
 
 sample_members() { # round
@@ -98,29 +70,38 @@ sample_members() { # round
       /^(jvm_memory_used_bytes{area="heap"}|go_memstats_heap_inuse_bytes) / { print at, "heap", m, $2 / 1e6 }
       /^process_open_fds / { print at, "files", m, $2 }
       /^(jvm_threads_current|go_threads) / { print at, "threads", m, $2 }'
-    du -sk "$WORK/data-$SERVER/m$m" 2>/dev/null | awk -v at="$1" -v m="$m" '{ print at, "disk", m, $1 / 1e3 }'
+    # Files disappear while they are counted, which is no failure.
+    { du -sk "$WORK/data-$SERVER/m$m" 2>/dev/null || true; } |
+      awk -v at="$1" -v m="$m" '{ print at, "disk", m, $1 / 1e3 }'
   done >>"$samples"
 }
 
 # One round of load, into the series p99 and failed.
 load() { # round
-  local kind running=()
-  for kind in put txn; do
+  local options kind failed=0 running=() kinds=()
+  for options in {put,txn,range}" --clients 8 --rate $RATE --key-space $KEYS" \
+    "watch --watchers 20 --put-rate $((RATE / 10 + 1))" "lease-keepalive --leases 100 --rate $((RATE / 10 + 1))"; do
+    kind=${options%% *}
+    kinds+=("$kind")
     rm -f "$results/$kind.json"
-    bench_in_background "$results/$kind.log" "$kind" --clients 8 --conns 6 --rate "$RATE" --duration "$((SECONDS_EACH - 5))s" \
-      --warmup 0s --key-space "$KEYS" --give-up 60s --json "$results/$kind.json"
+    # shellcheck disable=SC2086  # the options are meant to be split into words
+    bench_in_background "$results/$kind.log" $options --conns 6 --duration "$((SECONDS_EACH - 5))s" \
+      --warmup 0s --give-up 60s --json "$results/$kind.json"
     running+=($!)
   done
-  # Requests may fail when a leader is lost, which is a figure here.
+  # Requests may fail when a leader is lost, which is a figure here. A load without a result counts as one.
   wait "${running[@]}" || true
+  for kind in "${kinds[@]}"; do
+    failed=$((failed + $(value "$results/$kind.json" failed || echo 1) + 0))
+  done
   {
     echo "$1 p99 0 $(value "$results/put.json" p99)"
-    echo "$1 failed 0 $(($(value "$results/put.json" failed) + $(value "$results/txn.json" failed)))"
+    echo "$1 failed 0 $failed"
   } >>"$samples"
 }
 
 draw() {
-  awk -v faults="$(cat "$faults")" -v rounds="$ROUNDS" -v members="$MEMBERS" -v minutes="$((ROUNDS * SECONDS_EACH / 60))" '
+  awk -v faults="$(cat "$faults")" -v rounds="$((round - 1))" -v members="$MEMBERS" -v minutes="$(((SECONDS - began) / 60))" '
     { sum[$2, $3, $1] = $4; if ($4 > max[$2]) max[$2] = $4 }
     function chart(series, title, member, at, x, y, line, top) {
       top = max[series] > 0 ? max[series] : 1
@@ -167,23 +148,29 @@ draw() {
 
 say "results go to $results"
 start_empty "$SERVER"
+fill "$KEYS" 256
 : >"$faults"
 before=$(revision)
-for ((round = 1; round <= ROUNDS; round++)); do
+began=$SECONDS
+for ((round = 1; SECONDS - began < 60 * MINUTES; round++)); do
   fault=''
   AT=$(members)
   if ((round % 5 == 0)); then
-    member=$((round / 5 % MEMBERS + 1))
+    member=$((round / 10 % (MEMBERS - 1) + 2))
     AT=$(members | grep -vx "$member")
     if ((round % 10 == 0)); then fault=replace; else fault=restart; fi
     echo "$round $fault m$member" >>"$faults"
   fi
   load "$round" &
   loading=$!
-  if [ -n "$fault" ]; then "$fault" "$member"; fi
+  if [ -n "$fault" ]; then
+    sleep $((SECONDS_EACH / 4))
+    "$fault" "$member"
+  fi
   wait "$loading"
   now=$(revision)
-  post kv/compaction "{\"revision\":\"$before\",\"physical\":true}" >/dev/null
+  post kv/compaction "{\"revision\":\"$before\",\"physical\":true}" >/dev/null ||
+    say "round $round: the compaction was not acknowledged"
   before=$now
   sample_members "$round"
 done

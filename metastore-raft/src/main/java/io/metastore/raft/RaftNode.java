@@ -118,7 +118,8 @@ final class RaftNode implements Node, TestHooks {
             parts.views.state(),
             parts.flusher::flushed,
             listener,
-            parts.log::committed),
+            parts.log::committed,
+            () -> parts.log.status().committedIndex()),
         parts.log::append,
         listener::answer);
     try {

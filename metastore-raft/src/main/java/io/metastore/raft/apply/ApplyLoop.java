@@ -127,9 +127,16 @@ public final class ApplyLoop implements AutoCloseable {
    *     applied. The entry is in the log then, and is applied after the next start
    */
   public CompletableFuture<Void> commit(Commit commit) throws InterruptedException {
-    if (commit.bytes() <= DIRECT_BYTES_MAX && applyNow(commit)) {
-      return commit.applyDone();
-    }
+    return commit.bytes() <= DIRECT_BYTES_MAX && applyNow(commit)
+        ? commit.applyDone()
+        : queue(commit);
+  }
+
+  /**
+   * Hands over a commit that others follow at once, so that they share a batch. See {@link
+   * #commit}.
+   */
+  public CompletableFuture<Void> queue(Commit commit) throws InterruptedException {
     behind.incrementAndGet();
     if (!stream.put(new Committed(commit))) {
       failStopped(commit.applyDone());

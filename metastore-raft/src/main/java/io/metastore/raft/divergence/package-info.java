@@ -4,7 +4,8 @@
  *
  * <p>Each member asks the voters for their digests of the last writes ({@code
  * io.metastore.core.digest}) and compares them with its own. It decides about itself alone: its
- * store is wrong if more than half of the voters agree on other digests.
+ * store is wrong if more than half of the voters agree on other digests. The same rule holds for
+ * hashes of the tables without history, and of all keys.
  */
 @NullMarked
 package io.metastore.raft.divergence;

@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -48,6 +49,7 @@ public final class RatisStateMachine extends BaseStateMachine {
   private final Supplier<StoreState> flushed;
   private final LogListener listener;
   private final Runnable committed;
+  private final LongSupplier committedIndex;
   private final AppliedIndex applied;
   // True if a snapshot could not be installed; the node stops. Written by Ratis' updater thread.
   private volatile boolean ended;
@@ -58,17 +60,20 @@ public final class RatisStateMachine extends BaseStateMachine {
    * @param applied present state of the engine
    * @param flushed returns the durable state of the engine
    * @param committed called for each commit, before it is applied
+   * @param committedIndex returns the index up to which the log is committed
    */
   public RatisStateMachine(
       ApplyLoop applyLoop,
       StoreState applied,
       Supplier<StoreState> flushed,
       LogListener listener,
-      Runnable committed) {
+      Runnable committed,
+      LongSupplier committedIndex) {
     this.applyLoop = applyLoop;
     this.flushed = flushed;
     this.listener = listener;
     this.committed = committed;
+    this.committedIndex = committedIndex;
     this.applied = new AppliedIndex(applied.appliedIndex());
     position(applied).ifPresent(this::setLastAppliedTermIndex);
   }
@@ -96,7 +101,10 @@ public final class RatisStateMachine extends BaseStateMachine {
     listener.committed(entry.getIndex());
     committed.run();
     try {
-      CompletableFuture<Void> done = applyLoop.commit(commit);
+      CompletableFuture<Void> done =
+          entry.getIndex() < committedIndex.getAsLong()
+              ? applyLoop.queue(commit)
+              : applyLoop.commit(commit);
       applied.advance(entry.getIndex(), done);
       updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
       // A closing node does not apply its last commits. That is no failure of the entry, which

@@ -159,6 +159,17 @@ final class ApplyLoopTest {
   }
 
   @Test
+  void smallCommitsThatFollowEachOtherShareABatch() throws Exception {
+    CompletableFuture<Void> first = loop.queue(small(1));
+    TestThreads.await("the engine is asked", () -> commits.hasQueuedThreads());
+    CompletableFuture<Void> all =
+        CompletableFuture.allOf(first, loop.queue(small(2)), loop.commit(small(3)));
+    commits.release(2);
+    all.get();
+    assertEquals(3, machine.state().appliedIndex());
+  }
+
+  @Test
   void aSmallCommitDoesNotOvertakeALargeOne() throws Exception {
     CompletableFuture<Void> first = loop.commit(large(1));
     TestThreads.await("the engine is asked", () -> commits.hasQueuedThreads());

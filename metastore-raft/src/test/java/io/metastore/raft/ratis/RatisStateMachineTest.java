@@ -90,7 +90,8 @@ class RatisStateMachineTest {
               store.state(),
               flusher::flushed,
               new NoSnapshot(),
-              () -> {});
+              () -> {},
+              () -> 0);
       adapter.getLifeCycle().startAndTransition(() -> {});
       adapter.applied().await(0).get();
       adapter.pause();

@@ -233,7 +233,8 @@ final class MemberLog implements RaftLog {
             entry.term,
             EntryGroup.split(ByteBuffer.wrap(entry.group)),
             new CompletableFuture<>());
-    CompletableFuture<Void> done = applyLoop.commit(commit);
+    CompletableFuture<Void> done =
+        index < committed ? applyLoop.queue(commit) : applyLoop.commit(commit);
     parts.advance(index, done);
     delivered = index;
     var unused = done.thenRun(() -> applied(entry));

@@ -434,6 +434,12 @@ final class ServerConfigTest {
   }
 
   @Test
+  void readLeasesAreOnUnlessTurnedOff() throws Exception {
+    assertTrue(config(Map.of()).engine().log().readLeases());
+    assertFalse(config(Map.of(), "read-leases=false").engine().log().readLeases());
+  }
+
+  @Test
   void unsafeLogIsWarnedOf() throws Exception {
     assertEquals(RaftLogOptions.DEFAULT, config(Map.of()).engine().log());
     ServerConfig config = config(Map.of("ETCD_UNSAFE_NO_FSYNC", "true"), "wal-dir=/w");

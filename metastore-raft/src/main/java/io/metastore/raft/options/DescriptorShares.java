@@ -12,26 +12,27 @@ import java.util.regex.Pattern;
  * clients may use only a part of the descriptors.
  *
  * <pre>
- *   limit 1024 = 176 for the process, its log and its peers
- *              + 212 for the storage engine
- *              + 212 for a second engine while a snapshot of the leader's store is installed
- *              + 424 for connections of clients
+ *   limit 1024 = 160 for the process, its log and its peers
+ *              + 216 for the storage engine
+ *              + 216 for a second engine while a snapshot of the leader's store is installed
+ *              + 432 for connections of clients
  * </pre>
  *
  * @param limit maximum number of file descriptors of the process
  */
 public record DescriptorShares(long limit) {
-  /** Smallest limit with which a member starts. It leaves 40 connections for clients. */
+  /** Smallest limit with which a member starts. It leaves 48 connections for clients. */
   static final int LIMIT_MIN = 256;
 
-  /** Maximum number of connections from peers. Each peer opens up to six. */
-  public static final int PEERS = 40;
+  /** Maximum number of connections from peers. The leader opens up to six, others up to four. */
+  public static final int PEERS = 36;
 
   /**
-   * Descriptors for everything else. An idle member has about 90, half of them for the files of the
-   * program, and opens as many connections to peers as peers open to it.
+   * Descriptors for everything else. An idle member has about 90, with a few of the engine's share
+   * and half of them for the files of the program. It opens as many connections to peers as peers
+   * open to it.
    */
-  private static final int KEPT = 96 + 2 * PEERS;
+  private static final int KEPT = 88 + 2 * PEERS;
 
   private static final Path LIMITS = Path.of("/proc/self/limits");
 

@@ -56,18 +56,6 @@ public final class ApplyLoop implements AutoCloseable {
     }
   }
 
-  /**
-   * Small commit that the thread of the log could not apply. The loop ends with its failure.
-   *
-   * @param failure throws it
-   */
-  private record Failed(Commit commit, Runnable failure) implements Item {
-    @Override
-    public long bytes() {
-      return 0;
-    }
-  }
-
   /** Maximum size in bytes of a commit that the thread of the log applies itself. */
   static final int DIRECT_BYTES_MAX = 16 << 10;
 
@@ -91,6 +79,9 @@ public final class ApplyLoop implements AutoCloseable {
   private final ReentrantLock applying = new ReentrantLock();
   // Guarded by applying: log index of the last entry in the newest snapshot.
   private long replacedIndex;
+
+  // Guarded by applying: throws the first failure again, because the store may be half changed.
+  private Runnable earlierFailure = () -> {};
 
   /**
    * Creates the loop without starting it.
@@ -145,7 +136,7 @@ public final class ApplyLoop implements AutoCloseable {
   }
 
   /** Applies a commit on this thread. Returns false if an earlier one or another task is ahead. */
-  private boolean applyNow(Commit commit) throws InterruptedException {
+  private boolean applyNow(Commit commit) {
     if (behind.get() > 0 || !applying.tryLock()) {
       return false;
     }
@@ -154,19 +145,12 @@ public final class ApplyLoop implements AutoCloseable {
         return false;
       }
       process(List.of(new Committed(commit)));
+      return true;
     } catch (RuntimeException | Error e) {
-      behind.incrementAndGet();
-      Runnable failure =
-          () -> {
-            throw e;
-          };
-      if (!stream.put(new Failed(commit, failure))) {
-        failStopped(commit.applyDone());
-      }
+      return false; // the loop gets the commit, and ends with this failure
     } finally {
       applying.unlock();
     }
-    return true;
   }
 
   private static void failStopped(CompletableFuture<Void> done) {
@@ -234,15 +218,28 @@ public final class ApplyLoop implements AutoCloseable {
     }
   }
 
-  /** Processes items. Returns the number of commits among them. */
+  /** Processes items, unless any has failed before. Returns the number of commits among them. */
   private int process(List<Item> drained) {
+    earlierFailure.run();
+    try {
+      return execute(drained);
+    } catch (RuntimeException | Error e) {
+      earlierFailure =
+          () -> {
+            throw e;
+          };
+      throw e;
+    }
+  }
+
+  private int execute(List<Item> drained) {
     List<Commit> commits = new ArrayList<>(drained.size());
     long bytes = 0;
     for (Item item : drained) {
       bytes += item.bytes();
       switch (item) {
         case Committed committed -> commits.add(committed.commit());
-        case Failed failed -> failed.failure().run();
+
         case Maintenance maintenance -> {}
         case EngineSwap engineSwap -> {}
       }
@@ -296,7 +293,7 @@ public final class ApplyLoop implements AutoCloseable {
   private static void fail(Item item) {
     switch (item) {
       case Committed committed -> failStopped(committed.commit().applyDone());
-      case Failed failed -> failStopped(failed.commit().applyDone());
+
       case Maintenance maintenance -> maintenance.done().complete(false);
       case EngineSwap engineSwap -> failStopped(engineSwap.done());
     }

@@ -178,7 +178,9 @@ public record MemberRestore(
                     Member.newBuilder()
                         .setID(MemberIds.memberId(urls, cluster.token()))
                         .setName(member)
-                        .addAllPeerURLs(urls.stream().map(URI::toString).toList())
+
+                        // Sorted, because each member writes this by itself, and all must be equal.
+                        .addAllPeerURLs(urls.stream().map(URI::toString).sorted().toList())
                         .build()));
     return founders;
   }

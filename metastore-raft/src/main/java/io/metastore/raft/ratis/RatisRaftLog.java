@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
@@ -157,14 +158,19 @@ public final class RatisRaftLog implements RaftLog, AutoCloseable {
             ? ratis.peers().reads().next(ratis.division(), own)
             : askLeader(readLink, leader, RequestKind.READ_INDEX, own.encoded())
                 .thenApply(ReadIndex::parse);
-    return unwrapped(
-        asked.thenCompose(
-            answer -> applied(answer.index()).thenRun(() -> caughtUp(round, term, answer))));
+    return unwrapped(asked.thenCompose(answer -> catchUp(round, term, answer)));
   }
 
-  private void caughtUp(ReadLeases.Round round, long term, ReadIndex answer) {
-    caughtUpTerm = term;
-    ratis.leases().end(round, term, answer);
+  private CompletableFuture<Void> catchUp(ReadLeases.Round round, long term, ReadIndex answer) {
+    CompletableFuture<Void> applied = applied(answer.index());
+    // The reads that follow must not hold up the apply thread.
+    Executor reads = applied.isDone() ? Runnable::run : Thread::startVirtualThread;
+    return applied.thenRunAsync(
+        () -> {
+          caughtUpTerm = term;
+          ratis.leases().end(round, term, answer);
+        },
+        reads);
   }
 
   /** Sends a request to the leader. Every failure is a {@link RetryableException}. */

@@ -39,8 +39,8 @@ public enum RequestKind {
   }
 
   /**
-   * Returns true if a request is small, and the next one is not sent on the same connection before
-   * its answer has come. So there is always room to write it without a wait.
+   * Returns true if a request is small. While no other one waits for its answer, there is room to
+   * write it without a wait.
    */
   boolean isSentAtOnce() {
     return this == READ_INDEX || this == TERM;

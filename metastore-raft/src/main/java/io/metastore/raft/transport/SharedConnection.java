@@ -123,7 +123,7 @@ final class SharedConnection implements AutoCloseable {
   /** Sends a request, or queues it. Returns false if too much is waiting already. */
   private boolean send(RequestKind kind, Frame request) {
     FrameSocket open = socket;
-    if (!kind.isSentAtOnce() || open == null) {
+    if (!kind.isSentAtOnce() || open == null || calls.size() > 1) {
       return writer.offer(request);
     }
     try {

@@ -3,6 +3,7 @@ package io.metastore.raft.apply;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,9 +11,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageOptions;
+import io.metastore.api.storage.WriteBatch;
 import io.metastore.core.apply.Commit;
 import io.metastore.core.apply.EntryCodec;
 import io.metastore.core.apply.LocalProposals;
@@ -190,6 +193,19 @@ final class ApplyLoopTest {
     assertInstanceOf(StorageException.class, thrown.getCause());
     assertNotApplied(loop.commit(small(2)));
     assertEquals(0, machine.state().appliedIndex());
+  }
+
+  @Test
+  void maintenanceThatWaitsForAFailingCommitIsNotApplied() throws Exception {
+    broken = true;
+    scope.forkPlatform("log", () -> assertNotNull(loop.commit(small(1))));
+    TestThreads.await("the engine is asked", () -> commits.hasQueuedThreads());
+    WriteBatch batch = new WriteBatch();
+    batch.put(Keyspace.META, new byte[1], new byte[1]);
+    CompletableFuture<Boolean> maintained = loop.applyMaintenance(batch, () -> false);
+    TestThreads.await("the loop has taken it", () -> loop.backlog().bytes() == 0);
+    commits.release();
+    assertFalse(maintained.get());
   }
 
   @Test

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.ClientId;
@@ -53,6 +54,11 @@ final class GroupAppender {
   /** Minimum size in bytes of waiting entries that do not wait for callers to write again. */
   private static final int LARGE_BYTES_MIN = 16 << 10;
 
+  /**
+   * The same for a member alone. Behind so many proposals it makes no further entry to wait for.
+   */
+  private static final int LARGE_ALONE_BYTES_MIN = 2 << 10;
+
   /** Longest wait for callers to write again, also when a group takes long, as on a slow disk. */
   private static final long GATHER_NANOS_MAX = Duration.ofMillis(3).toNanos();
 
@@ -72,6 +78,7 @@ final class GroupAppender {
   private final long waitingBytesMax;
   private final long earlyBytesMin;
   private final LongSupplier nanoTime;
+  private final BooleanSupplier alone;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition gathering = lock.newCondition();
   // Guarded by lock.
@@ -98,21 +105,25 @@ final class GroupAppender {
    * @param waitingBytesMax maximum size of the waiting entries; a single one may exceed it
    */
   GroupAppender(Function<byte[], CompletableFuture<Void>> log, long waitingBytesMax) {
-    this(log, waitingBytesMax, System::nanoTime);
+    this(log, waitingBytesMax, System::nanoTime, () -> false);
   }
 
-  /** Creates an appender with another clock. */
+  /** Creates an appender with a clock, and a test for whether this member is the only voter. */
   GroupAppender(
-      Function<byte[], CompletableFuture<Void>> log, long waitingBytesMax, LongSupplier nanoTime) {
+      Function<byte[], CompletableFuture<Void>> log,
+      long waitingBytesMax,
+      LongSupplier nanoTime,
+      BooleanSupplier alone) {
     this.log = log;
     this.waitingBytesMax = waitingBytesMax;
     // Entries follow early long before further ones are refused.
     this.earlyBytesMin = Math.min(EARLY_BYTES_MIN, waitingBytesMax / 8);
     this.nanoTime = nanoTime;
+    this.alone = alone;
   }
 
   /** Creates the appender to the log of a Ratis server. */
-  static GroupAppender of(RatisServer ratis, long waitingBytesMax) {
+  static GroupAppender of(RatisServer ratis, long waitingBytesMax, BooleanSupplier alone) {
     ClientId client = ClientId.randomId();
     AtomicLong calls = new AtomicLong();
     return new GroupAppender(
@@ -127,7 +138,9 @@ final class GroupAppender {
                     .setType(RaftClientRequest.writeRequestType())
                     .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(group)))
                     .build()),
-        waitingBytesMax);
+        waitingBytesMax,
+        System::nanoTime,
+        alone);
   }
 
   Backlog backlog() {
@@ -223,7 +236,8 @@ final class GroupAppender {
 
   /** Returns true if the next group need not wait for more entries. Wakes the loop if it must. */
   private boolean isGathered(long now) {
-    if (waiting.size() >= expected || waitingBytes >= LARGE_BYTES_MIN || now - gatherUntil >= 0) {
+    int largeBytesMin = alone.getAsBoolean() ? LARGE_ALONE_BYTES_MIN : LARGE_BYTES_MIN;
+    if (waiting.size() >= expected || waitingBytes >= largeBytesMin || now - gatherUntil >= 0) {
       return true;
     }
     if (idle && !waiting.isEmpty()) {

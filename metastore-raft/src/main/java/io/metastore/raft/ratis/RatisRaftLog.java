@@ -89,7 +89,7 @@ public final class RatisRaftLog implements RaftLog, AutoCloseable {
     this.electionTimeout = electionTimeout;
     this.connections = new Connections(System.nanoTime(), electionTimeout.toMillis());
     this.timeout = timeout;
-    this.appender = GroupAppender.of(ratis, WAITING_BYTES_MAX);
+    this.appender = GroupAppender.of(ratis, WAITING_BYTES_MAX, this::isAlone);
     this.leaderLink =
         new PeerLink(ratis.peerId() + "/proposals", ratis.localPeer(), ratis.silenceMax());
     this.readLink = new PeerLink(ratis.peerId() + "/reads", ratis.localPeer(), ratis.silenceMax());

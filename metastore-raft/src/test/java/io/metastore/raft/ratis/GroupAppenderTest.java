@@ -31,7 +31,9 @@ class GroupAppenderTest {
   private final List<CompletableFuture<Void>> outcomes = new ArrayList<>();
   // Moved by the test: if it ran by itself, a pause of the test would end the wait for callers.
   private final AtomicLong now = new AtomicLong();
-  private final GroupAppender appender = new GroupAppender(this::log, WAITING_MAX, now::get);
+  private boolean alone;
+  private final GroupAppender appender =
+      new GroupAppender(this::log, WAITING_MAX, now::get, () -> alone);
 
   private CompletableFuture<Void> log(byte[] group) {
     positions.add(
@@ -78,6 +80,18 @@ class GroupAppenderTest {
       TestThreads.await("all are applied", () -> outcomes.get(1).isDone());
       scope.cancel();
     }
+  }
+
+  @Test
+  void manyCallersWaitOnlyForThoseOfOtherMembers() {
+    append(1);
+    append(3000);
+    now.addAndGet(GROUP_NANOS);
+    answers.get(0).complete(null);
+    assertEquals(1, positions.size());
+    alone = true;
+    appender.committed();
+    assertEquals(2, positions.size());
   }
 
   @Test

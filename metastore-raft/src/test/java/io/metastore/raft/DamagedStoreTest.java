@@ -75,6 +75,8 @@ class DamagedStoreTest {
       cluster.awaitPublished();
       String name = cluster.follower();
       long id = cluster.node(name).consensus().memberId();
+      // A follower may lag, and then its file would lack the records.
+      assertTrue(cluster.node(name).awaitReady(TIMEOUT));
       cluster.stop(name);
       Path file = dataFile(cluster.data(name));
       if (!running) {

@@ -5,6 +5,7 @@ import io.metastore.raft.transport.RequestKind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -26,6 +27,7 @@ final class PeerRequests {
   private final RaftServer server;
   private final PeerServer.Settings settings;
   private final LeaderReads reads;
+  private final AtomicBoolean appending = new AtomicBoolean();
 
   PeerRequests(RaftServer server, PeerServer.Settings settings, LeaderReads reads) {
     this.server = server;
@@ -75,7 +77,10 @@ final class PeerRequests {
     CompletableFuture<AppendEntriesReplyProto> reply;
     try {
       RaftServer.Division division = division();
-      reply = append(division, request);
+      reply =
+          request.getEntriesCount() > 0
+              ? appendAlone(division, request)
+              : append(division, request);
       if (request.getEntriesCount() > 0) {
         reply =
             reply.thenCompose(
@@ -102,6 +107,23 @@ final class PeerRequests {
             settings.metrics().peerReceiveFailed(leader);
           }
         });
+  }
+
+  /**
+   * Appends entries, unless another thread does. A leader that gives up a slow connection sends
+   * them again on a new one. Ratis would fail the second request but count it as running for ever,
+   * and this member would not become a candidate.
+   */
+  private CompletableFuture<AppendEntriesReplyProto> appendAlone(
+      RaftServer.Division division, AppendEntriesRequestProto request) throws IOException {
+    if (!appending.compareAndSet(false, true)) {
+      throw new ServerNotReadyException("earlier entries are still being appended");
+    }
+    try {
+      return append(division, request);
+    } finally {
+      appending.set(false);
+    }
   }
 
   private byte[] counted(long member, byte[] answer) {

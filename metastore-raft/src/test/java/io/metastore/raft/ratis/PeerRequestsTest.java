@@ -1,7 +1,9 @@
 package io.metastore.raft.ratis;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.metastore.core.consensus.NodeMetrics;
@@ -27,6 +29,7 @@ import org.apache.ratis.proto.RaftProtos.MetadataProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
@@ -78,6 +81,9 @@ class PeerRequestsTest {
   private CompletableFuture<Void> applied = CompletableFuture.completedFuture(null);
   private RaftServer server;
 
+  // Completed in the middle of the first request, on its thread.
+  private final CompletableFuture<Void> appending = new CompletableFuture<>();
+
   private CompletableFuture<Void> applied(long index) {
     awaited.complete(index);
     return applied;
@@ -93,6 +99,11 @@ class PeerRequestsTest {
     @Override
     public CompletableFuture<Void> flush(long index) {
       return flushed;
+    }
+
+    @Override
+    public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
+      appending.complete(null);
     }
 
     /** Says that nothing is applied. */
@@ -169,6 +180,21 @@ class PeerRequestsTest {
     assertThrows(ExecutionException.class, () -> Nodes.get(first));
     assertThrows(ExecutionException.class, () -> Nodes.get(second));
     assertThrows(ExecutionException.class, () -> Nodes.get(send(3)));
+  }
+
+  @Test
+  void entriesAreRefusedWhileEarlierOnesAreBeingAppended() throws Exception {
+    flushed.complete(null);
+    PeerRequests requests = new PeerRequests(server, settings, NO_READS);
+    byte[] entries = request(1).toByteArray();
+    CompletableFuture<byte[]> second =
+        appending.thenCompose(
+            now -> assertDoesNotThrow(() -> requests.handle(RequestKind.APPEND, entries)));
+    Nodes.get(requests.handle(RequestKind.APPEND, entries));
+    assertInstanceOf(
+        ServerNotReadyException.class,
+        assertThrows(ExecutionException.class, () -> Nodes.get(second)).getCause());
+    Nodes.get(requests.handle(RequestKind.APPEND, entries));
   }
 
   @Test

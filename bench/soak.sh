@@ -90,6 +90,7 @@ load() { # round
     running+=($!)
   done
   # Requests may fail when a leader is lost, which is a figure here. A load without a result counts as one.
+  # The result of watches has no such number.
   wait "${running[@]}" || true
   for kind in "${kinds[@]}"; do
     failed=$((failed + $(value "$results/$kind.json" failed || echo 1) + 0))

@@ -42,10 +42,11 @@ record Difference(Program program, List<Message> requests, Apart apart) {
 
   @Override
   public String toString() {
-    StringBuilder text = new StringBuilder();
+    // The answers come first, because the logs of builds cut long messages.
+    StringBuilder text = new StringBuilder("step " + step() + ", " + apart + "\nprogram:\n");
     for (int i = 0; i < requests.size(); i++) {
       text.append(i).append(": ").append(Answer.print(requests.get(i))).append('\n');
     }
-    return text.append(apart).toString();
+    return text.toString();
   }
 }

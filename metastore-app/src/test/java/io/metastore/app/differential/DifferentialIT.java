@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -203,6 +204,41 @@ final class DifferentialIT {
       Difference smallest = new Shrinker(duel, UNTIL_SMALLEST).shrink(found.orElseThrow());
       assertEquals(RangeRequest.class, smallest.apart().request().getClass());
       assertTrue(smallest.requests().size() <= 4, smallest.toString());
+    }
+  }
+
+  /** Test of the test: a short lease ends in etcd while our node waits, as for its disk. */
+  @Test
+  void leaseThatEndsDuringAStallIsNoDifference() throws Exception {
+    RandomRequests.Revisions any = new RandomRequests.Revisions(1, 1);
+    List<Step> shortGrant =
+        Program.of(2, 5000).steps().stream()
+            .filter(step -> step.request(any) instanceof LeaseGrantRequest g && g.getTTL() == 1)
+            .toList()
+            .subList(0, 1);
+    try (ClientLoop loop = new ClientLoop();
+        Etcd etcd = Etcd.start(folder);
+        OurNode node = OurNode.start(folder, "memory");
+        Subject theirs = new Subject("etcd", etcd.port(), loop.group());
+        Subject ours = new Subject("ours", node.port(), loop.group())) {
+      Duel duel = new Duel(theirs, new Stalling(ours), Canonical.OF_BOTH_PRODUCTS);
+      assertEquals(Optional.empty(), duel.run(new Program(shortGrant)));
+    }
+  }
+
+  /** Server that takes longer for a grant than the shortest lease lasts. */
+  private record Stalling(Subject subject) implements Duel.Server {
+    @Override
+    public CompletableFuture<Answer> call(Message request) {
+      long seconds = request instanceof LeaseGrantRequest ? 3 : 0;
+      return new CompletableFuture<Message>()
+          .completeOnTimeout(request, seconds, TimeUnit.SECONDS)
+          .thenCompose(subject::call);
+    }
+
+    @Override
+    public WatchStream watch() {
+      return subject.watch();
     }
   }
 

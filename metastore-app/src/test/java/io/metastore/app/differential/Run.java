@@ -1,6 +1,7 @@
 package io.metastore.app.differential;
 
 import com.google.protobuf.Message;
+import io.metastore.api.error.ErrorCode;
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.HashKVRequest;
 import io.metastore.core.message.LeaseGrantRequest;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Run of one program on both servers. Consecutive reads are sent without waiting, because nothing
@@ -161,16 +163,29 @@ final class Run {
     return apart;
   }
 
-  /** {@link KnownDifference#EXPIRY}: a lease that would end during the program is revoked. */
+  /**
+   * {@link KnownDifference#EXPIRY}: a lease that would end during the program is revoked. If the
+   * machine has stood still for as long as the lease lasts, a server may have ended it before.
+   */
   private Optional<Apart> grant(LeaseGrantRequest request) {
+    long start = System.nanoTime();
     Sent sent = send(request);
     Optional<Apart> apart = compared(sent);
-    return apart.isEmpty()
-            && request.getTTL() < RandomLeases.LONG_TTL
-            && etcd.told(request, sent.etcd().join())
-                instanceof Answer.Response(LeaseGrantResponse granted)
-        ? compared(send(LeaseRevokeRequest.newBuilder().setID(granted.getID()).build()))
-        : apart;
+    if (apart.isEmpty()
+        && request.getTTL() < RandomLeases.LONG_TTL
+        && etcd.told(request, sent.etcd().join())
+            instanceof Answer.Response(LeaseGrantResponse granted)) {
+      apart = compared(send(LeaseRevokeRequest.newBuilder().setID(granted.getID()).build()));
+      boolean due = System.nanoTime() - start >= TimeUnit.SECONDS.toNanos(granted.getTTL());
+      return apart.filter(found -> !(due && hasEnded(found.etcd()) && hasEnded(found.ours())));
+    }
+    return apart;
+  }
+
+  /** Returns true if the answer to a revocation says that the lease does not exist any more. */
+  private static boolean hasEnded(Answer answer) {
+    return !(answer instanceof Answer.Refusal refusal)
+        || refusal.text().equals(ErrorCode.LEASE_NOT_FOUND.text());
   }
 
   private Sent send(Message request) {

@@ -151,7 +151,7 @@ final class MemoryEngine implements StorageEngine {
     return Map.of(
         "entries", now.entries(),
         "heap_bytes", now.heapBytes(),
-        "image_bytes", checkpointBytes);
+        "checkpoint_bytes", checkpointBytes);
   }
 
   @Override

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Directory of an open engine, which holds a lock on a file in it until it closes. Thread-safe. */
 final class StoreDirectory implements AutoCloseable {
-  private static final String CHECKPOINT_FILE = "store.image";
+  private static final String CHECKPOINT_FILE = "store.checkpoint";
   private static final String LOCK = "LOCK";
 
   private static final byte[] USED =

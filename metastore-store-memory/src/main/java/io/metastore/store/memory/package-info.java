@@ -9,9 +9,9 @@
  * published trees and need no lock.
  *
  * <p>The engine's directory holds {@code LOCK}, whose lock refuses a second open, and the
- * checkpoint file {@code store.image} with everything that was committed before the last flush. A
- * checkpoint is a directory with such a file. Nothing here uses more than the storage SPI and the
- * JDK.
+ * checkpoint file {@code store.checkpoint} with everything that was committed before the last
+ * flush. A checkpoint is a directory with such a file. Nothing here uses more than the storage SPI
+ * and the JDK.
  */
 @NullMarked
 package io.metastore.store.memory;

@@ -49,7 +49,7 @@ final class MemoryEngineTest {
       put(engine, 1);
       engine.flush();
     }
-    Path unfinished = directory.resolve("store.image.tmp");
+    Path unfinished = directory.resolve("store.checkpoint.tmp");
     Files.writeString(unfinished, "half a checkpoint file");
     try (StorageEngine engine = open();
         StorageView view = engine.view()) {
@@ -61,9 +61,9 @@ final class MemoryEngineTest {
   @Test
   void interruptedCreationStartsAgain() throws IOException {
     Files.createFile(directory.resolve("LOCK"));
-    Files.writeString(directory.resolve("store.image.tmp"), "half a checkpoint file");
+    Files.writeString(directory.resolve("store.checkpoint.tmp"), "half a checkpoint file");
     open().close();
-    assertTrue(Files.exists(directory.resolve("store.image")));
+    assertTrue(Files.exists(directory.resolve("store.checkpoint")));
   }
 
   @Test
@@ -72,7 +72,7 @@ final class MemoryEngineTest {
       put(engine, 1);
       engine.flush();
     }
-    Path file = directory.resolve("store.image");
+    Path file = directory.resolve("store.checkpoint");
     byte[] content = Files.readAllBytes(file);
     for (int length = 0; length < content.length; length += 37) {
       Files.write(file, Arrays.copyOf(content, length));
@@ -85,7 +85,7 @@ final class MemoryEngineTest {
   @Test
   void checkpointFileOfALaterReleaseIsRefused() throws IOException {
     open().close();
-    Path file = directory.resolve("store.image");
+    Path file = directory.resolve("store.checkpoint");
     byte[] content = Files.readAllBytes(file);
     content[7]++;
     Files.write(file, content);
@@ -141,7 +141,7 @@ final class MemoryEngineTest {
     try (StorageEngine engine = open()) {
       put(engine, 1);
       engine.flush();
-      Path file = directory.resolve("store.image");
+      Path file = directory.resolve("store.checkpoint");
       Files.delete(file);
       engine.flush();
       assertFalse(Files.exists(file));
@@ -156,9 +156,9 @@ final class MemoryEngineTest {
     try (StorageEngine engine = open()) {
       put(engine, 1);
       // A directory has the name of the temporary file, so the flush cannot write it.
-      Path blocker = Files.createDirectory(directory.resolve("store.image.tmp"));
+      Path blocker = Files.createDirectory(directory.resolve("store.checkpoint.tmp"));
       StorageException refused = assertThrows(StorageException.class, engine::flush);
-      assertTrue(String.valueOf(refused.getMessage()).contains("store.image"));
+      assertTrue(String.valueOf(refused.getMessage()).contains("store.checkpoint"));
       Files.deleteIfExists(blocker);
       engine.flush();
     }

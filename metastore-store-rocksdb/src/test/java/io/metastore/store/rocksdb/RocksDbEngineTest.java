@@ -99,7 +99,7 @@ final class RocksDbEngineTest {
 
   @Test
   void directoryOfTheMemoryEngineIsRefused() throws IOException {
-    Files.writeString(directory.resolve("store.image"), "a checkpoint file");
+    Files.writeString(directory.resolve("store.checkpoint"), "a checkpoint file");
     assertTrue(refusal().contains("holds no store of storage engine rocksdb"), refusal());
     try (Stream<Path> files = Files.list(directory)) {
       assertEquals(1, files.count());

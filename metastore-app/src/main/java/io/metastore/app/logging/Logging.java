@@ -129,6 +129,7 @@ public final class Logging {
     appender.setContext(context);
     appender.setEncoder(encoder);
     appender.setOutputStream(new NeverClosed(out));
+    appender.addFilter(new ExpectedRefusals());
     appender.addFilter(new RepetitionLimit());
     appender.start();
     return appender;

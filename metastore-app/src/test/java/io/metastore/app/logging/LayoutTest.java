@@ -91,6 +91,18 @@ final class LayoutTest {
   }
 
   @Test
+  void requestToAStoppingMemberIsNoError() throws ReflectiveOperationException {
+    // Only the adapter may import Ratis.
+    Object refusal =
+        Class.forName("org.apache.ratis.protocol.exceptions.ServerNotReadyException")
+            .getConstructor(String.class)
+            .newInstance("CLOSING");
+    logger(LogLevel.INFO, LogFormat.CONSOLE, "org.apache.ratis.server")
+        .error("Failed appendEntries", (Throwable) refusal);
+    assertEquals("", lines());
+  }
+
+  @Test
   void levelIsKept() {
     Logger logger = logger(LogLevel.ERROR, LogFormat.CONSOLE, "io.metastore.x");
     logger.warn("not to be seen");

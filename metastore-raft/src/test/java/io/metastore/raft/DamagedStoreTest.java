@@ -12,6 +12,7 @@ import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.message.MemberRemoveRequest;
 import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.options.StartException;
+import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -39,13 +40,24 @@ class DamagedStoreTest {
     return Base64.getEncoder().encodeToString(bytes);
   }
 
-  private static Path dataFile(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      return files
-          .filter(file -> file.toString().endsWith(".sst"))
-          .max(Comparator.comparingLong(file -> file.toFile().length()))
-          .orElseThrow();
-    }
+  /** Returns the newest file that is large enough to have the records. */
+  private static Path dataFile(Path directory) {
+    File[] large =
+        directory
+            .resolve("store")
+            .toFile()
+            .listFiles(file -> file.getName().endsWith(".sst") && file.length() > 100_000);
+    return Stream.of(large).max(Comparator.naturalOrder()).orElseThrow().toPath();
+  }
+
+  /** Returns the data file of a running member. After a start, RocksDB may write it anew. */
+  private static Path settledFile(Node node, Path directory) throws InterruptedException {
+    TestCluster.until(
+        "the end of all merges",
+        () ->
+            Stream.of("pending_compactions", "running_compactions")
+                .allMatch(name -> node.storageStatistics().getOrDefault(name, 1L) == 0));
+    return dataFile(directory);
   }
 
   /**
@@ -85,6 +97,7 @@ class DamagedStoreTest {
       Node damaged = cluster.start(name);
       if (running) {
         assertTrue(damaged.awaitReady(TIMEOUT));
+        file = settledFile(damaged, cluster.data(name));
         damage(file);
       }
       // The put reads the damaged record that it replaces.

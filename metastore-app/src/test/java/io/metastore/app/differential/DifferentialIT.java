@@ -198,7 +198,8 @@ final class DifferentialIT {
         Subject ours = new Subject("ours", node.port(), loop.group())) {
       Duel duel = new Duel(theirs, new Faulty(ours), Canonical.OF_BOTH_PRODUCTS);
       Optional<Difference> found = Optional.empty();
-      for (long seed = SEED; found.isEmpty() && seed < SEED + PROGRAMS; seed++) {
+      // Always the same programs: a read ten revisions back needs ten writes, and stays that long.
+      for (long seed = 2; found.isEmpty() && seed < 30; seed++) {
         found = duel.run(Program.of(seed, STEPS));
       }
       Difference smallest = new Shrinker(duel, UNTIL_SMALLEST).shrink(found.orElseThrow());

@@ -10,8 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests with many watches: their memory, and the delivery of events to each. */
+@Isolated
 final class WatchScaleTest {
   private static final int STREAMS = 100;
   private static final int WATCHES_OF_STREAM = 1000;

@@ -2,7 +2,8 @@
 # Compares clusters from their first second on: a row of loads, without a pause, on members that have just
 # started, in windows of 10 seconds, as a Markdown table. Each cell has the figures of the servers in
 # turn. Besides the rate there are the processor time and the context switches of all members together
-# for each request, and how much of the machine was idle. A second table has the latencies of each load.
+# for each request, and how much of the machine was idle. A second table has the latencies of each load,
+# and the resident memory of the leader after it.
 #
 #   bench/cold-start.sh > table.md
 #
@@ -75,7 +76,8 @@ measure_windows() { # file what clients connections seconds
     before=$after
   done
   wait "$load"
-  echo "$(value "$results/load.json" p50) $(value "$results/load.json" p99)" >>"$file-latency"
+  echo "$(value "$results/load.json" p50) $(value "$results/load.json" p99)" \
+    "$(megabytes "$(server_memory "$(leader)")")" >>"$file-latency"
 }
 
 # The medians of a column of the servers' files, with " / " between them.
@@ -115,9 +117,10 @@ for load in $LOADS; do
   done
 done
 echo
-echo "| load | clients | p50 ms | p99 ms |"
-echo "|---|--:|--:|--:|"
+echo "| load | clients | p50 ms | p99 ms | memory of the leader MB |"
+echo "|---|--:|--:|--:|--:|"
 for load in $LOADS; do
   IFS=: read -r what clients _ <<<"$load"
-  echo "| $what | $clients | $(medians 1 2 "$load-latency") | $(medians 2 1 "$load-latency") |"
+  echo "| $what | $clients | $(medians 1 2 "$load-latency") | $(medians 2 1 "$load-latency") |" \
+    "$(medians 3 0 "$load-latency") |"
 done

@@ -46,12 +46,12 @@ threads() { # member
 
 # Bytes that a member has allocated until its last garbage collection; 0 for a server that is not a JVM.
 allocated() { # member
-  http_get "$1" /metrics | awk '/^jvm_memory_pool_allocated_bytes_total/ { sum += $2 } END { print sum + 0 }'
+  http_get "$1" /metrics | awk '/^jvm_memory_pool_allocated_bytes_total/ { sum += $NF } END { printf "%.0f", sum }'
 }
 
 # Puts that the cluster has made so far.
 puts() {
-  http_get 1 /metrics | awk '/^etcd_mvcc_put_total/ { print $NF + 0 }'
+  http_get 1 /metrics | awk '/^etcd_mvcc_put_total/ { printf "%.0f", $NF }'
 }
 
 sample() { # file

@@ -9,7 +9,8 @@
 # Settings from the environment:
 #   TIMES   leaders lost for each row (20)
 #
-# It starts the etcd on PATH. TIMES=1 tries it. It is a test that is run on demand: LeaderLossMeasurement in metastore-app.
+# It starts the etcd on PATH.
+# TIMES=1 tries it. It is a test that is run on demand: LeaderLossMeasurement in metastore-app.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 output=$(mktemp)

@@ -19,22 +19,14 @@ final class RocksDbFigures {
   // Sums over all families.
   private static final Map<String, String> PROPERTIES =
       Map.of(
-          "memtable_bytes",
-          "rocksdb.cur-size-all-mem-tables",
-          "data_file_bytes",
-          "rocksdb.total-sst-files-size",
-          "live_data_file_bytes",
-          "rocksdb.live-sst-files-size",
-          "pending_compaction_bytes",
-          "rocksdb.estimate-pending-compaction-bytes",
-          "pending_compactions",
-          "rocksdb.compaction-pending",
-          "pending_flushes",
-          "rocksdb.mem-table-flush-pending",
-          "entries_estimate",
-          "rocksdb.estimate-num-keys",
-          "table_reader_bytes",
-          "rocksdb.estimate-table-readers-mem");
+          "memtable_bytes", "rocksdb.cur-size-all-mem-tables",
+          "data_file_bytes", "rocksdb.total-sst-files-size",
+          "live_data_file_bytes", "rocksdb.live-sst-files-size",
+          "pending_compaction_bytes", "rocksdb.estimate-pending-compaction-bytes",
+          "pending_compactions", "rocksdb.compaction-pending",
+          "pending_flushes", "rocksdb.mem-table-flush-pending",
+          "entries_estimate", "rocksdb.estimate-num-keys",
+          "table_reader_bytes", "rocksdb.estimate-table-readers-mem");
 
   // Properties of the whole database: a sum over all families would count them repeatedly.
   private static final Map<String, String> DATABASE_PROPERTIES =

@@ -94,7 +94,7 @@ public final class AuthFacade implements AuthStore, PublicationListener {
 
   @Override
   public CompletableFuture<AuthState> currentState() {
-    return consensus.readBarrier().thenApply(passed -> views.auth());
+    return consensus.readBarrier().await().thenApply(passed -> views.auth());
   }
 
   @Override
@@ -122,6 +122,7 @@ public final class AuthFacade implements AuthStore, PublicationListener {
     // the token once it has passed the barrier.
     return consensus
         .readBarrier()
+        .await()
         .thenApply(
             passed ->
                 find(token).orElseThrow(() -> MetastoreException.of(ErrorCode.INVALID_AUTH_TOKEN)));

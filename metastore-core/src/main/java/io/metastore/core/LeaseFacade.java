@@ -117,6 +117,7 @@ final class LeaseFacade {
     if (caller.isChecked()) {
       return consensus
           .readBarrier()
+          .await()
           .thenCompose(
               passed ->
                   reads.runOnScanThread(
@@ -164,7 +165,7 @@ final class LeaseFacade {
   }
 
   private <T> CompletableFuture<T> behindBarrier(T known) {
-    return consensus.readBarrier().thenApply(passed -> known);
+    return consensus.readBarrier().await().thenApply(passed -> known);
   }
 
   private LeaseTimeToLiveResponse.Builder unknown(LeaseTimeToLiveRequest request) {

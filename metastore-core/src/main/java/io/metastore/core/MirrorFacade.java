@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 record MirrorFacade(Consensus consensus, WritePath writes, PublishedViews views) {
   CompletableFuture<MirrorStatus> request(MirrorCommand command, Duration timeout) {
     if (command.getChangeCase() == MirrorCommand.ChangeCase.CHANGE_NOT_SET) {
-      return consensus.readBarrier().thenApply(passed -> status());
+      return consensus.readBarrier().await().thenApply(passed -> status());
     }
     return writes.propose(
         () -> MirrorCheck.check(command),

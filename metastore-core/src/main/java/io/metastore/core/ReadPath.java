@@ -61,7 +61,7 @@ final class ReadPath {
           ? completed(() -> read(request))
           : runOnScanThread(() -> read(request));
     }
-    CompletableFuture<Void> barrier = consensus.readBarrier();
+    CompletableFuture<Void> barrier = consensus.readBarrier().await();
     return RangeReader.isSingleKey(request)
         ? barrier.thenApply(passed -> read(request))
         : barrier.thenCompose(passed -> runOnScanThread(() -> read(request)));
@@ -74,7 +74,10 @@ final class ReadPath {
     }
     return Txns.isSerializable(request)
         ? runOnScanThread(() -> read(request))
-        : consensus.readBarrier().thenCompose(passed -> runOnScanThread(() -> read(request)));
+        : consensus
+            .readBarrier()
+            .await()
+            .thenCompose(passed -> runOnScanThread(() -> read(request)));
   }
 
   private static <R> CompletableFuture<R> distrusted() {
@@ -89,6 +92,7 @@ final class ReadPath {
             ? runOnScanThread(() -> next(request, chunks))
             : consensus
                 .readBarrier()
+                .await()
                 .thenCompose(passed -> runOnScanThread(() -> next(request, chunks)));
   }
 
@@ -117,6 +121,7 @@ final class ReadPath {
   CompletableFuture<StatusResponse> latestDowngrade() {
     return consensus
         .readBarrier()
+        .await()
         .thenApply(
             passed ->
                 StatusResponse.newBuilder()

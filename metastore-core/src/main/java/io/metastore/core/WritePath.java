@@ -96,7 +96,7 @@ final class WritePath {
     if (proposal.getSerializedSize() > requestBytesMax) {
       return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.REQUEST_TOO_LARGE));
     }
-    CompletableFuture<Reply> reply = consensus.propose(proposal, timeout);
+    CompletableFuture<Reply> reply = consensus.log().propose(proposal, timeout);
     return isBoundToRevision(proposal) && attempt < ATTEMPTS_MAX
         ? reply.thenCompose(
             first ->
@@ -127,15 +127,17 @@ final class WritePath {
         isAlarmRaised(member)
             ? CompletableFuture.completedFuture(null)
             // Not signed: this member raises the alarm, not the caller of the request.
-            : consensus.propose(
-                Proposal.newBuilder()
-                    .setAlarm(
-                        AlarmRequest.newBuilder()
-                            .setAction(AlarmRequest.AlarmAction.ACTIVATE)
-                            .setMemberID(member)
-                            .setAlarm(AlarmType.NOSPACE))
-                    .build(),
-                timeout);
+            : consensus
+                .log()
+                .propose(
+                    Proposal.newBuilder()
+                        .setAlarm(
+                            AlarmRequest.newBuilder()
+                                .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+                                .setMemberID(member)
+                                .setAlarm(AlarmType.NOSPACE))
+                        .build(),
+                    timeout);
     // There is no space here, whether or not the alarm could be raised.
     return raised.handle(
         (done, failure) -> {

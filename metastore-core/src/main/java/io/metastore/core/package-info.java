@@ -5,13 +5,13 @@
  * machine.
  *
  * <pre>
- *   put      ReplicatedStore → WritePath → Consensus.propose → log → StateMachine.apply → reply
- *   range    ReplicatedStore → ReadPath → Consensus.readBarrier → published view → response
+ *   put      ReplicatedStore → WritePath → Consensus.Log → StateMachine.apply → reply
+ *   range    ReplicatedStore → ReadPath → Consensus.Barrier → published view → response
  * </pre>
  *
  * <p>Every type here is thread-safe, and no call blocks. This package sees neither Ratis nor gRPC:
- * the module {@code metastore-raft} implements {@link io.metastore.core.consensus.Consensus}, and
- * the front ends translate the messages.
+ * the module {@code metastore-raft} implements the ports of {@link
+ * io.metastore.core.consensus.Consensus}, and the front ends translate the messages.
  */
 @NullMarked
 package io.metastore.core;

@@ -215,7 +215,8 @@ final class AuthBehaviourTest {
             return published.operations();
           }
         };
-    AuthFacade auth = new AuthFacade(applying, rig.rig.consensus, rig.rig.store, rig.tokens);
+    AuthFacade auth =
+        new AuthFacade(applying, rig.rig.consensus.ports(), rig.rig.store, rig.tokens);
     assertEquals(Identity.of("root"), rig.done(auth.identify(token)));
   }
 

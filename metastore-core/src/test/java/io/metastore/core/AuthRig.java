@@ -41,7 +41,7 @@ final class AuthRig implements AutoCloseable {
   AuthRig(Path directory) throws IOException {
     rig = new StoreRig(directory);
     tokens = new TokenTable(() -> now);
-    auth = new AuthFacade(rig.published, rig.consensus, rig.store, tokens);
+    auth = new AuthFacade(rig.published, rig.consensus.ports(), rig.store, tokens);
     rig.listen(new ApplyListeners(List.of(auth), changes -> {}, tokens::applied, () -> {}));
   }
 

@@ -51,7 +51,7 @@ final class StoreRig implements AutoCloseable {
   static final int REQUEST_BYTES_MAX = 100;
 
   /** Consensus that applies proposals at once. The test decides when barriers pass. */
-  final class FakeConsensus implements Consensus, LocalProposals {
+  final class FakeConsensus implements LocalProposals {
     final List<Duration> timeouts = new ArrayList<>();
     final Deque<CompletableFuture<Void>> barriers = new ArrayDeque<>();
     ConsensusStatus status = new ConsensusStatus(11, 12, 12, 4, 100, 99, false);
@@ -65,8 +65,11 @@ final class StoreRig implements AutoCloseable {
       before = Optional.of(event);
     }
 
-    @Override
-    public CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {
+    Consensus ports() {
+      return new Consensus(this::propose, this::readBarrier, this::status);
+    }
+
+    CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {
       timeouts.add(timeout);
       Optional<Runnable> event = before;
       before = Optional.empty();
@@ -83,15 +86,13 @@ final class StoreRig implements AutoCloseable {
       return CompletableFuture.completedFuture(reply.orElseThrow());
     }
 
-    @Override
-    public CompletableFuture<Void> readBarrier() {
+    CompletableFuture<Void> readBarrier() {
       CompletableFuture<Void> barrier = new CompletableFuture<>();
       barriers.add(barrier);
       return barrier;
     }
 
-    @Override
-    public ConsensusStatus status() {
+    ConsensusStatus status() {
       return status;
     }
 
@@ -139,7 +140,7 @@ final class StoreRig implements AutoCloseable {
     return new ReplicatedStore(
         new ReplicatedStore.Parts(
             published,
-            consensus,
+            consensus.ports(),
             watches(),
             leases(),
             executor,
@@ -163,13 +164,13 @@ final class StoreRig implements AutoCloseable {
   private LeaseRenewer leases() {
     LeaseExpirer expirer =
         new LeaseExpirer(
-            consensus,
+            consensus.ports(),
             published::acquire,
             Duration.ofSeconds(1),
             Duration.ZERO,
             () -> 0,
             NodeMetrics.NONE);
-    return new LeaseRenewer(consensus, expirer, LeasePeers.NONE, NodeMetrics.NONE);
+    return new LeaseRenewer(consensus.ports(), expirer, LeasePeers.NONE, NodeMetrics.NONE);
   }
 
   static PutRequest.Builder put(String key, String value) {

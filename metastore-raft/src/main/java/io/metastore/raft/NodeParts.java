@@ -9,6 +9,7 @@ import io.metastore.core.auth.token.TokenTable;
 import io.metastore.core.backup.send.SnapshotSender;
 import io.metastore.core.compact.Compactor;
 import io.metastore.core.consensus.Backlog;
+import io.metastore.core.consensus.Consensus;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.lease.LeaseExpirer;
 import io.metastore.core.lease.LeaseRenewer;
@@ -29,7 +30,6 @@ import io.metastore.raft.directory.NodeStorage;
 import io.metastore.raft.disk.MemberDisks;
 import io.metastore.raft.divergence.TableHashes;
 import io.metastore.raft.divergence.WholeHashes;
-import io.metastore.raft.log.NodeConsensus;
 import io.metastore.raft.log.Proposer;
 import io.metastore.raft.log.ReadBarrier;
 import io.metastore.raft.membership.Membership;
@@ -88,7 +88,7 @@ final class NodeParts {
   final PeerClient peers;
   final Proposer proposer;
   final ReadBarrier barrier;
-  final NodeConsensus consensus;
+  final Consensus consensus;
   final Compactor compactor;
   final WatchHub watches;
   final LeaseExpirer leaseExpirer;
@@ -143,7 +143,7 @@ final class NodeParts {
     peers = new PeerClient(questions, ratis::address);
     proposer = newProposer();
     barrier = new ReadBarrier(log, READERS_MAX, requestTimeout(), options.metrics());
-    consensus = new NodeConsensus(proposer, barrier, log);
+    consensus = new Consensus(proposer, barrier, log::status);
     membership =
         new Membership(
             options, directory.identity(), new RatisMembership(ratis), consensus, views, peers);

@@ -3,33 +3,44 @@ package io.metastore.core.consensus;
 import io.metastore.core.message.Proposal;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
- * Port through which core uses consensus. Thread-safe; no method blocks.
+ * Ports through which core uses consensus. Each is thread-safe, and no method blocks.
  *
  * <p>Every future completes, whatever happens to the node. It fails with a {@link
  * io.metastore.api.error.MetastoreException} only.
+ *
+ * @param statusSource returns the current {@link #status()}
  */
-public interface Consensus {
-  /**
-   * Appends a command to the log.
-   *
-   * @param timeout longest time to wait for the outcome
-   * @return the outcome, as soon as the command is applied here and visible to readers here. Fails
-   *     with {@code TOO_MANY_REQUESTS} if the queue is full, with {@code STOPPED} or {@code
-   *     NO_LEADER} if the command was certainly not applied, with {@code TIMEOUT} if that is
-   *     unknown
-   */
-  CompletableFuture<Reply> propose(Proposal proposal, Duration timeout);
+public record Consensus(Log log, Barrier readBarrier, Supplier<ConsensusStatus> statusSource) {
+  /** Port for writes. */
+  public interface Log {
+    /**
+     * Appends a command to the log.
+     *
+     * @param timeout longest time to wait for the outcome
+     * @return the outcome, as soon as the command is applied here and visible to readers here.
+     *     Fails with {@code TOO_MANY_REQUESTS} if the queue is full, with {@code STOPPED} or {@code
+     *     NO_LEADER} if the command was certainly not applied, with {@code TIMEOUT} if that is
+     *     unknown
+     */
+    CompletableFuture<Reply> propose(Proposal proposal, Duration timeout);
+  }
 
-  /**
-   * Waits until everything that any member acknowledged before this call is visible here.
-   *
-   * @return completes when a linearizable read may begin, also after a change of leader; fails with
-   *     {@code TIMEOUT} if there is no leader for too long, and with {@code STOPPED}
-   */
-  CompletableFuture<Void> readBarrier();
+  /** Port for linearizable reads. */
+  public interface Barrier {
+    /**
+     * Waits until everything that any member acknowledged before this call is visible here.
+     *
+     * @return completes when a linearizable read may begin, also after a change of leader; fails
+     *     with {@code TIMEOUT} if there is no leader for too long, and with {@code STOPPED}
+     */
+    CompletableFuture<Void> await();
+  }
 
   /** Returns this member's position in the consensus group. */
-  ConsensusStatus status();
+  public ConsensusStatus status() {
+    return statusSource.get();
+  }
 }

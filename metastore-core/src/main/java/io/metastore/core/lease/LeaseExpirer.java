@@ -269,7 +269,7 @@ public final class LeaseExpirer implements LeaseListener {
 
   private boolean confirmLeadership() throws InterruptedException {
     try {
-      consensus.readBarrier().get();
+      consensus.readBarrier().await().get();
       return true;
     } catch (ExecutionException e) {
       // The barrier has counted and logged the failure; the next check tries again.
@@ -299,6 +299,7 @@ public final class LeaseExpirer implements LeaseListener {
     revokesPending.incrementAndGet();
     var unused =
         consensus
+            .log()
             .propose(proposal, PROPOSE_TIMEOUT)
             .whenComplete((reply, failure) -> revokeAnswered(leadership, id, reply));
   }
@@ -325,18 +326,20 @@ public final class LeaseExpirer implements LeaseListener {
               request.addCheckpoints(
                   LeaseCheckpoint.newBuilder().setID(lease.id()).setRemainingTTL(lease.seconds())));
       // If this checkpoint is lost, the next one replaces it.
-      var unused = consensus.propose(checkpoint(leadership, request), PROPOSE_TIMEOUT);
+      var unused = consensus.log().propose(checkpoint(leadership, request), PROPOSE_TIMEOUT);
     }
   }
 
   /** Removes the remaining TTL of a lease from the log, before the lease is renewed. */
   CompletableFuture<Reply> uncheckpoint(Leadership leadership, long id, Duration timeout) {
-    return consensus.propose(
-        checkpoint(
-            leadership,
-            LeaseCheckpointRequest.newBuilder()
-                .addCheckpoints(LeaseCheckpoint.newBuilder().setID(id))),
-        timeout);
+    return consensus
+        .log()
+        .propose(
+            checkpoint(
+                leadership,
+                LeaseCheckpointRequest.newBuilder()
+                    .addCheckpoints(LeaseCheckpoint.newBuilder().setID(id))),
+            timeout);
   }
 
   private static Proposal checkpoint(

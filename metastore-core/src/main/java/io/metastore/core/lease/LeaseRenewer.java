@@ -103,6 +103,7 @@ public final class LeaseRenewer {
     return retryIfLeaderChanged(
         consensus
             .readBarrier()
+            .await()
             .thenCompose(
                 passed ->
                     isCurrent(leading)

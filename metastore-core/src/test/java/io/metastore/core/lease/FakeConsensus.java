@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * Consensus of a single member. It applies proposals at once on the caller's thread, unless the
  * test holds them back. The test decides who leads, and in which term.
  */
-final class FakeConsensus implements Consensus, LocalProposals {
+final class FakeConsensus implements LocalProposals {
   private static final long SELF = 7;
   private static final long OTHER = 8;
 
@@ -89,8 +89,11 @@ final class FakeConsensus implements Consensus, LocalProposals {
     }
   }
 
-  @Override
-  public CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {
+  Consensus ports() {
+    return new Consensus(this::propose, this::readBarrier, this::status);
+  }
+
+  CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {
     if (proposalFailure.isPresent()) {
       return CompletableFuture.failedFuture(MetastoreException.of(proposalFailure.get()));
     }
@@ -133,16 +136,14 @@ final class FakeConsensus implements Consensus, LocalProposals {
     }
   }
 
-  @Override
-  public CompletableFuture<Void> readBarrier() {
+  CompletableFuture<Void> readBarrier() {
     return barrierFailure
         .<CompletableFuture<Void>>map(
             code -> CompletableFuture.failedFuture(MetastoreException.of(code)))
         .orElseGet(() -> CompletableFuture.completedFuture(null));
   }
 
-  @Override
-  public ConsensusStatus status() {
+  ConsensusStatus status() {
     long applied = stateMachine.orElseThrow().state().appliedIndex();
     return new ConsensusStatus(1, SELF, leader, term.get(), applied, applied, false);
   }

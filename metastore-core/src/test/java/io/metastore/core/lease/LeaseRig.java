@@ -70,7 +70,12 @@ final class LeaseRig implements AutoCloseable {
     PublishedStore published = PublishedStore.open(engine);
     expirer =
         new LeaseExpirer(
-            consensus, published::acquire, ELECTION, checkpointInterval, clock, NodeMetrics.NONE);
+            consensus.ports(),
+            published::acquire,
+            ELECTION,
+            checkpointInterval,
+            clock,
+            NodeMetrics.NONE);
     stateMachine =
         StateMachine.of(
             engine,
@@ -82,12 +87,12 @@ final class LeaseRig implements AutoCloseable {
         new ReplicatedStore(
             new ReplicatedStore.Parts(
                 stateMachine,
-                consensus,
+                consensus.ports(),
                 WatchHub.open(
                     stateMachine,
                     revision -> ResponseHeader.getDefaultInstance(),
                     WatchHubOptions.of(Duration.ofMinutes(10), 1 << 20)),
-                new LeaseRenewer(consensus, expirer, LeasePeers.NONE, NodeMetrics.NONE),
+                new LeaseRenewer(consensus.ports(), expirer, LeasePeers.NONE, NodeMetrics.NONE),
                 Runnable::run,
                 new ReplicatedStore.Maintenance(
                     engine::sizes,

@@ -65,7 +65,7 @@ final class LockRig implements AutoCloseable {
             WatchHubOptions.of(Duration.ofHours(1), 1 << 20));
     LeaseExpirer expirer =
         new LeaseExpirer(
-            consensus,
+            consensus.ports(),
             published::acquire,
             Duration.ofSeconds(1),
             Duration.ZERO,
@@ -83,9 +83,9 @@ final class LockRig implements AutoCloseable {
         new ReplicatedStore(
             new ReplicatedStore.Parts(
                 machine,
-                consensus,
+                consensus.ports(),
                 hub,
-                new LeaseRenewer(consensus, expirer, LeasePeers.NONE, NodeMetrics.NONE),
+                new LeaseRenewer(consensus.ports(), expirer, LeasePeers.NONE, NodeMetrics.NONE),
                 Runnable::run,
                 new ReplicatedStore.Maintenance(
                     engine::sizes,
@@ -171,7 +171,7 @@ final class LockRig implements AutoCloseable {
     engine.close();
   }
 
-  private final class FakeConsensus implements Consensus, LocalProposals {
+  private final class FakeConsensus implements LocalProposals {
     final Queue<ErrorCode> proposalFailures = new ConcurrentLinkedQueue<>();
     private final ReentrantLock lock = new ReentrantLock();
     // Guarded by lock, as are the fields below.
@@ -179,8 +179,11 @@ final class LockRig implements AutoCloseable {
     private List<Reply> replies = List.of();
     private long index;
 
-    @Override
-    public CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {
+    Consensus ports() {
+      return new Consensus(this::propose, this::readBarrier, this::status);
+    }
+
+    CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {
       ErrorCode failure = proposalFailures.poll();
       if (failure != null) {
         return CompletableFuture.failedFuture(MetastoreException.of(failure));
@@ -210,13 +213,11 @@ final class LockRig implements AutoCloseable {
       replies = given;
     }
 
-    @Override
-    public CompletableFuture<Void> readBarrier() {
+    CompletableFuture<Void> readBarrier() {
       return CompletableFuture.completedFuture(null);
     }
 
-    @Override
-    public ConsensusStatus status() {
+    ConsensusStatus status() {
       return new ConsensusStatus(1, 7, 7, 1, index, index, false);
     }
   }

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
  * applies them in one drain of several entries. {@link #replay} applies the entries that the store
  * has lost.
  */
-final class LogList implements Consensus, LocalProposals {
+final class LogList implements LocalProposals {
   private static final int ENTRY_MAX = 2;
   private static final long MEMBER = 7;
 
@@ -96,8 +96,11 @@ final class LogList implements Consensus, LocalProposals {
     return stateMachine.orElseThrow();
   }
 
-  @Override
-  public CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {
+  Consensus ports() {
+    return new Consensus(this::propose, this::readBarrier, this::status);
+  }
+
+  CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {
     Pending pending = new Pending(proposal, new CompletableFuture<>());
     queue.add(pending);
     return pending.outcome();
@@ -117,13 +120,11 @@ final class LogList implements Consensus, LocalProposals {
     }
   }
 
-  @Override
-  public CompletableFuture<Void> readBarrier() {
+  CompletableFuture<Void> readBarrier() {
     return CompletableFuture.completedFuture(null);
   }
 
-  @Override
-  public ConsensusStatus status() {
+  ConsensusStatus status() {
     long applied = machine().state().appliedIndex();
     return new ConsensusStatus(1, MEMBER, MEMBER, term, applied, applied, false);
   }

@@ -89,7 +89,7 @@ final class Member implements AutoCloseable {
       // The clock does not run, so no lease expires.
       LeaseExpirer expirer =
           new LeaseExpirer(
-              log, published::acquire, ELECTION, Duration.ZERO, () -> 0, NodeMetrics.NONE);
+              log.ports(), published::acquire, ELECTION, Duration.ZERO, () -> 0, NodeMetrics.NONE);
       stateMachine =
           StateMachine.of(
               engine,
@@ -103,9 +103,9 @@ final class Member implements AutoCloseable {
           new ReplicatedStore(
               new ReplicatedStore.Parts(
                   stateMachine,
-                  log,
+                  log.ports(),
                   hub,
-                  new LeaseRenewer(log, expirer, LeasePeers.NONE, NodeMetrics.NONE),
+                  new LeaseRenewer(log.ports(), expirer, LeasePeers.NONE, NodeMetrics.NONE),
                   Runnable::run,
                   new ReplicatedStore.Maintenance(
                       engine::sizes,

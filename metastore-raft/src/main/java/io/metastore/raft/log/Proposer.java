@@ -7,6 +7,7 @@ import io.metastore.api.error.UnknownOutcomeException;
 import io.metastore.core.apply.EntryCodec;
 import io.metastore.core.apply.LocalProposals;
 import io.metastore.core.consensus.Backlog;
+import io.metastore.core.consensus.Consensus;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.consensus.Reply;
 import io.metastore.core.message.Proposal;
@@ -38,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. {@link #close()} rejects new proposals, waits for the queued ones for a limited
  * time and fails the rest. After it every outcome is complete.
  */
-public final class Proposer implements LocalProposals {
+public final class Proposer implements Consensus.Log, LocalProposals {
   private static final Logger LOG = LoggerFactory.getLogger(Proposer.class);
 
   /** Maximum number of proposals in an entry. More would not make the entries fewer. */
@@ -131,7 +132,7 @@ public final class Proposer implements LocalProposals {
     scope.fork("proposal-sweeper", () -> sweepLoop(timeoutCodes));
   }
 
-  /** Queues a proposal; see {@link io.metastore.core.consensus.Consensus#propose}. */
+  @Override
   public CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {
     PendingProposal pending = PendingProposal.of(proposal, timeout, System.nanoTime());
     switch (queue.offer(pending, isForLeases(proposal))) {

@@ -2,6 +2,7 @@ package io.metastore.raft.log;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.core.consensus.Consensus;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.task.Failures;
 import io.metastore.core.task.Timeouts;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe; nothing blocks.
  */
-public final class ReadBarrier implements AutoCloseable {
+public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(20);
 
   /** Time that a close gives to running rounds. A round with a leader takes much less. */
@@ -80,10 +81,7 @@ public final class ReadBarrier implements AutoCloseable {
     this.metrics = metrics;
   }
 
-  /**
-   * Waits until a read is linearizable; see {@link
-   * io.metastore.core.consensus.Consensus#readBarrier}.
-   */
+  @Override
   public CompletableFuture<Void> await() {
     if (log.isUpToDate()) {
       return PASSED;

@@ -166,7 +166,7 @@ final class MemberFacade implements ClusterStore, AutoCloseable {
       MemberListRequest request, Duration timeout) {
     CompletableFuture<Void> barrier =
         request.getLinearizable()
-            ? consensus.readBarrier()
+            ? consensus.readBarrier().await()
             : CompletableFuture.completedFuture(null);
     return barrier.thenApply(
         passed ->
@@ -291,7 +291,9 @@ final class MemberFacade implements ClusterStore, AutoCloseable {
               checks.check(known(), change);
               return change.hasRemove() && change.getRemove() == consensus.status().memberId()
                   ? leaveToNextLeader(deadline)
-                  : consensus.propose(Proposal.newBuilder().setMember(change).build(), timeout);
+                  : consensus
+                      .log()
+                      .propose(Proposal.newBuilder().setMember(change).build(), timeout);
             })
         .thenCompose(
             reply ->
@@ -317,6 +319,7 @@ final class MemberFacade implements ClusterStore, AutoCloseable {
   private CompletableFuture<Void> confirmLeadership() {
     return consensus
         .readBarrier()
+        .await()
         .exceptionallyCompose(
             failure ->
                 failure instanceof MetastoreException refused && refused.code() == ErrorCode.TIMEOUT

@@ -176,6 +176,7 @@ final class OwnMembership {
     try {
       var unused =
           consensus
+              .log()
               .propose(Proposal.newBuilder().setMember(command).build(), CALL_MAX)
               .get(CALL_MAX.toMillis() * 2, TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {

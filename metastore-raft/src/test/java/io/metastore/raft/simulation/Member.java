@@ -6,6 +6,7 @@ import io.metastore.core.apply.PublishedStore;
 import io.metastore.core.apply.StateMachine;
 import io.metastore.core.backup.send.SnapshotSender;
 import io.metastore.core.compact.Compactor;
+import io.metastore.core.consensus.Consensus;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.lease.LeaseExpirer;
 import io.metastore.core.lease.LeasePeers;
@@ -17,7 +18,6 @@ import io.metastore.core.watch.WatchHubOptions;
 import io.metastore.raft.PeerServices;
 import io.metastore.raft.apply.ApplyLoop;
 import io.metastore.raft.apply.Flusher;
-import io.metastore.raft.log.NodeConsensus;
 import io.metastore.raft.log.Proposer;
 import io.metastore.raft.log.ReadBarrier;
 import io.metastore.raft.membership.Membership;
@@ -108,7 +108,7 @@ final class Member {
             ELECTION.multipliedBy(2),
             NodeMetrics.NONE);
     barrier = new ReadBarrier(log, 1 << 10, TIMEOUT, NodeMetrics.NONE);
-    NodeConsensus consensus = new NodeConsensus(proposer, barrier, log);
+    Consensus consensus = new Consensus(proposer, barrier, log::status);
     expirer[0] =
         new LeaseExpirer(
             consensus,
@@ -194,7 +194,7 @@ final class Member {
     applyLoop.close();
   }
 
-  private ReplicatedStore newStore(NodeConsensus consensus, WatchHub hub, LeaseRenewer renewer) {
+  private ReplicatedStore newStore(Consensus consensus, WatchHub hub, LeaseRenewer renewer) {
     return new ReplicatedStore(
         new ReplicatedStore.Parts(
             views,

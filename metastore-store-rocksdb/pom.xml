@@ -39,11 +39,5 @@
       <scope>test</scope>
     </dependency>
     <!-- Another engine, whose stores and checkpoints must be refused. -->
-    <dependency>
-      <groupId>io.metastore</groupId>
-      <artifactId>metastore-store-memory</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 </project>

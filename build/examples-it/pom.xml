@@ -33,6 +33,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <forkCount>2</forkCount>
           <systemPropertyVariables>
             <metastore.version>${project.version}</metastore.version>
             <metastore.maven>${maven.home}</metastore.maven>

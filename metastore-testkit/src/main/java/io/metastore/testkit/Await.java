@@ -12,7 +12,11 @@ public final class Await {
   /** Longest wait. It allows for a slow machine, so that only a failing test reaches it. */
   private static final Duration DEADLINE = Duration.ofMinutes(3);
 
-  private static final int POLL_MILLIS = 2;
+  private static final Duration PAUSE_MIN = Duration.ofMillis(2);
+  private static final Duration PAUSE_MAX = Duration.ofMillis(40);
+
+  /** Ratio of a pause to the attempt before it. Costly attempts would slow down what they await. */
+  private static final int PAUSE_FACTOR = 10;
 
   private Await() {}
 
@@ -23,11 +27,13 @@ public final class Await {
    */
   public static void until(String what, BooleanSupplier condition) {
     long start = System.nanoTime();
+    long attempt = start;
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - start > DEADLINE.toNanos()) {
         fail("not within " + DEADLINE.toSeconds() + " s: " + what);
       }
-      pause(what);
+      pause(what, attempt);
+      attempt = System.nanoTime();
     }
   }
 
@@ -41,6 +47,7 @@ public final class Await {
    */
   public static <T> T answer(String what, Supplier<T> call) {
     long start = System.nanoTime();
+    long attempt = start;
     while (true) {
       try {
         return call.get();
@@ -49,13 +56,15 @@ public final class Await {
           return fail("not answered within " + DEADLINE.toSeconds() + " s: " + what, e);
         }
       }
-      pause(what);
+      pause(what, attempt);
+      attempt = System.nanoTime();
     }
   }
 
-  private static void pause(String what) {
+  private static void pause(String what, long attemptStartNanos) {
+    long nanos = PAUSE_FACTOR * (System.nanoTime() - attemptStartNanos);
     try {
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+      TimeUnit.NANOSECONDS.sleep(Math.clamp(nanos, PAUSE_MIN.toNanos(), PAUSE_MAX.toNanos()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       fail("interrupted while waiting for: " + what, e);

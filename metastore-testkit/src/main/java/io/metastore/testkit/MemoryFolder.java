@@ -27,4 +27,22 @@ public final class MemoryFolder implements TempDirFactory {
         ? Files.createTempDirectory(MEMORY, prefix)
         : Files.createTempDirectory(prefix);
   }
+
+  /**
+   * Maker of folders that are in memory in a developer's build. They are on the disk if the
+   * environment variable {@code CI} is set, because a slow disk changes the order of threads.
+   */
+  public static final class OutsideCi implements TempDirFactory {
+    private final TempDirFactory factory =
+        System.getenv("CI") == null ? new MemoryFolder() : TempDirFactory.Standard.INSTANCE;
+
+    /** Creates a factory, as JUnit does. */
+    public OutsideCi() {}
+
+    @Override
+    public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext test)
+        throws Exception {
+      return factory.createTempDirectory(element, test);
+    }
+  }
 }

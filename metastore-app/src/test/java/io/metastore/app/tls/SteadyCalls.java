@@ -8,6 +8,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
+import io.metastore.app.Sizes;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.RangeRequest;
@@ -27,6 +28,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLSocket;
@@ -36,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 final class SteadyCalls implements AutoCloseable {
   private static final ByteString KEY = ByteString.copyFromUtf8("steady");
   private static final long DEADLINE_SECONDS = 300;
-  private static final int CALLS_PER_CONNECTION = 50;
+  private static final int CALLS_PER_CONNECTION =
+      Sizes.of("metastore.tls.calls-per-connection", 10, 50);
   private static final int REFUSALS = 10;
 
   /** Number of calls before {@link #awaitServed} returns, so that the rate is that of warm JVMs. */
@@ -48,6 +51,10 @@ final class SteadyCalls implements AutoCloseable {
   /** Each has one call under way, so that the members are busy and not only their clients. */
   private static final int LASTING_CONNECTIONS = 8;
 
+  /** Pause after each call on a lasting connection, and after each other connection. */
+  private static final int PAUSE_MILLIS = Sizes.of("metastore.tls.pause-millis", 200, 0);
+
+  private final CountDownLatch closed = new CountDownLatch(1);
   private final URI url;
   private volatile ChannelCredentials credentials;
   private final TlsCredentials tls;
@@ -73,7 +80,7 @@ final class SteadyCalls implements AutoCloseable {
     tasks.forkPlatform(
         "new",
         () -> {
-          while (!Thread.currentThread().isInterrupted()) {
+          while (pause()) {
             call(CALLS_PER_CONNECTION);
           }
         });
@@ -94,12 +101,18 @@ final class SteadyCalls implements AutoCloseable {
     Await.until("a connection uses the new files", () -> next.equals(served));
   }
 
-  private void call(int count) {
+  /** Returns false if the calls are to end. */
+  private boolean pause() throws InterruptedException {
+    return !closed.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  private void call(int count) throws InterruptedException {
+    boolean lasts = count == Integer.MAX_VALUE;
     ChannelCredentials own = credentials;
     ManagedChannel channel =
         NettyChannelBuilder.forAddress(url.getHost(), url.getPort(), own).build();
     try {
-      for (int i = 0; i < count && !Thread.currentThread().isInterrupted(); i++) {
+      for (int i = 0; i < count && (!lasts || pause()); i++) {
         KVGrpc.KVBlockingStub kv =
             KVGrpc.newBlockingStub(channel).withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
         if (i % CALLS_PER_PUT == 0) {
@@ -108,7 +121,7 @@ final class SteadyCalls implements AutoCloseable {
           kv.range(RangeRequest.newBuilder().setKey(KEY).setSerializable(true).build());
         }
         succeeded.incrementAndGet();
-        if (i == 0 && count == Integer.MAX_VALUE) {
+        if (i == 0 && lasts) {
           lasting.incrementAndGet();
         } else if (i == 0) {
           served = own;
@@ -175,6 +188,7 @@ final class SteadyCalls implements AutoCloseable {
 
   @Override
   public void close() {
+    closed.countDown();
     tasks.close();
     tls.close();
   }

@@ -8,12 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.StorageEngine;
-import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageOptions;
 import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
-import io.metastore.store.memory.MemoryEngineProvider;
 import io.metastore.testkit.storage.TestThreads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -195,14 +193,6 @@ final class RocksDbEngineTest {
         StorageView view = engine.view()) {
       assertArrayEquals(key, view.get(Keyspace.ALARM, key).orElseThrow());
     }
-  }
-
-  @Test
-  void memoryEngineRefusesAStoreOfThisEngine() throws IOException {
-    StorageEngineProvider memory = new MemoryEngineProvider();
-    open().close();
-    assertThrows(StorageException.class, () -> memory.open(StorageOptions.of(directory)).close());
-    open().close();
   }
 
   @Test

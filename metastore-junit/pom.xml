@@ -15,6 +15,8 @@
   <properties>
     <!-- Tests run on the class path, as most programs that use this module do. -->
     <surefire.useModulePath>false</surefire.useModulePath>
+    <!-- Tests of clusters mostly wait for elections. -->
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

@@ -117,7 +117,9 @@ final class Etcdctl {
 
     /** Sends SIGTERM and waits until the command has ended cleanly. */
     void terminate() throws InterruptedException {
-      process.destroy();
+      // Process.destroy also closes the pipes, and etcdctl would die of its next line, with its
+      // lock.
+      process.toHandle().destroy();
       assertTrue(process.waitFor(DEADLINE_SECONDS, TimeUnit.SECONDS), "etcdctl does not end");
     }
 

@@ -61,7 +61,8 @@ final class EtcdctlTest {
   }
 
   private static void end(Process process) throws InterruptedException {
-    process.destroy();
+    // Process.destroy also closes the pipes, and etcdctl would die of its next line, with its lock.
+    process.toHandle().destroy();
     assertTrue(process.waitFor(SOON_SECONDS, TimeUnit.SECONDS));
   }
 

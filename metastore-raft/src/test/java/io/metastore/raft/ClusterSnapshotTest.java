@@ -25,12 +25,13 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Members that are so far behind that they get a snapshot of the leader's store. */
-@Order(0)
+@Execution(ExecutionMode.CONCURRENT)
 class ClusterSnapshotTest {
   private static final int VALUE_BYTES = 900_000;
 

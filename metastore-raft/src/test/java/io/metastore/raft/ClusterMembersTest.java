@@ -62,7 +62,7 @@ class ClusterMembersTest {
   }
 
   /** Promotes a learner as soon as it has the log. */
-  private static void awaitPromoted(Node through, MemberPromoteRequest promote)
+  static void awaitPromoted(Node through, MemberPromoteRequest promote)
       throws InterruptedException {
     TestCluster.until(
         "it is promoted",

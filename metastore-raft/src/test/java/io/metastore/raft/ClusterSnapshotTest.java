@@ -27,11 +27,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Members that are so far behind that they get a snapshot of the leader's store. */
-@Execution(ExecutionMode.CONCURRENT)
 class ClusterSnapshotTest {
   private static final int VALUE_BYTES = 900_000;
 
@@ -263,8 +260,13 @@ class ClusterSnapshotTest {
     try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
       String away = cluster.follower();
       cluster.stop(away);
-      Node leader = cluster.node(cluster.leader());
+      String leads = cluster.leader();
+      Node leader = cluster.node(leads);
       fillLog(leader);
+      ClusterTest.assertEqualHashes(cluster);
+      // Otherwise a busy machine might make it the leader before a snapshot is offered.
+      String inherits = cluster.other(leads);
+      cluster.stop(inherits);
       ((RaftNode) leader).flushAndPurge();
       Node back =
           cluster.start(
@@ -277,11 +279,7 @@ class ClusterSnapshotTest {
                   }));
       assertTrue(restoring.tryAcquire(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "no snapshot");
       // The heir's log has all entries that the member needs, so it offers no snapshot.
-      Node heir =
-          cluster.nodes().stream()
-              .filter(n -> !n.equals(leader) && !n.equals(back))
-              .findFirst()
-              .orElseThrow();
+      Node heir = cluster.start(inherits);
       CompletableFuture<Boolean> ready = CompletableFuture.supplyAsync(() -> isReady(back));
       TestCluster.until(
           "caught up",

@@ -15,6 +15,9 @@ final class HeldMember implements AutoCloseable {
   /** The member is requested to start an election at once. */
   static final String ASKED_TO_STAND = "RaftServerImpl.startLeaderElection";
 
+  /** The member has received entries or a heartbeat, and has not looked at them yet. */
+  static final String ENTRIES_RECEIVED = "RaftServerImpl.appendEntries";
+
   /** The member has written entries to its log, and has not answered the leader yet. */
   static final String ENTRIES_TAKEN = "RaftServerImpl.appendEntries.logComplete";
 
@@ -32,8 +35,13 @@ final class HeldMember implements AutoCloseable {
    * @param when condition, checked each time that a thread reaches the point
    */
   static HeldMember at(String point, Node member, BooleanSupplier when) {
+    return at(point, member.consensus().memberId(), when);
+  }
+
+  /** Holds the member with an id, which need not run yet. */
+  static HeldMember at(String point, long member, BooleanSupplier when) {
     HeldMember held = new HeldMember(point);
-    RaftPeerId id = RatisIds.peer(member.consensus().memberId());
+    RaftPeerId id = RatisIds.peer(member);
     CodeInjectionForTesting.put(
         point,
         (at, by, what) -> {

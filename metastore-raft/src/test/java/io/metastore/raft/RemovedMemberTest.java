@@ -97,7 +97,7 @@ class RemovedMemberTest {
   }
 
   /** Waits until a follower has lost its leader and has decided whether to become a candidate. */
-  private static void awaitLeaderMissed(RaftServer.Division division) throws Exception {
+  static void awaitLeaderMissed(RaftServer.Division division) throws Exception {
     synchronized (division) {
       FollowerStateTest.awaitBlocked(division);
     }
@@ -134,7 +134,7 @@ class RemovedMemberTest {
     }
   }
 
-  private static boolean isFlushed(RaftServer.Division division) {
+  static boolean isFlushed(RaftServer.Division division) {
     return division.getRaftLog().getFlushIndex() >= division.getRaftConf().getLogEntryIndex();
   }
 }

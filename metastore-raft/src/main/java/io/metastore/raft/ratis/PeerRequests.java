@@ -15,6 +15,7 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.UnfinishedChange;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.server.raftlog.segmented.LogWorkers;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
@@ -48,7 +49,10 @@ final class PeerRequests {
             ? reply.thenApply(unsent -> DONE)
             : reply.thenApply(sent -> counted(leader, sent.toByteArray()));
       }
-      case VOTE -> done(server.requestVote(RequestVoteRequestProto.parseFrom(body)).toByteArray());
+      case VOTE ->
+          done(
+              UnfinishedChange.vote(division(), RequestVoteRequestProto.parseFrom(body))
+                  .toByteArray());
       case ELECTION -> {
         if (!settings.receivers().electable().getAsBoolean()) {
           throw new ServerNotReadyException("a disk of this member stalls");

@@ -145,7 +145,7 @@ public final class RatisServer implements AutoCloseable {
       // This is set before the start, because the start calls the state machine.
       running = built;
       server.start();
-      UnfinishedChange.vote(built.division());
+      UnfinishedChange.resume(built.division());
     } catch (IOException | RuntimeException e) {
       running = null;
       server.close();
@@ -286,6 +286,7 @@ public final class RatisServer implements AutoCloseable {
     // This thread belongs to no scope, because it ends with this method.
     Thread waking = Thread.ofVirtual().start(() -> wakeLog(closed));
     try {
+      LogWorkers.endEviction(built.division().getRaftLog());
       built.division().close();
     } finally {
       closed.set(true);

@@ -9,9 +9,10 @@
 #   SERVERS  ratios are to the first one (rocksdb memory)
 #   LOADS    what:clients:connections, separated by spaces. What is put or get (put:100:10 put:8:8 put:1:1 get:100:10)
 #   WARMUP   seconds of each load before its measurement (30)
-#   WINDOWS  measurements of 5 seconds for each load; an odd number gives true medians (3)
+#   WINDOWS  measurements for each load; an odd number gives true medians (3)
+#   WINDOW   seconds of a measurement. It should span several flushes of the engine, which come in bursts (30)
 #
-# LOADS=put:8:8 WARMUP=2 WINDOWS=1 tries it.
+# LOADS=put:8:8 WARMUP=2 WINDOWS=1 WINDOW=2 tries it.
 set -euo pipefail
 # shellcheck source=bench/servers.sh
 . "$(dirname "$0")/servers.sh"
@@ -19,6 +20,7 @@ SERVERS=${SERVERS:-rocksdb memory}
 LOADS=${LOADS:-put:100:10 put:8:8 put:1:1 get:100:10}
 WARMUP=${WARMUP:-30}
 WINDOWS=${WINDOWS:-3}
+WINDOW=${WINDOW:-30}
 
 # Processor seconds and answered calls so far, and the time.
 sample() {
@@ -36,12 +38,12 @@ measure_server() { # server
     IFS=: read -r what clients conns <<<"$load"
     if [ "$what" = get ]; then command=(range --prefill --key-space 10000); else command=(put); fi
     bench_in_background "$results/$1.log" "${command[@]}" --clients "$clients" --conns "$conns" --warmup 0s \
-      --duration "$((WARMUP + 6 * WINDOWS + 2))s"
+      --duration "$((WARMUP + (WINDOW + 1) * WINDOWS + 2))s"
     running=$!
     sleep "$WARMUP"
     before=$(sample)
     for _ in $(seq "$WINDOWS"); do
-      sleep 5
+      sleep "$WINDOW"
       after=$(sample)
       echo "$before $after" | awk '{ print ($4 - $1) * 1e6 / ($5 - $2), ($5 - $2) / ($6 - $3) }'
       before=$after
@@ -61,7 +63,7 @@ for server in $SERVERS; do
 done
 for process in "${measuring[@]}"; do wait "$process"; done
 
-echo "$(machine), one member of each at the same time, median of $WINDOWS windows."
+echo "$(machine), one member of each at the same time, median of $WINDOWS windows of $WINDOW s."
 echo
 echo "| load | clients | server | per s | processor µs each | ratio |"
 echo "|---|--:|---|--:|--:|--:|"

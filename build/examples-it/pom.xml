@@ -33,7 +33,6 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <forkCount>2</forkCount>
           <systemPropertyVariables>
             <metastore.version>${project.version}</metastore.version>
             <metastore.maven>${maven.home}</metastore.maven>

@@ -21,13 +21,11 @@ public final class ServerProcess implements AutoCloseable {
   /**
    * JVM options for a server that runs for seconds only. Few methods are called often enough to
    * justify their compilation, and none justifies the second compiler. The method profiles in the
-   * start cache would cause immediate compilation. Large pages take time to clear, and the build
-   * has verified the classes when it made that cache.
+   * start cache would cause immediate compilation.
    */
   public static final String JAVA_OPTIONS =
       "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3"
-          + " -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining"
-          + " -XX:-UseTransparentHugePages -XX:-BytecodeVerificationRemote";
+          + " -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining";
 
   /** Longest time to wait, in seconds. Only a failing test reaches it, even on a slow machine. */
   public static final long DEADLINE_SECONDS = 300;

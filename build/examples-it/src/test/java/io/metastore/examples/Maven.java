@@ -25,7 +25,7 @@ final class Maven {
     Files.writeString(folder.resolve("pom.xml"), pom.append("</modules></project>"));
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("metastore.maven", ""), "bin", "mvn").toString());
-    command.addAll(List.of("--batch-mode", "--no-transfer-progress", "--threads=2"));
+    command.addAll(List.of("--batch-mode", "--no-transfer-progress"));
     if (System.getProperty("metastore.connection", "").equals("offline=true")) {
       command.add("--offline");
     }

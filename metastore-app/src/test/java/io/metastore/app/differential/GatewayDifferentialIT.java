@@ -25,12 +25,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Test that the JSON gateway answers as etcd's. {@link DifferentialIT} has the seeds' meaning. */
-@Order(0)
 final class GatewayDifferentialIT {
   private static final int PROGRAMS = Sizes.of("metastore.differential.programs", 30, 300) / 15;
   private static final int STEPS = 200;

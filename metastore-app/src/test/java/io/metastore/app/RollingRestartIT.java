@@ -28,18 +28,16 @@ import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Restart of all members of a cluster, one after the other, as for an update. The next one follows
  * when the last one says that it is ready. {@code -Dmetastore.it.restarts=20} does it 20 times.
  */
-@Isolated("beside other tests its steps take longer, and so its load takes all processor time")
 final class RollingRestartIT {
   private static final int ROUNDS = Integer.getInteger("metastore.it.restarts", 1);
   private static final int MEMBERS = 5;
   private static final int CLIENTS = 5;
-  private static final int PACE_MILLIS = Sizes.of("metastore.it.pace-millis", 100, 5);
+  private static final int PACE_MILLIS = 5;
   private static final String PREFIX = "client";
   private static final int DEADLINE_SECONDS = 10;
 

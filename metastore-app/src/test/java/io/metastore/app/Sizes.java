@@ -1,8 +1,8 @@
 package io.metastore.app;
 
 /**
- * Sizes of random input and of background load. They are small in a developer's build, and larger
- * if the environment variable {@code CI} is set.
+ * Sizes of tests with random input. They are small in a developer's build, and larger if the
+ * environment variable {@code CI} is set.
  */
 public final class Sizes {
   private Sizes() {}

@@ -12,11 +12,7 @@ public final class Await {
   /** Longest wait. It allows for a slow machine, so that only a failing test reaches it. */
   private static final Duration DEADLINE = Duration.ofMinutes(3);
 
-  private static final Duration PAUSE_MIN = Duration.ofMillis(2);
-  private static final Duration PAUSE_MAX = Duration.ofMillis(40);
-
-  /** Ratio of a pause to the attempt before it. Costly attempts would slow down what they await. */
-  private static final int PAUSE_FACTOR = 10;
+  private static final int POLL_MILLIS = 2;
 
   private Await() {}
 
@@ -27,13 +23,11 @@ public final class Await {
    */
   public static void until(String what, BooleanSupplier condition) {
     long start = System.nanoTime();
-    long attempt = start;
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - start > DEADLINE.toNanos()) {
         fail("not within " + DEADLINE.toSeconds() + " s: " + what);
       }
-      pause(what, attempt);
-      attempt = System.nanoTime();
+      pause(what);
     }
   }
 
@@ -47,7 +41,6 @@ public final class Await {
    */
   public static <T> T answer(String what, Supplier<T> call) {
     long start = System.nanoTime();
-    long attempt = start;
     while (true) {
       try {
         return call.get();
@@ -56,15 +49,13 @@ public final class Await {
           return fail("not answered within " + DEADLINE.toSeconds() + " s: " + what, e);
         }
       }
-      pause(what, attempt);
-      attempt = System.nanoTime();
+      pause(what);
     }
   }
 
-  private static void pause(String what, long attemptStartNanos) {
-    long nanos = PAUSE_FACTOR * (System.nanoTime() - attemptStartNanos);
+  private static void pause(String what) {
     try {
-      TimeUnit.NANOSECONDS.sleep(Math.clamp(nanos, PAUSE_MIN.toNanos(), PAUSE_MAX.toNanos()));
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       fail("interrupted while waiting for: " + what, e);

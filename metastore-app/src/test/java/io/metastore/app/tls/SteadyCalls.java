@@ -8,7 +8,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
-import io.metastore.app.Sizes;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.RangeRequest;
@@ -28,7 +27,6 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLSocket;
@@ -38,8 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class SteadyCalls implements AutoCloseable {
   private static final ByteString KEY = ByteString.copyFromUtf8("steady");
   private static final long DEADLINE_SECONDS = 300;
-  private static final int CALLS_PER_CONNECTION =
-      Sizes.of("metastore.tls.calls-per-connection", 10, 50);
+  private static final int CALLS_PER_CONNECTION = 50;
   private static final int REFUSALS = 10;
 
   /** Number of calls before {@link #awaitServed} returns, so that the rate is that of warm JVMs. */
@@ -51,10 +48,6 @@ final class SteadyCalls implements AutoCloseable {
   /** Each has one call under way, so that the members are busy and not only their clients. */
   private static final int LASTING_CONNECTIONS = 8;
 
-  /** Pause after each call on a lasting connection, and after each other connection. */
-  private static final int PAUSE_MILLIS = Sizes.of("metastore.tls.pause-millis", 200, 0);
-
-  private final CountDownLatch closed = new CountDownLatch(1);
   private final URI url;
   private volatile ChannelCredentials credentials;
   private final TlsCredentials tls;
@@ -80,7 +73,7 @@ final class SteadyCalls implements AutoCloseable {
     tasks.forkPlatform(
         "new",
         () -> {
-          while (pause()) {
+          while (!Thread.currentThread().isInterrupted()) {
             call(CALLS_PER_CONNECTION);
           }
         });
@@ -101,18 +94,12 @@ final class SteadyCalls implements AutoCloseable {
     Await.until("a connection uses the new files", () -> next.equals(served));
   }
 
-  /** Returns false if the calls are to end. */
-  private boolean pause() throws InterruptedException {
-    return !closed.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-  }
-
-  private void call(int count) throws InterruptedException {
-    boolean lasts = count == Integer.MAX_VALUE;
+  private void call(int count) {
     ChannelCredentials own = credentials;
     ManagedChannel channel =
         NettyChannelBuilder.forAddress(url.getHost(), url.getPort(), own).build();
     try {
-      for (int i = 0; i < count && (!lasts || pause()); i++) {
+      for (int i = 0; i < count && !Thread.currentThread().isInterrupted(); i++) {
         KVGrpc.KVBlockingStub kv =
             KVGrpc.newBlockingStub(channel).withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
         if (i % CALLS_PER_PUT == 0) {
@@ -121,7 +108,7 @@ final class SteadyCalls implements AutoCloseable {
           kv.range(RangeRequest.newBuilder().setKey(KEY).setSerializable(true).build());
         }
         succeeded.incrementAndGet();
-        if (i == 0 && lasts) {
+        if (i == 0 && count == Integer.MAX_VALUE) {
           lasting.incrementAndGet();
         } else if (i == 0) {
           served = own;
@@ -188,7 +175,6 @@ final class SteadyCalls implements AutoCloseable {
 
   @Override
   public void close() {
-    closed.countDown();
     tasks.close();
     tls.close();
   }

@@ -240,7 +240,6 @@ final class TlsIT {
     KeyFiles late = authority.client("late");
     try (SteadyCalls calls =
         new SteadyCalls(url, authority.certificate(), authority.client("load"))) {
-      calls.awaitServed();
       // The certificate, with another algorithm.
       replace(
           authority.issue(Authority.key("RSA"), Authority.request("next-server", Usage.SERVER)));

@@ -136,7 +136,8 @@ final class NodeParts {
             isAlone(),
             Proposer.BATCH_BYTES_MAX + options.tuning().requestBytesMax(),
             localPeer,
-            disks);
+            disks.log(),
+            () -> disks.work() && !views.isDistrusted());
     log = new RatisRaftLog(ratis, requestTimeout(), options.tuning().electionTimeout());
     questions =
         new PeerLink(options.member().name() + "/questions", ratis.localPeer(), ratis.silenceMax());

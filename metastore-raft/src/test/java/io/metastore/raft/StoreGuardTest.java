@@ -17,6 +17,15 @@ import io.metastore.api.storage.StorageOptions;
 import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
 import io.metastore.core.auth.Identity;
+import io.metastore.core.consensus.ConsensusStatus;
+import io.metastore.raft.ratis.RatisIds;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.server.RaftServer;
 import io.metastore.core.digest.ChangeDigests;
 import io.metastore.core.hash.StoreHash;
 import io.metastore.core.message.AuthCommand;
@@ -94,6 +103,64 @@ final class StoreGuardTest {
           });
       awaitRebuilt(cluster, name);
     }
+  }
+
+  @Test
+  void aMemberThatIsElectedWhileItRebuildsItsStoreLetsAnotherOneLead() throws Exception {
+    try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
+      String name = cluster.follower();
+      Node other = cluster.node(cluster.other(name));
+      CompletableFuture<Void> restoring = new CompletableFuture<>();
+      CompletableFuture<Void> mayRestore = new CompletableFuture<>();
+      cluster.stop(name);
+      Files.createFile(cluster.data(name).resolve("wrong-store"));
+      Node wrong =
+          cluster.start(
+              name,
+              HookedProvider.restoring(
+                  "memory",
+                  () -> {
+                    restoring.complete(null);
+                    mayRestore.join();
+                  }));
+      try {
+        get(restoring);
+        TestCluster.until("its election", () -> isElected((RaftNode) wrong));
+
+        TestCluster.until("another leader", () -> !wrong.consensus().isLeader());
+        put(other, "meanwhile", "value");
+      } finally {
+        mayRestore.complete(null);
+      }
+
+      awaitRebuilt(cluster, name);
+    }
+  }
+
+  /** Makes a member a candidate, as its election timeout would. Returns true if it leads. */
+  private static boolean isElected(RaftNode node) {
+    ConsensusStatus status = node.consensus();
+    if (status.hasLeader() && !status.isLeader()) {
+      RaftServer.Division division = node.parts().ratis.division();
+      RaftRpcRequestProto.Builder header =
+          RaftRpcRequestProto.newBuilder()
+              .setRequestorId(RatisIds.peer(status.leaderId()).toByteString())
+              .setRaftGroupId(
+                  RaftGroupIdProto.newBuilder()
+                      .setId(division.getGroup().getGroupId().toByteString()));
+      try {
+        division
+            .getRaftServer()
+            .startLeaderElection(
+                StartLeaderElectionRequestProto.newBuilder()
+                    .setServerRequest(header)
+                    .setLeaderLastEntry(division.getRaftLog().getLastEntryTermIndex().toProto())
+                    .build());
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    return status.isLeader();
   }
 
   @EveryEngine

@@ -1,5 +1,6 @@
 package io.metastore.raft.apply;
 
+import io.metastore.core.task.Pace;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.mvcc.StoreState;
@@ -121,11 +122,12 @@ public final class Flusher {
   }
 
   private void flushLoop(LongConsumer purge) throws InterruptedException {
+    Pace pace = new Pace(PAUSE_FACTOR, LAST_FLUSH_MAX);
     while (true) {
       due.acquire();
       flush();
       purge.accept(flushed.get().appliedIndex());
-      TaskScope.pause(PAUSE_FACTOR * lastFlushNanos);
+      TaskScope.pause(pace.pauseNanos(lastFlushNanos));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.metastore.raft.archive;
 
+import io.metastore.core.task.Pace;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.archive.ArchiveSeries;
@@ -32,6 +33,7 @@ final class ArchiveSnapshots {
   private final InstantSource clock;
   private final NodeMetrics metrics;
   private final ArchiveAlarm alarm;
+  private final Pace retries;
   private final BlockingQueue<ArchiveSeries> due = new ArrayBlockingQueue<>(1);
   // True from a request until the snapshot is written or has failed.
   private final AtomicBoolean busy = new AtomicBoolean();
@@ -50,6 +52,7 @@ final class ArchiveSnapshots {
     this.clock = clock;
     this.metrics = metrics;
     this.alarm = alarm;
+    this.retries = new Pace(PAUSE_FACTOR, options.interval());
   }
 
   /**
@@ -109,7 +112,7 @@ final class ArchiveSnapshots {
       throw new InterruptedException();
     }
     alarm.failed(ArchiveAlarm.Work.SNAPSHOT, e);
-    TaskScope.pause(PAUSE_FACTOR * (System.nanoTime() - started));
+    TaskScope.pause(retries.pauseNanos(System.nanoTime() - started));
   }
 
   private void write(ArchiveSeries series, long started) throws IOException {

@@ -1,5 +1,6 @@
 package io.metastore.raft.divergence;
 
+import io.metastore.core.task.Pace;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.digest.ChangeDigests;
@@ -38,6 +39,7 @@ public final class TableHashes {
   private final PublishedViews views;
   private final ChangeDigests digests;
   private final LongSupplier nanoTime;
+  private final Pace pace = new Pace(PAUSE_FACTOR, Duration.ZERO);
   private volatile List<TableHash> hashes = List.of();
   private long dueNanos;
 
@@ -75,7 +77,7 @@ public final class TableHashes {
       }
     }
     hashes = List.copyOf(made);
-    dueNanos = began + PAUSE_FACTOR * (nanoTime.getAsLong() - began - BRIEF.toNanos());
+    dueNanos = began + pace.pauseNanos(nanoTime.getAsLong() - began - BRIEF.toNanos());
   }
 
   /** Returns the newest hashes. */

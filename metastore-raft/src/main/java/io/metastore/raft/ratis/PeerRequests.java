@@ -55,7 +55,7 @@ final class PeerRequests {
                   .toByteArray());
       case ELECTION -> {
         if (!settings.receivers().electable().getAsBoolean()) {
-          throw new ServerNotReadyException("a disk of this member stalls");
+          throw new ServerNotReadyException("a disk of this member stalls, or its store is being replaced");
         }
         yield done(
             server

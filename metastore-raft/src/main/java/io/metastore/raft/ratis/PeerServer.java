@@ -77,7 +77,7 @@ final class PeerServer implements RaftServerRpc {
    * @param proposals appends an entry that another member has sent to this one as the leader
    * @param unapplied entries of other members as the leader that are not applied
    * @param questions answers questions outside the log
-   * @param electable false while this member must not be offered the leadership
+   * @param electable false while this member must not lead
    */
   record Receivers(
       Function<byte[], CompletableFuture<Void>> proposals,

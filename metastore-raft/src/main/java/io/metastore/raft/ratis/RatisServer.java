@@ -1,8 +1,9 @@
 package io.metastore.raft.ratis;
 
+import java.util.function.BooleanSupplier;
 import io.metastore.core.consensus.Backlog;
 import io.metastore.raft.directory.DataDirectory;
-import io.metastore.raft.disk.MemberDisks;
+import io.metastore.raft.disk.WatchedDisk;
 import io.metastore.raft.log.Followers;
 import io.metastore.raft.log.ReadLeases;
 import io.metastore.raft.options.NodeOptions;
@@ -55,7 +56,8 @@ public final class RatisServer implements AutoCloseable {
   private final RaftPeerId peerId;
   private final RaftGroupId groupId;
   private final LocalPeer localPeer;
-  private final MemberDisks disks;
+  private final WatchedDisk logDisk;
+  private final BooleanSupplier electable;
   private final ReadLeases leases;
   // Null until the start.
   private volatile @Nullable Running running;
@@ -66,7 +68,8 @@ public final class RatisServer implements AutoCloseable {
    * @param alone true for the only member of a cluster, which becomes the leader without a delay
    * @param entryBytesMax size of the largest entry, in bytes
    * @param localPeer this member's end of connections to others
-   * @param disks watches the writes to the log; the member takes no leadership while one stalls
+   * @param logDisk watches the writes to the log
+   * @param electable false while this member must not lead
    */
   public RatisServer(
       NodeOptions options,
@@ -74,7 +77,8 @@ public final class RatisServer implements AutoCloseable {
       boolean alone,
       long entryBytesMax,
       LocalPeer localPeer,
-      MemberDisks disks) {
+      WatchedDisk logDisk,
+      BooleanSupplier electable) {
     this.options = options;
     this.identity = directory.identity();
     this.logDirectory = directory.log();
@@ -82,7 +86,8 @@ public final class RatisServer implements AutoCloseable {
     this.peerId = RatisIds.peer(identity.memberId());
     this.groupId = RatisIds.group(identity.clusterId());
     this.localPeer = localPeer;
-    this.disks = disks;
+    this.logDisk = logDisk;
+    this.electable = electable;
     this.leases =
         new ReadLeases(
             options.member().log().readLeases(), System::nanoTime, System::currentTimeMillis);
@@ -106,11 +111,11 @@ public final class RatisServer implements AutoCloseable {
       throws IOException {
     RatisThreads.leaveProcessAlone();
     LogWorkers.watch();
-    RatisMetrics.receive(groupName(), options.metrics(), disks.log());
+    RatisMetrics.receive(groupName(), options.metrics(), logDisk);
     AtomicFileOutputStream.watch(
         logDirectory,
         new AtomicFileOutputStream.Watch(
-            () -> disks.log().write()::close, stateMachine::fileNotWritten));
+            () -> logDisk.write()::close, stateMachine::fileNotWritten));
     List<RaftPeer> founders = new ArrayList<>();
     if (identity.learner()) {
       founders.add(RatisIds.reachable(identity.memberId(), address, true));
@@ -131,7 +136,7 @@ public final class RatisServer implements AutoCloseable {
                             new UnappliedEntries(
                                 UnappliedEntries.BYTES_MAX, stateMachine.applied()::await),
                             questions,
-                            disks::work),
+                            electable),
                         leases,
                         options.metrics(),
                         options.tuning().heartbeatInterval(),

@@ -1,5 +1,9 @@
 package io.metastore.raft.divergence;
 
+import static java.util.Objects.requireNonNullElse;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -35,6 +39,8 @@ final class DivergenceCheckTest {
 
   private final ChangeDigests digests = new ChangeDigests(0);
   private final Map<Long, PeerResponse> answers = new HashMap<>();
+  // Next readings of the clock, which shows an hour after them.
+  private final Queue<Duration> clock = new ArrayDeque<>(List.of(Duration.ZERO));
   private StorageEngine engine;
   private PublishedStore store;
   private DivergenceCheck check;
@@ -49,7 +55,7 @@ final class DivergenceCheckTest {
             1,
             digests,
             new WholeHashes(revision -> completedFuture(own)),
-            new TableHashes(store, digests, () -> 0),
+            new TableHashes(store, digests, () -> requireNonNullElse(clock.poll(), Duration.ofHours(1)).toNanos()),
             (member, question, timeout) ->
                 completedFuture(answers.getOrDefault(member, PeerResponse.getDefaultInstance())),
             false);
@@ -106,6 +112,17 @@ final class DivergenceCheckTest {
 
   @Test
   void aLateHashOfATableDecidesADifference() {
+    assertDecidedLate(users(0));
+  }
+
+  @Test
+  void aPauseOfTheProcessDoesNotSuspendTheComparisonOfTables() {
+    clock.add(Duration.ZERO); // the tables are read from now on until an hour later
+    digests.begin(1, 1);
+    digests.delete(Keyspace.AUTH, new byte[1]);
+    assertEquals(Optional.empty(), wrongHere());
+
+    digests.restart(0);
     assertDecidedLate(users(0));
   }
 

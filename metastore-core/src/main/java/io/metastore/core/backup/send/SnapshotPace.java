@@ -1,5 +1,7 @@
 package io.metastore.core.backup.send;
 
+import io.metastore.core.task.Pace;
+import java.time.Duration;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.task.TaskScope;
@@ -28,6 +30,7 @@ final class SnapshotPace {
   private final LongSupplier newestRevision;
   private final LongSupplier nanoTime;
   private final Pause pause;
+  private final Pace pace = new Pace(PAUSE_FACTOR, Duration.ofNanos(STEP_NANOS));
   private long revision;
   private int records;
   private long stepStarted;
@@ -75,7 +78,7 @@ final class SnapshotPace {
       lastWrite = now;
     }
     if (now - lastWrite < QUIET_NANOS) {
-      pause(PAUSE_FACTOR * work);
+      pause(pace.pauseNanos(work));
     }
     stepStarted = nanoTime.getAsLong();
   }

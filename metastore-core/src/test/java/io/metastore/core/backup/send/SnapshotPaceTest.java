@@ -51,6 +51,12 @@ final class SnapshotPaceTest {
   }
 
   @Test
+  void aPauseOfTheProcessDoesNotCountAsWork() {
+    now += Duration.ofMinutes(1).toNanos();
+    assertEquals(6, copy(1, true));
+  }
+
+  @Test
   void pausesEndWhenThereWasNoWriteForASecond() {
     copy(2, true);
     long pausedMillis = copy(1000, false);

@@ -46,6 +46,7 @@ module io.metastore.core {
   exports io.metastore.core.mvcc to
       io.metastore.raft;
   exports io.metastore.core.quota to
+      io.metastore.app,
       io.metastore.raft;
   exports io.metastore.core.task to
       io.metastore.app,

@@ -19,7 +19,9 @@ import java.util.Optional;
  */
 public record ConnectOptions(
     List<URI> endpoints, Duration requestTimeout, Tls tls, Optional<User> user) {
-  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
+  /** Default time of a call, also for an embedded store. */
+  static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
+
   private static final List<String> SCHEMES = List.of("http", "https");
 
   /**

@@ -199,7 +199,8 @@ public record OpenOptions(
    *     five heartbeats
    */
   public record Elections(Duration heartbeatInterval, Duration electionTimeout) {
-    private static final Elections DEFAULT =
+    /** The default, as in etcd: a heartbeat every 100 ms, and an election after 1 s. */
+    public static final Elections DEFAULT =
         new Elections(Duration.ofMillis(100), Duration.ofSeconds(1));
 
     /**
@@ -237,8 +238,6 @@ public record OpenOptions(
     }
   }
 
-  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
-
   /** Returns options for a store that leaves nothing behind when it is closed, for tests. */
   public static OpenOptions inMemory() {
     return new OpenOptions(
@@ -247,7 +246,7 @@ public record OpenOptions(
         Map.of(),
         Member.alone(),
         Optional.empty(),
-        REQUEST_TIMEOUT,
+        ConnectOptions.REQUEST_TIMEOUT,
         Maintenance.none());
   }
 

@@ -50,9 +50,6 @@ public final class FakeAuthStore implements AuthStore {
   }
 
   @Override
-  public void setTokenTtl(Duration ttl) {}
-
-  @Override
   public CompletableFuture<Identity> identify(String token) {
     return refused();
   }

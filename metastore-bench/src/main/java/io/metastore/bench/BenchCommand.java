@@ -1,6 +1,6 @@
 package io.metastore.bench;
 
-import io.metastore.bench.http2.Endpoint;
+import io.metastore.bench.http2.ServerAddress;
 import java.time.Duration;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -44,7 +44,7 @@ public final class BenchCommand extends CommandWithHelp {
         .registerConverter(Long.class, count)
         .registerConverter(double.class, rate)
         .registerConverter(Duration.class, new OptionValues.Time())
-        .registerConverter(Endpoint.class, new OptionValues.Address())
+        .registerConverter(ServerAddress.class, new OptionValues.Address())
         .setParameterExceptionHandler(
             (invalid, args) -> {
               CommandLine command = invalid.getCommandLine();

@@ -5,11 +5,11 @@ import io.metastore.bench.http2.ConnectionPool;
 import io.metastore.bench.http2.Requester;
 import io.metastore.bench.load.ClosedLoop;
 import io.metastore.bench.load.Limits;
-import io.metastore.bench.load.Outcome;
+import io.metastore.bench.load.Measurements;
 import io.metastore.bench.load.Progress;
 import io.metastore.bench.load.Workload;
+import io.metastore.bench.result.Printable;
 import io.metastore.bench.result.Report;
-import io.metastore.bench.result.Result;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -82,20 +82,21 @@ final class BenchRun {
   void prepare(String label, Workload workload, long count, int clients)
       throws IOException, InterruptedException {
     Limits limits = new Limits(count, Limits.UNLIMITED, Limits.UNPACED, options.giveUp());
-    Outcome outcome = new ClosedLoop(workload, limits, connections(), clients).run(progress(label));
+    Measurements outcome =
+        new ClosedLoop(workload, limits, connections(), clients).run(progress(label));
     if (!outcome.isClean()) {
       throw new IOException(label + " failed: " + outcome.errors());
     }
   }
 
   /** Warms up and measures. */
-  Outcome measure(String operation, Workload workload, LoadOptions load)
+  Measurements measure(String operation, Workload workload, LoadOptions load)
       throws InterruptedException {
     return measure(operation, workload, connections(), load.clients(), load.limits());
   }
 
   /** Warms up and measures. Client i uses requester i modulo their number. */
-  Outcome measure(
+  Measurements measure(
       String operation,
       Workload workload,
       List<? extends Requester> requesters,
@@ -116,7 +117,8 @@ final class BenchRun {
   }
 
   /** Prints the result of a load of single requests and returns the exit code. */
-  int report(String operation, Map<String, Object> details, Outcome outcome) throws IOException {
+  int report(String operation, Map<String, Object> details, Measurements outcome)
+      throws IOException {
     Map<String, Object> settings = new LinkedHashMap<>();
     options.describe(settings);
     settings.putAll(details);
@@ -124,7 +126,7 @@ final class BenchRun {
   }
 
   /** Prints a result and returns the exit code. */
-  int report(Result result) throws IOException {
+  int report(Printable result) throws IOException {
     Path toStdout = Path.of(RunOptions.JSON_TO_STDOUT);
     boolean onlyJson = options.json().filter(toStdout::equals).isPresent();
     out.print(onlyJson ? result.json() : result.text());

@@ -8,7 +8,7 @@ import io.metastore.bench.http2.Requester;
 import io.metastore.bench.load.AckLog;
 import io.metastore.bench.load.ClosedLoop;
 import io.metastore.bench.load.Limits;
-import io.metastore.bench.load.Outcome;
+import io.metastore.bench.load.Measurements;
 import io.metastore.bench.load.Workload;
 import io.metastore.bench.result.Figures;
 import io.metastore.core.message.CompactionRequest;
@@ -62,10 +62,10 @@ final class CompactCommand extends CheckedCommand {
     Workload puts = Workload.puts(keys.keys(), keys.valueSize(), AckLog.none());
     Limits unlimited = load.limits().ending(Long.MAX_VALUE, Limits.UNLIMITED);
     Limits limits = unlimited.ending(Long.MAX_VALUE, around);
-    Outcome before = run.measure("before", puts, run.connections(), load.clients(), limits);
+    Measurements before = run.measure("before", puts, run.connections(), load.clients(), limits);
     long revision = revision(run.connections().getFirst());
-    Outcome during = during(run, puts, unlimited, revision);
-    Outcome after =
+    Measurements during = during(run, puts, unlimited, revision);
+    Measurements after =
         new ClosedLoop(puts, limits, run.connections(), load.clients()).run(run.progress("after"));
 
     Map<String, Object> settings = new LinkedHashMap<>();
@@ -85,7 +85,7 @@ final class CompactCommand extends CheckedCommand {
     return run.report(new Figures(headline, fields, clean));
   }
 
-  private static Map<String, Object> figures(Outcome outcome) {
+  private static Map<String, Object> figures(Measurements outcome) {
     Map<String, Object> figures = new LinkedHashMap<>();
     figures.put("seconds", outcome.elapsed().toNanos() / 1e9);
     figures.put("succeeded", outcome.succeeded());
@@ -100,7 +100,7 @@ final class CompactCommand extends CheckedCommand {
   }
 
   /** Loads the server until it answers the compaction. */
-  private Outcome during(BenchRun run, Workload puts, Limits limits, long revision)
+  private Measurements during(BenchRun run, Workload puts, Limits limits, long revision)
       throws IOException, InterruptedException {
     ClosedLoop loop = new ClosedLoop(puts, limits, run.connections(), load.clients());
     byte[] request =
@@ -112,7 +112,7 @@ final class CompactCommand extends CheckedCommand {
     CompletableFuture<byte[]> compacted =
         send(run.connections().getFirst(), EtcdMethod.COMPACT, request);
     var ignored = compacted.whenComplete((answer, failure) -> loop.end());
-    Outcome outcome = loop.run(run.progress("during"));
+    Measurements outcome = loop.run(run.progress("during"));
     var unused = await(compacted);
     return outcome;
   }

@@ -1,7 +1,7 @@
 package io.metastore.bench;
 
 import io.metastore.bench.http2.ConnectionPool;
-import io.metastore.bench.http2.Endpoint;
+import io.metastore.bench.http2.ServerAddress;
 import io.metastore.core.tls.ClientTls;
 import io.metastore.core.tls.KeyFiles;
 import io.metastore.core.tls.TlsException;
@@ -25,7 +25,7 @@ final class EndpointsOption implements CheckedOptions {
       description =
           "Servers, separated by commas; connections take turns (${DEFAULT-VALUE}). With https://"
               + " before it, TLS is used.")
-  private List<Endpoint> endpoints = List.of();
+  private List<ServerAddress> endpoints = List.of();
 
   @Option(
       names = "--cacert",
@@ -44,13 +44,13 @@ final class EndpointsOption implements CheckedOptions {
 
   private @Nullable ClientTls tls;
 
-  List<Endpoint> list() {
+  List<ServerAddress> list() {
     return endpoints;
   }
 
   @Override
   public void check(OptionChecks checks) {
-    boolean secure = endpoints.stream().anyMatch(Endpoint::secure);
+    boolean secure = endpoints.stream().anyMatch(ServerAddress::secure);
     checks.allow(
         secure || (authorities == null && certificate == null && key == null),
         "--endpoints",

@@ -4,7 +4,7 @@ import io.metastore.bench.http2.Connection;
 import io.metastore.bench.http2.StreamRequester;
 import io.metastore.bench.load.LeaseWorkloads;
 import io.metastore.bench.load.Limits;
-import io.metastore.bench.load.Outcome;
+import io.metastore.bench.load.Measurements;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -73,7 +73,7 @@ final class LeaseKeepAliveCommand extends CheckedCommand {
             .mapToObj(i -> new StreamRequester(connections.get(i % connections.size())))
             .toList();
     Limits limits = options.limits(rate.perSecond());
-    Outcome outcome =
+    Measurements outcome =
         run.measure("lease-keepalive", set.renew(), requesters, (int) streams, limits);
     if (outcome.isClean()) {
       run.prepare("revoke", set.revoke(), leases, GRANT_CLIENTS);

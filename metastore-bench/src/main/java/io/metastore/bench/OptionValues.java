@@ -1,6 +1,6 @@
 package io.metastore.bench;
 
-import io.metastore.bench.http2.Endpoint;
+import io.metastore.bench.http2.ServerAddress;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -64,11 +64,11 @@ final class OptionValues {
   }
 
   /** Parser of addresses of servers. */
-  static final class Address implements ITypeConverter<Endpoint> {
+  static final class Address implements ITypeConverter<ServerAddress> {
     @Override
-    public Endpoint convert(String text) {
+    public ServerAddress convert(String text) {
       try {
-        return Endpoint.of(text);
+        return ServerAddress.of(text);
       } catch (IllegalArgumentException e) {
         throw new TypeConversionException(e.getMessage());
       }

@@ -1,7 +1,7 @@
 package io.metastore.bench;
 
 import io.metastore.bench.load.AckLog;
-import io.metastore.bench.load.Outcome;
+import io.metastore.bench.load.Measurements;
 import io.metastore.bench.load.Workload;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ final class PutCommand extends CheckedCommand {
     Map<String, Object> settings = new LinkedHashMap<>();
     load.describe(settings);
     keys.describe(settings);
-    Outcome outcome;
+    Measurements outcome;
     try (AckLog acked = recordAcked == null ? AckLog.none() : AckLog.appendingTo(recordAcked)) {
       outcome = run.measure("put", Workload.puts(keys.keys(), keys.valueSize(), acked), load);
     }

@@ -1,7 +1,7 @@
 package io.metastore.bench;
 
 import io.metastore.bench.http2.ConnectionPool;
-import io.metastore.bench.http2.Endpoint;
+import io.metastore.bench.http2.ServerAddress;
 import io.metastore.bench.load.Limits;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -124,7 +124,7 @@ final class RunOptions implements CheckedOptions {
 
   /** Adds the settings to those that are printed with a result. */
   void describe(Map<String, Object> settings) {
-    settings.put("endpoints", endpoints.list().stream().map(Endpoint::toString).toList());
+    settings.put("endpoints", endpoints.list().stream().map(ServerAddress::toString).toList());
     settings.put("connections", conns);
     settings.put("warmupSeconds", warmup.toMillis() / 1e3);
   }

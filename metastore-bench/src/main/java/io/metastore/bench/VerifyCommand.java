@@ -4,7 +4,7 @@ import io.metastore.bench.http2.ConnectionPool;
 import io.metastore.bench.load.AckLog;
 import io.metastore.bench.load.ClosedLoop;
 import io.metastore.bench.load.Limits;
-import io.metastore.bench.load.Outcome;
+import io.metastore.bench.load.Measurements;
 import io.metastore.bench.load.Progress;
 import io.metastore.bench.load.Workload;
 import java.io.IOException;
@@ -62,7 +62,7 @@ final class VerifyCommand extends CheckedCommand {
   private int verify(CommandLine command, ConnectionPool pool) throws InterruptedException {
     Workload workload = Workload.verification(keys, valueSize.bytes(), command.getOut());
     Limits limits = new Limits(keys.size(), Limits.UNLIMITED, Limits.UNPACED, SILENCE_MAX);
-    Outcome outcome =
+    Measurements outcome =
         new ClosedLoop(workload, limits, pool.all(), CLIENTS)
             .run(new Progress("verify", command.getErr(), Progress.stderrIsTerminal()));
     command

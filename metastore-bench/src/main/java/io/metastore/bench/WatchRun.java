@@ -3,7 +3,7 @@ package io.metastore.bench;
 import io.metastore.bench.http2.Connection;
 import io.metastore.bench.load.ClosedLoop;
 import io.metastore.bench.load.Limits;
-import io.metastore.bench.load.Outcome;
+import io.metastore.bench.load.Measurements;
 import io.metastore.bench.load.WatchFleet;
 import io.metastore.bench.load.WatchPlan;
 import io.metastore.bench.load.WatchedPuts;
@@ -88,7 +88,7 @@ record WatchRun(
     long eventsBefore = fleet.events();
     Duration cpuBefore = ClosedLoop.cpuTime();
     long start = System.nanoTime();
-    Outcome written = new ClosedLoop(puts, limits, writing, writers).run(run.progress("puts"));
+    Measurements written = new ClosedLoop(puts, limits, writing, writers).run(run.progress("puts"));
     boolean all = fleet.awaitEvents(puts.events(), options.giveUp(), run.progress("events"));
     double seconds = Math.max(1, fleet.lastNanos() - start) / 1e9;
     Duration cpu = ClosedLoop.cpuTime().minus(cpuBefore);
@@ -130,7 +130,8 @@ record WatchRun(
     long end = System.nanoTime() + options.warmup().toNanos();
     for (long left = end - System.nanoTime(); left > 0; left = end - System.nanoTime()) {
       Limits round = limits.ending(limits.total(), Duration.ofNanos(left));
-      Outcome written = new ClosedLoop(puts, round, writing, writers).run(run.progress("warm-up"));
+      Measurements written =
+          new ClosedLoop(puts, round, writing, writers).run(run.progress("warm-up"));
       boolean all = fleet.awaitEvents(puts.events(), options.giveUp(), run.progress("warm-up"));
       if (!all || !written.isClean()) {
         throw new IOException("warm-up failed: " + written.errors() + ", " + fleet.errors());
@@ -143,7 +144,7 @@ record WatchRun(
       WatchFleet fleet,
       double createSeconds,
       Map<String, Object> measured,
-      List<Outcome> written) {
+      List<Measurements> written) {
     Map<String, Object> settings = new LinkedHashMap<>();
     options.describe(settings);
     settings.put("watchers", plan.watchers());
@@ -157,7 +158,7 @@ record WatchRun(
     }
     settings.put("valueSize", valueBytes);
     Map<String, Long> errors = new LinkedHashMap<>(fleet.errors());
-    for (Outcome outcome : written) {
+    for (Measurements outcome : written) {
       errors.putAll(outcome.errors());
       if (outcome.outstanding() > 0) {
         errors.put("put not answered", outcome.outstanding());

@@ -33,10 +33,10 @@ import java.util.concurrent.CompletableFuture;
 
 /** Port of the typed API to remote servers, over one connection at a time. Thread-safe. */
 final class GrpcPort implements StorePort, AutoCloseable {
-  private final Connection connection;
+  private final ClusterConnection connection;
 
   GrpcPort(ConnectOptions options) {
-    connection = new Connection(options);
+    connection = new ClusterConnection(options);
   }
 
   private <Q, R> CompletableFuture<R> send(

@@ -34,7 +34,7 @@ final class RemoteWatch implements WatchStream {
   private static final Duration RETRY_FIRST = Duration.ofMillis(20);
   private static final Duration RETRY_MAX = Duration.ofSeconds(1);
 
-  private final Connection connection;
+  private final ClusterConnection connection;
   private final WatchReceiver receiver;
 
   private final ReentrantLock lock = new ReentrantLock();
@@ -46,7 +46,7 @@ final class RemoteWatch implements WatchStream {
   private boolean awaitingReceiver;
   private boolean ended;
 
-  RemoteWatch(Connection connection, WatchReceiver receiver) {
+  RemoteWatch(ClusterConnection connection, WatchReceiver receiver) {
     this.connection = connection;
     this.receiver = receiver;
   }

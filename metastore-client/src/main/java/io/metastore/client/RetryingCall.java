@@ -30,7 +30,7 @@ final class RetryingCall<Q, R> extends ClientCall.Listener<R> {
   private static final Duration RETRY_FIRST = Duration.ofMillis(10);
   private static final Duration RETRY_MAX = Duration.ofMillis(500);
 
-  private final Connection connection;
+  private final ClusterConnection connection;
   private final MethodDescriptor<Q, R> method;
   private final Q request;
   private final CallOptions options;
@@ -43,7 +43,7 @@ final class RetryingCall<Q, R> extends ClientCall.Listener<R> {
   private boolean renewed;
 
   private RetryingCall(
-      Connection connection,
+      ClusterConnection connection,
       MethodDescriptor<Q, R> method,
       Q request,
       CallOptions options,
@@ -65,7 +65,7 @@ final class RetryingCall<Q, R> extends ClientCall.Listener<R> {
    * @param answerBytesMax a larger answer is refused
    */
   static <Q, R> CompletableFuture<R> send(
-      Connection connection,
+      ClusterConnection connection,
       MethodDescriptor<Q, R> method,
       Q request,
       Duration timeout,

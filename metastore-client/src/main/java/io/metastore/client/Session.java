@@ -16,12 +16,12 @@ final class Session {
   private static final CompletableFuture<String> NONE =
       CompletableFuture.failedFuture(new IllegalStateException("no token was requested"));
 
-  private final Connection connection;
+  private final ClusterConnection connection;
   private final User user;
   private final ReentrantLock lock = new ReentrantLock();
   private CompletableFuture<String> token = NONE; // guarded by lock
 
-  Session(Connection connection, User user) {
+  Session(ClusterConnection connection, User user) {
     this.connection = connection;
     this.user = user;
   }

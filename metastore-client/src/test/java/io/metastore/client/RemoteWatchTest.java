@@ -51,8 +51,8 @@ final class RemoteWatchTest {
   void readerMayBecomeReadyAfterTheConnectionClosed() throws Exception {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (Metastore server = Metastore.open(OpenOptions.inMemory().servingClients(any))) {
-      Connection connection =
-          new Connection(ConnectOptions.to(server.endpoints().getFirst().toString()));
+      ClusterConnection connection =
+          new ClusterConnection(ConnectOptions.to(server.endpoints().getFirst().toString()));
       SlowReceiver receiver = new SlowReceiver();
       RemoteWatch watch = new RemoteWatch(connection, receiver);
       watch.request(

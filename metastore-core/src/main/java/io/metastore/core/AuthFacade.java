@@ -103,11 +103,6 @@ public final class AuthFacade implements AuthStore, PublicationListener {
   }
 
   @Override
-  public void setTokenTtl(Duration ttl) {
-    tokens.setTtl(ttl);
-  }
-
-  @Override
   public CompletableFuture<Identity> identify(String token) {
     // Read before the tokens: a token is known before its entry counts as applied.
     long appliedIndex = views.state().appliedIndex();

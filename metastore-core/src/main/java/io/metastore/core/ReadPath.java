@@ -23,11 +23,11 @@ import io.metastore.core.mvcc.range.RangeChunks;
 import io.metastore.core.mvcc.range.RangeReader;
 import io.metastore.core.quota.Admission;
 import io.metastore.core.quota.Alarms;
+import io.metastore.core.task.ThreadPool;
 import io.metastore.core.txn.Txns;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
 /**
@@ -209,13 +209,9 @@ final class ReadPath {
     return consensus.status().header(partial.getRevision());
   }
 
-  /** Runs a read on the scan executor, which rejects it only if the node is stopping. */
+  /** Runs a read on the scan executor; see {@link ThreadPool#supply}. */
   <R> CompletableFuture<R> runOnScanThread(Supplier<R> read) {
-    try {
-      return CompletableFuture.supplyAsync(read, scans);
-    } catch (RejectedExecutionException e) {
-      return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.STOPPED));
-    }
+    return ThreadPool.supply(read, scans);
   }
 
   private static <R> CompletableFuture<R> completed(Supplier<R> read) {

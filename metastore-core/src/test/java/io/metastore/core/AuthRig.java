@@ -21,6 +21,7 @@ import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.RangeRequest;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -40,7 +41,7 @@ final class AuthRig implements AutoCloseable {
 
   AuthRig(Path directory) throws IOException {
     rig = new StoreRig(directory);
-    tokens = new TokenTable(() -> now);
+    tokens = new TokenTable(Duration.ofMinutes(5), () -> now);
     auth = new AuthFacade(rig.published, rig.consensus.ports(), rig.store, tokens);
     rig.listen(new ApplyListeners(List.of(auth), changes -> {}, tokens::applied, () -> {}));
   }

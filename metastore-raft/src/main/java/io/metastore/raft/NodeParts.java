@@ -18,6 +18,7 @@ import io.metastore.core.message.HashKVRequest;
 import io.metastore.core.message.HashKVResponse;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.quota.Quota;
+import io.metastore.core.task.ThreadPool;
 import io.metastore.core.watch.WatchHub;
 import io.metastore.core.watch.WatchHubOptions;
 import io.metastore.raft.apply.ApplyLoop;
@@ -52,7 +53,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -134,7 +134,7 @@ final class NodeParts {
             options,
             directory,
             isAlone(),
-            Proposer.BATCH_BYTES_MAX + options.tuning().requestBytesMax(),
+            Proposer.BATCH_BYTES_MAX + options.tuning().limits().requestBytesMax(),
             localPeer,
             disks.log(),
             () -> disks.work() && !views.isDistrusted());
@@ -153,11 +153,11 @@ final class NodeParts {
     compactor = new Compactor(views::acquire, System::nanoTime);
     watches = newWatchHub();
     leaseExpirer = newLeaseExpirer();
-    TokenTable tokens = new TokenTable(System::nanoTime);
+    TokenTable tokens = new TokenTable(options.tuning().tokenTtl(), System::nanoTime);
 
     // The API for clients.
     quota = newQuota();
-    scans = newScanExecutor();
+    scans = new ThreadPool(options.member().name() + "/scan", SCAN_THREADS, READERS_MAX);
     snapshots = newSnapshotSender();
     storeSnapshots =
         new StoreSnapshots(engine, directory.folders().snapshots(), StoreSnapshots.IDLE_MAX);
@@ -297,7 +297,7 @@ final class NodeParts {
     return new Proposer(
         log,
         origin,
-        options.tuning().proposalQueueMax(),
+        options.tuning().limits().proposalQueueMax(),
         DRAIN_MAX,
         options.tuning().leaderMissedWithin(),
         options.metrics());
@@ -309,7 +309,7 @@ final class NodeParts {
         revision -> consensus.status().header(revision),
         WatchHubOptions.of(
             options.tuning().watchProgressInterval(),
-            options.tuning().requestBytesMax() + RECEIVE_OVERHEAD_BYTES));
+            options.tuning().limits().requestBytesMax() + RECEIVE_OVERHEAD_BYTES));
   }
 
   private LeaseExpirer newLeaseExpirer() {
@@ -320,13 +320,6 @@ final class NodeParts {
         options.tuning().leaseCheckpoints() ? LEASE_CHECKPOINT_INTERVAL : Duration.ZERO,
         System::nanoTime,
         options.metrics());
-  }
-
-  /** Creates platform threads, because long scans are native calls, which pin virtual threads. */
-  private ExecutorService newScanExecutor() {
-    return Executors.newFixedThreadPool(
-        SCAN_THREADS,
-        Thread.ofPlatform().daemon().name(options.member().name() + "/scan-", 0).factory());
   }
 
   private ReplicatedStore newStore() {
@@ -340,8 +333,8 @@ final class NodeParts {
             new ReplicatedStore.Maintenance(engine::sizes, compactor, quota, snapshots),
             new ReplicatedStore.Settings(
                 LeaseExpirer.ttlSecondsMin(options.tuning().electionTimeout()),
-                options.tuning().requestBytesMax(),
-                options.tuning().txnOpsMax(),
+                options.tuning().limits().requestBytesMax(),
+                options.tuning().limits().txnOpsMax(),
                 options.serverVersion())));
   }
 }

@@ -22,7 +22,6 @@ import io.metastore.raft.options.RemovedException;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.peer.PeerHealthLog;
 import io.metastore.raft.ratis.RatisMembership;
-import io.metastore.raft.ratis.RatisServer;
 import io.metastore.raft.ratis.RatisStateMachine;
 import io.metastore.raft.snapshot.SnapshotInstaller;
 import io.metastore.raft.snapshot.StoreReplacement;
@@ -212,12 +211,12 @@ final class RaftNode implements Node, TestHooks {
   static RaftNode start(NodeOptions options) throws StartException, InterruptedException {
     NodeOptionsCheck.check(options);
     CloseSequence closing = new CloseSequence(options.member().name(), CLOSE_STEP_MAX);
-    LocalPeer stranger = PeerSecurity.open(options.member(), closing);
-    DataDirectory directory = openDirectory(options, stranger, closing);
+    LocalPeer unidentified = LocalPeers.open(options.member(), closing);
+    DataDirectory directory = openDirectory(options, unidentified, closing);
     Greeting greeting =
         new Greeting(directory.identity().clusterId(), directory.identity().memberId());
     try {
-      NodeParts parts = new NodeParts(options, directory, stranger.greeting(greeting), closing);
+      NodeParts parts = new NodeParts(options, directory, unidentified.greeting(greeting), closing);
       RaftNode node = new RaftNode(options, directory, closing, parts);
       long stored = node.parts.views.state().revision();
       node.startParts();
@@ -243,10 +242,10 @@ final class RaftNode implements Node, TestHooks {
   }
 
   private static DataDirectory openDirectory(
-      NodeOptions options, LocalPeer stranger, CloseSequence closing)
+      NodeOptions options, LocalPeer unidentified, CloseSequence closing)
       throws StartException, InterruptedException {
     try {
-      ClusterProbe probe = new ClusterProbe(stranger);
+      ClusterProbe probe = new ClusterProbe(unidentified);
       SoleMember.prepare(options, probe);
       DataDirectory directory =
           DataDirectory.open(
@@ -261,25 +260,9 @@ final class RaftNode implements Node, TestHooks {
     }
   }
 
-  /** Returns the Ratis server, for tests. */
-  RatisServer ratis() {
-    return parts.ratis;
-  }
-
-  /** Returns the number of voters in this member's log, for tests. */
-  int voters() {
-    return parts.ratis.configuration().getCurrentPeers().size();
-  }
-
   /** Returns the parts of this node, for tests. */
   NodeParts parts() {
     return parts;
-  }
-
-  /** Flushes the engine and purges the log up to the flushed entry, for tests. */
-  void flushAndPurge() {
-    parts.flusher.flush();
-    parts.log.purge(parts.flusher.flushed().appliedIndex());
   }
 
   @Override

@@ -22,6 +22,9 @@
  * <p>Only {@code io.metastore.raft.ratis} and the package below it import Apache Ratis. The other
  * packages declare what they need as interfaces: {@code RaftLog}, {@code LogListener} and {@code
  * ClusterLog}.
+ *
+ * <p>Any thread may call a node. Its tasks belong to one scope, which closes with it. This package
+ * may use all others of the module, except {@code embedded} and {@code backup}.
  */
 @NullMarked
 package io.metastore.raft;

@@ -107,12 +107,12 @@ class ClusterMembersTest {
       assertEquals(added.getID(), second.consensus().memberId());
       assertEquals(List.of("before", "between"), keys(second));
       put(second, "through-it", "v");
-      TestCluster.until("both vote", () -> ((RaftNode) first).voters() == 2);
+      TestCluster.until("both vote", () -> Nodes.voters(first) == 2);
       // Without its name in the table, the second member counts as one that was never started.
       cluster.awaitPublished();
       add(second, cluster.reserve("n3"), false);
       assertTrue(cluster.join("n3").awaitReady(TIMEOUT));
-      TestCluster.until("three vote", () -> ((RaftNode) first).voters() == 3);
+      TestCluster.until("three vote", () -> Nodes.voters(first) == 3);
       ClusterTest.assertEqualHashes(cluster);
     }
   }
@@ -143,7 +143,7 @@ class ClusterMembersTest {
                       TIMEOUT)));
       Node second = cluster.join("n2");
       TestCluster.until("it learns", () -> second.consensus().learner());
-      assertEquals(1, ((RaftNode) first).voters());
+      assertEquals(1, Nodes.voters(first));
       TestCluster.until("it knows the leader", () -> second.consensus().hasLeader());
       TestCluster.until("it has the key", () -> second.storeStatistics().keys() == 1);
       cluster.awaitPublished();
@@ -152,7 +152,7 @@ class ClusterMembersTest {
       TestCluster.until("it votes", () -> !second.consensus().learner());
       assertTrue(second.awaitReady(TIMEOUT));
       assertEquals(List.of("k"), keys(second));
-      assertEquals(2, ((RaftNode) first).voters());
+      assertEquals(2, Nodes.voters(first));
       assertEquals(1, cluster.figures("n1").promoted());
       assertEquals(
           ErrorCode.MEMBER_NOT_LEARNER, refusal(second.cluster().memberPromote(promote, TIMEOUT)));
@@ -167,7 +167,7 @@ class ClusterMembersTest {
       Node second = cluster.join("n2");
       MemberPromoteRequest promote = MemberPromoteRequest.newBuilder().setID(id).build();
       awaitPromoted(first, promote);
-      TestCluster.until("both vote", () -> ((RaftNode) first).voters() == 2);
+      TestCluster.until("both vote", () -> Nodes.voters(first) == 2);
 
       // On a busy machine there may be an election for another reason, but not each time.
       boolean kept = false;
@@ -307,7 +307,7 @@ class ClusterMembersTest {
       assertTrue(again.awaitReady(TIMEOUT));
       assertEquals(id, again.consensus().memberId());
       assertEquals(List.of("k"), keys(again));
-      TestCluster.until("three vote", () -> ((RaftNode) left).voters() == 3);
+      TestCluster.until("three vote", () -> Nodes.voters(left) == 3);
     }
   }
 

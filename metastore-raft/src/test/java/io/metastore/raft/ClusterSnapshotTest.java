@@ -52,7 +52,7 @@ class ClusterSnapshotTest {
   }
 
   private static void purge(TestCluster cluster) {
-    cluster.nodes().forEach(node -> ((RaftNode) node).flushAndPurge());
+    cluster.nodes().forEach(Nodes::flushAndPurge);
   }
 
   @EveryEngine
@@ -150,7 +150,7 @@ class ClusterSnapshotTest {
       assertTrue(second.awaitReady(TIMEOUT));
       assertEquals(2, keys(second).size());
       assertTrue(Files.exists(cluster.data("n2").resolve("current-store")));
-      TestCluster.until("both vote", () -> ((RaftNode) first).voters() == 2);
+      TestCluster.until("both vote", () -> Nodes.voters(first) == 2);
       put(second, "through-it", "v");
       ClusterTest.assertEqualHashes(cluster);
     }
@@ -267,7 +267,7 @@ class ClusterSnapshotTest {
       // Otherwise a busy machine might make it the leader before a snapshot is offered.
       String inherits = cluster.other(leads);
       cluster.stop(inherits);
-      ((RaftNode) leader).flushAndPurge();
+      Nodes.flushAndPurge(leader);
       Node back =
           cluster.start(
               away,

@@ -24,7 +24,8 @@ class HeartbeatTest {
 
   private static long silenceMillis(Node follower) {
     return ((RaftNode) follower)
-        .ratis()
+        .parts()
+        .ratis
         .division()
         .getInfo()
         .getRoleInfoProto()

@@ -52,7 +52,8 @@ final class LifecycleTest {
   /** Reports a failed write of the log, as Ratis does. */
   private static void failLog(Node node, IOException cause) {
     ((RaftNode) node)
-        .ratis()
+        .parts()
+        .ratis
         .division()
         .getStateMachine()
         .event()
@@ -98,7 +99,7 @@ final class LifecycleTest {
     Node node = start();
     IllegalStateException cause = new IllegalStateException("of this test");
     new Thread(
-            ((RaftNode) node).ratis().division().getThreadGroup(),
+            ((RaftNode) node).parts().ratis.division().getThreadGroup(),
             () -> {
               throw cause;
             })

@@ -55,7 +55,7 @@ class MemberRestoreTest {
       put(node, "b", "1");
       put(node, "c", "1");
       Nodes.delete(node, "c");
-      ((RaftNode) node).flushAndPurge();
+      Nodes.flushAndPurge(node);
     }
     StorageEngine store =
         new EngineOptions(Nodes.provider(engine), Map.of()).open(data.resolve("store"));
@@ -98,7 +98,7 @@ class MemberRestoreTest {
       assertTrue(first.consensus().term() > backup.header().getAppliedTerm());
       assertEquals(backup.header().getRevision() + 1, put(first, "d", "1"));
       // The third one has nothing of the new log, of which the others need no more themselves.
-      cluster.nodes().forEach(node -> ((RaftNode) node).flushAndPurge());
+      cluster.nodes().forEach(Nodes::flushAndPurge);
       cluster.stop("n1");
       cluster.start("n1");
       assertTrue(cluster.start("n3").awaitReady(TIMEOUT));

@@ -115,7 +115,7 @@ class NewVoterTest {
   /** Goes on as if the founders had committed the change alone. Only the new member runs. */
   private void restartUnaware(TestCluster cluster) throws Exception {
     for (String name : FOUNDERS) {
-      TestCluster.until("four vote", () -> ((RaftNode) cluster.node(name)).voters() == 4);
+      TestCluster.until("four vote", () -> Nodes.voters(cluster.node(name)) == 4);
     }
     put(cluster.node("n1"), "before", "v");
     cluster.stop(NEW);
@@ -127,7 +127,7 @@ class NewVoterTest {
   }
 
   private static RaftServer.Division division(Node node) {
-    return ((RaftNode) node).ratis().division();
+    return ((RaftNode) node).parts().ratis.division();
   }
 
   private static RaftRpcRequestProto.Builder from(int founder, RaftServer.Division to) {

@@ -180,6 +180,18 @@ public final class Nodes {
     }
   }
 
+  /** Returns the number of voters in a member's log. */
+  static int voters(Node node) {
+    return ((RaftNode) node).parts().ratis.configuration().getCurrentPeers().size();
+  }
+
+  /** Flushes a member's engine, and purges its log up to the flushed entry. */
+  static void flushAndPurge(Node node) {
+    NodeParts parts = ((RaftNode) node).parts();
+    parts.flusher.flush();
+    parts.log.purge(parts.flusher.flushed().appliedIndex());
+  }
+
   static List<String> keys(Node node) throws Exception {
     return all(node).getKvsList().stream().map(kv -> kv.getKey().toStringUtf8()).toList();
   }

@@ -43,7 +43,7 @@ class SoleMemberTest {
                       .build(),
                   TIMEOUT));
       assertTrue(cluster.join("n4").awaitReady(TIMEOUT));
-      TestCluster.until("both vote", () -> ((RaftNode) sole).voters() == 2);
+      TestCluster.until("both vote", () -> Nodes.voters(sole) == 2);
       assertEquals(List.of("a", "b"), keys(cluster.node("n4")));
       // The option was forgotten in the start script.
       cluster.stop("n1");

@@ -51,12 +51,12 @@ class StaleReadTest {
       // From now on no other member answers it.
       cluster.isolate(leader);
       long term = leader.consensus().term();
-      assertTrue(ReadIndexes.ask(leader.ratis(), follower, term).isDone());
-      assertTrue(ReadIndexes.ask(leader.ratis(), follower, term - 1).isDone());
-      assertFalse(ReadIndexes.ask(leader.ratis(), follower, term + 1).isDone());
-      assertFalse(ReadIndexes.ask(leader.ratis(), 1, term).isDone(), "not a member");
+      assertTrue(ReadIndexes.ask(leader.parts().ratis, follower, term).isDone());
+      assertTrue(ReadIndexes.ask(leader.parts().ratis, follower, term - 1).isDone());
+      assertFalse(ReadIndexes.ask(leader.parts().ratis, follower, term + 1).isDone());
+      assertFalse(ReadIndexes.ask(leader.parts().ratis, 1, term).isDone(), "not a member");
       assertFalse(
-          ReadIndexes.ask(leader.ratis(), leader.consensus().memberId(), term).isDone(),
+          ReadIndexes.ask(leader.parts().ratis, leader.consensus().memberId(), term).isDone(),
           "the leader counts once");
     }
   }
@@ -71,7 +71,7 @@ class StaleReadTest {
         TestCluster.until(
             "a lease",
             () ->
-                ReadIndexes.lease(leader.ratis(), holder.ratis())
+                ReadIndexes.lease(leader.parts().ratis, holder.parts().ratis)
                     || !leader.consensus().isLeader());
         Nodes.put(leader, "key", "v" + round);
         assertFalse(holder.parts().log.isUpToDate(), "round " + round);
@@ -91,7 +91,7 @@ class StaleReadTest {
         TestCluster.until(
             "a lease",
             () ->
-                ReadIndexes.lease(leader.ratis(), holder.ratis())
+                ReadIndexes.lease(leader.parts().ratis, holder.parts().ratis)
                     || !leader.consensus().isLeader());
         cluster.isolate(holder);
         Nodes.put(leader, "key", "new");

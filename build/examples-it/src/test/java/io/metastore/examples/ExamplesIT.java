@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** What docs/embedding.md and docs/plugins.md lead to, built and run as their readers would. */
+/** Projects of docs/embedding.md and docs/plugins.md, built and run as their readers would. */
 final class ExamplesIT {
   private static final Path ETCDCTL = Path.of("/usr/bin/etcdctl");
   private static final List<String> JOBS =

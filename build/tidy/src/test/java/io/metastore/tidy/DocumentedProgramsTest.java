@@ -13,8 +13,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whoever copies a program out of a document gets one that every build builds and runs: a block of
- * code behind a comment that names a file is that file.
+ * Check that the programs in documents are those that every build builds and runs: a block of code
+ * behind a comment that names a file is that file.
  */
 class DocumentedProgramsTest {
   private static final Pattern BLOCK =

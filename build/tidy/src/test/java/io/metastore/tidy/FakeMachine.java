@@ -126,6 +126,6 @@ final class FakeMachine {
     return Files.readString(file, StandardCharsets.UTF_8).strip();
   }
 
-  /** How a command ended. */
+  /** Result of a command. */
   record Outcome(int exitCode, String output, String errors) {}
 }

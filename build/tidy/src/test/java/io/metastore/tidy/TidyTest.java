@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -75,6 +77,32 @@ class TidyTest {
     assertNone(
         "packages that need one another are one package: move the type that both need below them",
         PackageGraph.of(sources).cycle().stream().map(cycle -> String.join(" > ", cycle)).toList());
+  }
+
+  @Test
+  void everyTypeHasANameOfItsOwn() {
+    Map<Path, Path> named = new HashMap<>();
+    List<String> breaches = new ArrayList<>();
+    for (JavaSource source : sources) {
+      Path first = named.putIfAbsent(source.path().getFileName(), source.path());
+      if (first != null && !first.toString().endsWith("-info.java")) {
+        breaches.add(first + " and " + source.path());
+      }
+    }
+    assertNone("a name with two meanings misleads: say how the two types differ", breaches);
+  }
+
+  @Test
+  void everyPackageIsOnTheMap() throws IOException {
+    String map = tree.read(Path.of("docs/architecture.md"));
+    assertNone(
+        "a newcomer finds a package only if docs/architecture.md names it",
+        sources.stream()
+            .map(JavaSource::packageName)
+            .filter(name -> name.startsWith("io.metastore."))
+            .distinct()
+            .filter(name -> !map.contains("`" + name.substring("io.metastore.".length()) + "`"))
+            .toList());
   }
 
   @Test

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits of failed logins: a login takes much processor time by design, and nobody must be able to
- * try many passwords.
+ * Limits of failed logins: a login takes much processor time by design, and a client must not be
+ * able to try many passwords.
  *
  * <p>Each user and each client address may fail a number of times per minute. After that, logins
  * are refused without a look at the password. Wrong passwords from elsewhere must not lock a user

@@ -4,14 +4,11 @@ import at.favre.lib.crypto.bcrypt.BCrypt;
 import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.core.task.ThreadPool;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Hashing and checking of passwords with bcrypt, in etcd's format ({@code $2a$}). Each operation
@@ -30,10 +27,9 @@ public final class Passwords implements AutoCloseable {
           .getBytes(StandardCharsets.US_ASCII);
 
   private static final int WAITING_MAX = 1000;
-  private static final long IDLE_SECONDS = 10;
 
   private final int cost;
-  private final ThreadPoolExecutor threads;
+  private final ThreadPool threads;
 
   /**
    * Creates the threads for the operations.
@@ -43,16 +39,7 @@ public final class Passwords implements AutoCloseable {
   public Passwords(int cost) {
     this.cost = cost;
     int count = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-    threads =
-        new ThreadPoolExecutor(
-            count,
-            count,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(WAITING_MAX),
-            Thread.ofPlatform().daemon().name("passwords-", 0).factory());
-    // Logins are rare, so that idle threads end soon.
-    threads.allowCoreThreadTimeOut(true);
+    threads = new ThreadPool("passwords", count, WAITING_MAX);
   }
 
   /**
@@ -99,23 +86,8 @@ public final class Passwords implements AutoCloseable {
     return matches("", WARM_UP);
   }
 
-  private <T> CompletableFuture<T> run(Callable<T> work) {
-    CompletableFuture<T> done = new CompletableFuture<>();
-    try {
-      threads.execute(
-          () -> {
-            try {
-              done.complete(work.call());
-            } catch (Exception e) {
-              done.completeExceptionally(e);
-            }
-          });
-    } catch (RejectedExecutionException e) {
-      return CompletableFuture.failedFuture(
-          MetastoreException.of(
-              threads.isShutdown() ? ErrorCode.STOPPED : ErrorCode.REQUEST_TOO_MANY_REQUESTS));
-    }
-    return done;
+  private <T> CompletableFuture<T> run(Supplier<T> work) {
+    return ThreadPool.supply(work, threads);
   }
 
   /** Refuses new operations. Waiting operations are still executed. */

@@ -1,19 +1,16 @@
 package io.metastore.app.config;
 
 import io.metastore.app.auth.TokenKey;
-import java.time.Duration;
 import java.util.Optional;
 
 /**
  * Settings of the authentication of clients.
  *
  * @param tokenKey key of signed tokens; empty for random tokens, which all members store
- * @param tokenTtl time for which a random token is valid after its last use
  * @param bcryptCost cost of the hashes of new passwords
  * @param failedLoginsMax failed logins per minute of one user or address; 0 for no limit
  */
-public record AuthOptions(
-    Optional<TokenKey> tokenKey, Duration tokenTtl, int bcryptCost, int failedLoginsMax) {
+public record AuthOptions(Optional<TokenKey> tokenKey, int bcryptCost, int failedLoginsMax) {
   /** Returns the defaults. */
   public static AuthOptions defaults() {
     try {

@@ -9,6 +9,7 @@ import io.metastore.app.config.value.Setting.Parser;
 import io.metastore.app.config.value.Setting.Refusal;
 import io.metastore.core.tls.SignatureKeys;
 import io.metastore.core.tls.TlsException;
+import io.metastore.raft.options.TuningOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -46,7 +47,7 @@ final class AuthSettings {
           "auth-token-ttl",
           AUTH,
           "seconds",
-          "300",
+          Long.toString(TuningOptions.DEFAULTS.tokenTtl().toSeconds()),
           Parsers.number(1, 1_000_000_000),
           "Time for which a simple token is valid after its last use, in seconds.");
   static final Setting<Integer> BCRYPT_COST =
@@ -74,10 +75,7 @@ final class AuthSettings {
 
   static AuthOptions options(Resolution found) throws ConfigException {
     return new AuthOptions(
-        found.get(AUTH_TOKEN),
-        Duration.ofSeconds(found.get(AUTH_TOKEN_TTL)),
-        found.get(BCRYPT_COST),
-        found.get(MAX_FAILED_LOGINS));
+        found.get(AUTH_TOKEN), found.get(BCRYPT_COST), found.get(MAX_FAILED_LOGINS));
   }
 
   /** Returns a parser of {@code simple} and {@code jwt,name=value,...}, which reads the keys. */

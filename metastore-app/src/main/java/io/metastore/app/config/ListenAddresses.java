@@ -26,7 +26,7 @@ record ListenAddresses(List<URI> clients, List<URI> http, List<URI> peers, List<
     Value http = found.value(HttpSettings.LISTEN_CLIENT_HTTP_URLS);
     Value metrics = found.value(Settings.LISTEN_METRICS_URLS);
     ListenAddresses all;
-    try (FreePorts ports = new FreePorts()) {
+    try (PortChoice ports = new PortChoice()) {
       all =
           new ListenAddresses(
               ports.choose(found.get(Settings.LISTEN_CLIENT_URLS)),
@@ -46,7 +46,7 @@ record ListenAddresses(List<URI> clients, List<URI> http, List<URI> peers, List<
     return all;
   }
 
-  private static List<URI> optional(Resolution found, Setting<List<URI>> setting, FreePorts ports)
+  private static List<URI> optional(Resolution found, Setting<List<URI>> setting, PortChoice ports)
       throws ConfigException {
     return found.value(setting).text().isEmpty() ? List.of() : ports.choose(found.get(setting));
   }

@@ -59,7 +59,7 @@ public record ServerConfig(
       List<URI> metricsUrls) {}
 
   /**
-   * Storage engine, and the Raft log before it.
+   * Settings of the storage engine and of the Raft log.
    *
    * @param settings the engine's own settings
    * @param pluginsDirectory absolute path; empty for the folder of the distribution
@@ -209,9 +209,11 @@ public record ServerConfig(
         found.get(Settings.WATCH_PROGRESS_NOTIFY_INTERVAL),
         found.get(Settings.LEASE_CHECKPOINT)
             || found.get(FeatureGates.FEATURE_GATES).leaseCheckpoints(),
-        found.get(Settings.PROPOSAL_QUEUE_MAX),
-        found.get(Settings.MAX_REQUEST_BYTES),
-        found.get(Settings.MAX_TXN_OPS));
+        Duration.ofSeconds(found.get(AuthSettings.AUTH_TOKEN_TTL)),
+        new TuningOptions.Limits(
+            found.get(Settings.PROPOSAL_QUEUE_MAX),
+            found.get(Settings.MAX_REQUEST_BYTES),
+            found.get(Settings.MAX_TXN_OPS)));
   }
 
   private static ServiceSettings service(
@@ -335,7 +337,7 @@ public record ServerConfig(
       if (urls.stream().anyMatch(ListenAddresses::wildcard)) {
         throw found.value(advertise).refuse("must name an address that others can reach");
       }
-      return FreePorts.advertised(urls, listenUrls);
+      return PortChoice.advertised(urls, listenUrls);
     }
     if (listenUrls.stream().anyMatch(ListenAddresses::wildcard)) {
       throw found

@@ -202,7 +202,7 @@ public final class Settings {
           "max-request-bytes",
           LIMITS,
           "bytes",
-          Integer.toString(DEFAULTS.requestBytesMax()),
+          Integer.toString(DEFAULTS.limits().requestBytesMax()),
           Parsers.number(1024, 256 << 20),
           "Size of the largest request, in bytes.");
   static final Setting<Integer> MAX_TXN_OPS =
@@ -210,7 +210,7 @@ public final class Settings {
           "max-txn-ops",
           LIMITS,
           "count",
-          Integer.toString(DEFAULTS.txnOpsMax()),
+          Integer.toString(DEFAULTS.limits().txnOpsMax()),
           Parsers.number(1, 1_000_000),
           "Maximum number of compares, and of operations per branch, in a transaction.");
   static final Setting<Duration> WATCH_PROGRESS_NOTIFY_INTERVAL =
@@ -218,7 +218,7 @@ public final class Settings {
           "watch-progress-notify-interval",
           LIMITS,
           "duration",
-          "10m",
+          DEFAULTS.watchProgressInterval().toMinutes() + "m",
           Parsers.duration(Duration.ofMillis(100)),
           "Interval between progress notifications for watches that request them; at least 100ms.");
   static final Setting<Long> QUOTA_BACKEND_BYTES =
@@ -260,7 +260,7 @@ public final class Settings {
           "proposal-queue-max",
           LIMITS,
           "count",
-          Integer.toString(DEFAULTS.proposalQueueMax()),
+          Integer.toString(DEFAULTS.limits().proposalQueueMax()),
           Parsers.number(1, 1_000_000),
           "Maximum number of writes that wait for the log; further ones fail with \"too many"
               + " requests\".");

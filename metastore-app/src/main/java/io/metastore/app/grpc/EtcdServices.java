@@ -46,7 +46,7 @@ public final class EtcdServices implements AutoCloseable {
   private final ServerStreamMethod<SnapshotRequest, SnapshotResponse> snapshot;
   private final LockServices locks;
   private final HealthStatusManager health = new HealthStatusManager();
-  private final OpenCalls open = new OpenCalls();
+  private final CallMemoryLimit open = new CallMemoryLimit();
   private final IncomingRequests incoming = new IncomingRequests();
   private final UntakenResponses untaken = new UntakenResponses();
 

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Thread-safe.
  */
 final class UnsentReplies {
-  /** Smaller replies are not counted, because {@link OpenCalls} limits their number. */
+  /** Smaller replies are not counted, because {@link CallMemoryLimit} limits their number. */
   static final int COUNTED_BYTES_MIN = 4 << 10;
 
   /** Network buffers may take as much memory as the heap, and requests need a part of it. */

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Filter of requests that a browser sends for a page of somebody else. Thread-safe.
+ * Filter of requests that a browser sends for a page of another origin. Thread-safe.
  *
  * <p>Any page may tell a browser to call any server that its user can reach, for example one on the
  * user's own machine. The browser names the host that it believes to call, and the origin of the

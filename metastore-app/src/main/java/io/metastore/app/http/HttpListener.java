@@ -1,8 +1,8 @@
 package io.metastore.app.http;
 
 /**
- * Receiver of what happens to the client of a request. The event loop of the connection calls it,
- * one method at a time, so no method may block.
+ * Listener for the events of a request's client. The event loop of the connection calls it, one
+ * method at a time, so no method may block.
  */
 public interface HttpListener {
   /** Called when {@link HttpStream#isReady} has become true again. */

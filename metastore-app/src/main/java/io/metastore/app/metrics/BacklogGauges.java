@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
-/** Metrics of what waits in memory, with the limits. */
+/** Metrics of the queues in memory: their sizes and their limits. */
 public final class BacklogGauges {
   private BacklogGauges() {}
 

@@ -1,6 +1,7 @@
 package io.metastore.app.metrics;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.metastore.core.quota.Quota;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.lang.management.ManagementFactory;
@@ -13,8 +14,6 @@ import java.util.function.DoubleSupplier;
  * does not. Thread-safe.
  */
 public final class ProcessGauges {
-  private static final long QUOTA_DEFAULT_BYTES = 2L << 30;
-
   private final LongAdder healthy = new LongAdder();
   private final LongAdder unhealthy = new LongAdder();
   private final PrometheusRegistry registry;
@@ -43,7 +42,7 @@ public final class ProcessGauges {
    * @param bytes 0 for etcd's default, negative for no quota, which etcd shows as 0
    */
   public void quota(long bytes) {
-    double shown = bytes == 0 ? QUOTA_DEFAULT_BYTES : Math.max(0, bytes);
+    double shown = bytes == 0 ? Quota.DEFAULT_BYTES : Math.max(0, bytes);
     gauge(
         "etcd_server_quota_backend_bytes",
         "Current backend storage quota size in bytes.",

@@ -31,11 +31,11 @@ public final class Migration implements AutoCloseable {
   private final Mirror mirror;
   private final LeaseCopy leases;
   private final HistoryCopy history;
-  private final SnapshotCopy snapshot;
+  private final FirstCopy snapshot;
   private final MigrationProgress progress;
 
   private Migration(
-      RemoteCluster source, Mirror mirror, SnapshotCopy snapshot, MigrationProgress progress) {
+      RemoteCluster source, Mirror mirror, FirstCopy snapshot, MigrationProgress progress) {
     this.source = source;
     this.mirror = mirror;
     this.snapshot = snapshot;
@@ -65,7 +65,7 @@ public final class Migration implements AutoCloseable {
     Mirror mirror = Mirror.of(target, id);
     Path file = folder.resolve("metastore-migrate-" + Long.toHexString(id) + ".snapshot");
     return new Migration(
-        source, mirror, new SnapshotCopy(source, mirror, file, received, progress), progress);
+        source, mirror, new FirstCopy(source, mirror, file, received, progress), progress);
   }
 
   /** Copies until the thread is interrupted. */

@@ -3,7 +3,7 @@ package io.metastore.app.migrate;
 import io.metastore.api.error.ErrorCode;
 import java.io.IOException;
 
-/** Failure of a migration that does not end by waiting. The message says what is wrong. */
+/** Failure of a migration that a retry cannot mend. The message says what is wrong. */
 public final class MigrationException extends IOException {
   private static final long serialVersionUID = 1L;
 

@@ -1,6 +1,6 @@
 package io.metastore.app.migrate;
 
-/** Receiver of what a migration has to say. Called on the thread of the migration. */
+/** Listener for the progress of a migration. Called on the thread of the migration. */
 public interface MigrationProgress {
   /** Receives a step that was done, or something that the operator should know. */
   void step(String text);

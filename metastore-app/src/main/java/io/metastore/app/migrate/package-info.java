@@ -3,7 +3,7 @@
  * migrate}.
  *
  * <pre>
- *   source ──snapshot──▶ SnapshotCopy ─┐
+ *   source ──snapshot──▶ FirstCopy ────┐
  *          ──watch─────▶ HistoryCopy  ─┼─▶ Mirror ──▶ new cluster
  *          ──leases────▶ LeaseCopy    ─┘
  * </pre>

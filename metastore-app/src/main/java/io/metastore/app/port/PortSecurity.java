@@ -1,5 +1,6 @@
 package io.metastore.app.port;
 
+import io.metastore.core.task.ThreadPool;
 import io.metastore.core.tls.CertificateNames;
 import io.metastore.core.tls.TlsConnection;
 import io.metastore.core.tls.TlsCredentials;
@@ -11,7 +12,6 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -30,6 +30,9 @@ public final class PortSecurity implements AutoCloseable {
 
   /** The same as in etcd. */
   private static final Duration HANDSHAKE_TIME_MAX = Duration.ofSeconds(10);
+
+  /** Maximum number of waiting handshakes. Further connections are closed. */
+  private static final int WAITING_MAX = 1 << 14;
 
   /**
    * Protocols by preference. Clients of gRPC offer only {@code h2}. Browsers and curl offer both,
@@ -51,9 +54,7 @@ public final class PortSecurity implements AutoCloseable {
     this.credentials = credentials;
     this.identifiesUsers = identifiesUsers;
     this.handshakes =
-        Executors.newFixedThreadPool(
-            Runtime.getRuntime().availableProcessors(),
-            Thread.ofPlatform().daemon().name("tls-handshake-", 0).factory());
+        new ThreadPool("tls-handshake", Runtime.getRuntime().availableProcessors(), WAITING_MAX);
   }
 
   /** Returns the handler that encrypts a connection. It uses the newest certificates. */

@@ -89,7 +89,7 @@ final class ApiRequest implements HttpListener {
     return http().header("accept").contains(HttpReply.JSON);
   }
 
-  /** Calls a method that has one response. The future fails with a {@link RefusedException}. */
+  /** Calls a method that has one response. The future fails with a {@link ProblemException}. */
   <Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request) {
     OneResponse<R> receiver = new OneResponse<>();
     open(method, receiver).sendLast(request);
@@ -159,7 +159,7 @@ final class ApiRequest implements HttpListener {
         pending.exceptionallyCompose(
             failure -> {
               Throwable cause = Failures.cause(failure);
-              return cause instanceof RefusedException refused
+              return cause instanceof ProblemException refused
                   ? CompletableFuture.completedFuture(refused.reply())
                   : CompletableFuture.failedFuture(failure);
             }));
@@ -207,7 +207,7 @@ final class ApiRequest implements HttpListener {
       if (status.isOk()) {
         response.complete(message);
       } else {
-        response.completeExceptionally(RefusedException.of(status));
+        response.completeExceptionally(ProblemException.of(status));
       }
     }
   }

@@ -37,11 +37,11 @@ final class KeyList implements ServiceCall.Receiver<RangeStreamResponse> {
   static void start(ApiRequest request, Parameters parameters) {
     ByteString prefix = request.name();
     ByteString previous = parameters.bytes("after");
-    KeyRange all = KeyRange.prefix(prefix);
+    RequestedKeys all = RequestedKeys.prefix(prefix);
     if (!previous.isEmpty() && !previous.startsWith(prefix)) {
-      throw RefusedException.invalid("parameter after must be a key that begins with the path's");
+      throw ProblemException.invalid("parameter after must be a key that begins with the path's");
     }
-    KeyRange keys = previous.isEmpty() ? all : all.after(previous);
+    RequestedKeys keys = previous.isEmpty() ? all : all.after(previous);
     boolean keysOnly = parameters.flag("keys");
     long revision = parameters.number("revision");
     RangeRequest range =
@@ -107,11 +107,11 @@ final class KeyList implements ServiceCall.Receiver<RangeStreamResponse> {
       String next =
           "/kv/%s?prefix%s&limit=%d&revision=%s&after=%s"
               .formatted(
-                  KeyRange.encode(request.name()),
+                  RequestedKeys.encode(request.name()),
                   range.getKeysOnly() ? "&keys" : "",
                   range.getLimit(),
                   headers.get(KeyResource.REVISION),
-                  KeyRange.encode(last));
+                  RequestedKeys.encode(last));
       headers.put("link", "<" + next + ">; rel=\"next\"");
     }
     return new HttpReply(200, text.type(), text.part(response.getKvsList(), true), headers);
@@ -138,7 +138,7 @@ final class KeyList implements ServiceCall.Receiver<RangeStreamResponse> {
   public void closed(Status status) {
     HttpStream begun = stream;
     if (begun == null) {
-      refusal.completeExceptionally(RefusedException.of(status));
+      refusal.completeExceptionally(ProblemException.of(status));
     } else if (status.isOk()) {
       begun.end();
     } else {

@@ -37,18 +37,18 @@ final class KeyListText {
 
   private static byte[] lines(List<KeyValue> keys) {
     StringBuilder lines = new StringBuilder();
-    keys.forEach(kv -> lines.append(KeyRange.encode(kv.getKey())).append('\n'));
+    keys.forEach(kv -> lines.append(RequestedKeys.encode(kv.getKey())).append('\n'));
     return lines.toString().getBytes(StandardCharsets.US_ASCII);
   }
 
   private byte[] array(List<KeyValue> keys, boolean last) {
-    return Json.encode(
+    return ResponseJson.encode(
         json -> {
           for (KeyValue kv : keys) {
             json.writeRaw(separator);
             separator = ",\n";
             json.writeStartObject();
-            Json.key(json, kv, !keysOnly);
+            ResponseJson.key(json, kv, !keysOnly);
             json.writeEndObject();
           }
           if (last) {

@@ -51,7 +51,7 @@ final class KeyResource {
             .thenApply(
                 response -> {
                   if (response.getKvsCount() == 0) {
-                    throw RefusedException.notFound("etcdserver: key not found");
+                    throw ProblemException.notFound("etcdserver: key not found");
                   }
                   return present(request, response, revision, conditions);
                 }));
@@ -79,15 +79,15 @@ final class KeyResource {
     headers.put("metastore-mod-revision", String.valueOf(kv.getModRevision()));
     headers.put("metastore-version", String.valueOf(kv.getVersion()));
     if (kv.getLease() != 0) {
-      headers.put("metastore-lease", Json.id(kv.getLease()));
+      headers.put("metastore-lease", ResponseJson.id(kv.getLease()));
     }
     HttpReply reply =
         request.wantsJson()
-            ? Json.reply(
+            ? ResponseJson.reply(
                 200,
                 json -> {
                   json.writeStartObject();
-                  Json.key(json, kv, true);
+                  ResponseJson.key(json, kv, true);
                   json.writeEndObject();
                 })
             : new HttpReply(200, BYTES, kv.getValue().toByteArray(), Map.of());
@@ -103,14 +103,14 @@ final class KeyResource {
     long lease = request.parameters().only("lease").id("lease");
     if (!request.http().header(HttpHeaderNames.CONTENT_ENCODING).isEmpty()) {
       // The encoding would be lost, and readers would get bytes that they cannot use.
-      throw new RefusedException(
+      throw new ProblemException(
           HttpReply.problem(
               415,
               Status.Code.INVALID_ARGUMENT.value(),
               "the value must be sent without Content-Encoding"));
     }
     if (!request.http().header(HttpHeaderNames.CONTENT_RANGE).isEmpty()) {
-      throw RefusedException.invalid("the value must be sent as a whole, without Content-Range");
+      throw ProblemException.invalid("the value must be sent as a whole, without Content-Range");
     }
     PutRequest put =
         PutRequest.newBuilder()
@@ -145,7 +145,8 @@ final class KeyResource {
   /** Answers DELETE with the number of deleted keys. */
   static void delete(ApiRequest request) {
     boolean prefix = request.parameters().only("prefix").flag("prefix");
-    KeyRange keys = prefix ? KeyRange.prefix(request.name()) : KeyRange.one(request.name());
+    RequestedKeys keys =
+        prefix ? RequestedKeys.prefix(request.name()) : RequestedKeys.one(request.name());
     DeleteRangeRequest delete =
         DeleteRangeRequest.newBuilder().setKey(keys.key()).setRangeEnd(keys.end()).build();
     Preconditions conditions = Preconditions.of(request.http());
@@ -158,7 +159,7 @@ final class KeyResource {
       return;
     }
     if (prefix) {
-      throw RefusedException.invalid(
+      throw ProblemException.invalid(
           "parameter prefix cannot be combined with If-Match or If-None-Match, which are about one"
               + " value");
     }
@@ -200,9 +201,9 @@ final class KeyResource {
             });
   }
 
-  private static RefusedException unmet(long modRevision) {
+  private static ProblemException unmet(long modRevision) {
     int code = Status.Code.FAILED_PRECONDITION.value();
-    return new RefusedException(
+    return new ProblemException(
         modRevision == 0
             ? HttpReply.problem(412, code, "the key does not exist")
             : HttpReply.problem(412, code, "the key has the mod revision " + modRevision)

@@ -42,7 +42,7 @@ final class KeyWatch implements ServiceCall.Receiver<WatchResponse> {
   private static final String REASON = " desc = ";
 
   private final ApiRequest request;
-  private final KeyRange keys;
+  private final RequestedKeys keys;
   private final long start;
   // Completes only if the watch is refused before its first event.
   private final CompletableFuture<HttpReply> refusal = new CompletableFuture<>();
@@ -53,7 +53,7 @@ final class KeyWatch implements ServiceCall.Receiver<WatchResponse> {
   // Belongs to the thread that responds. Not 0 between a compaction and the next watch.
   private long compactRevision;
 
-  private KeyWatch(ApiRequest request, KeyRange keys, long start) {
+  private KeyWatch(ApiRequest request, RequestedKeys keys, long start) {
     this.request = request;
     this.keys = keys;
     this.start = start;
@@ -62,15 +62,15 @@ final class KeyWatch implements ServiceCall.Receiver<WatchResponse> {
   /** Answers a request for changes. */
   static void start(ApiRequest request, Parameters parameters) {
     if (!request.http().method().equals("GET")) {
-      throw RefusedException.invalid(
+      throw ProblemException.invalid(
           "parameter watch needs GET, because the response does not end");
     }
-    KeyRange keys =
+    RequestedKeys keys =
         parameters.flag("prefix", true)
-            ? KeyRange.prefix(request.name())
-            : KeyRange.one(request.name());
+            ? RequestedKeys.prefix(request.name())
+            : RequestedKeys.one(request.name());
     if (keys.key().isEmpty()) {
-      throw RefusedException.of(ErrorCode.EMPTY_KEY);
+      throw ProblemException.of(ErrorCode.EMPTY_KEY);
     }
     KeyWatch watch = new KeyWatch(request, keys, first(request, parameters));
     ServiceCall<WatchRequest, WatchResponse> call = request.open(WatchGrpc.getWatchMethod(), watch);
@@ -89,7 +89,7 @@ final class KeyWatch implements ServiceCall.Receiver<WatchResponse> {
     try {
       return Math.addExact(Long.parseLong(last), 1);
     } catch (NumberFormatException | ArithmeticException e) {
-      throw RefusedException.invalid("header Last-Event-ID must be the id of an event");
+      throw ProblemException.invalid("header Last-Event-ID must be the id of an event");
     }
   }
 
@@ -162,7 +162,7 @@ final class KeyWatch implements ServiceCall.Receiver<WatchResponse> {
   public void closed(Status status) {
     HttpStream begun = stream;
     if (begun == null) {
-      refusal.completeExceptionally(RefusedException.of(status));
+      refusal.completeExceptionally(ProblemException.of(status));
     } else {
       begun.end(); // a browser connects again, and continues where it was
     }
@@ -189,15 +189,15 @@ final class KeyWatch implements ServiceCall.Receiver<WatchResponse> {
               json -> {
                 boolean put = event.getType() == Event.EventType.PUT;
                 json.writeStringField("type", put ? "put" : "delete");
-                Json.key(json, event.getKv(), put);
+                ResponseJson.key(json, event.getKv(), put);
               }));
     }
     return text.toString();
   }
 
-  private static String event(String id, Json.Content members) {
+  private static String event(String id, ResponseJson.Content members) {
     byte[] data =
-        Json.encode(
+        ResponseJson.encode(
             json -> {
               json.writeStartObject();
               members.write(json);

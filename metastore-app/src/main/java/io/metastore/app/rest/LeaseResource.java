@@ -24,12 +24,13 @@ final class LeaseResource {
     request.reply(
         request
             .call(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance())
-            .thenApply(response -> Json.list(response.getLeasesList(), LeaseResource::write)));
+            .thenApply(
+                response -> ResponseJson.list(response.getLeasesList(), LeaseResource::write)));
   }
 
   private static void write(JsonGenerator json, LeaseStatus lease) throws IOException {
     json.writeStartObject();
-    json.writeStringField("id", Json.id(lease.getID()));
+    json.writeStringField("id", ResponseJson.id(lease.getID()));
     json.writeEndObject();
   }
 
@@ -48,15 +49,15 @@ final class LeaseResource {
             .thenApply(
                 response ->
                     lease(201, response.getID(), response.getTTL())
-                        .with(Map.of("location", "/leases/" + Json.id(response.getID())))));
+                        .with(Map.of("location", "/leases/" + ResponseJson.id(response.getID())))));
   }
 
   private static HttpReply lease(int status, long id, long ttl) {
-    return Json.reply(
+    return ResponseJson.reply(
         status,
         json -> {
           json.writeStartObject();
-          json.writeStringField("id", Json.id(id));
+          json.writeStringField("id", ResponseJson.id(id));
           json.writeNumberField("ttl", ttl);
           json.writeEndObject();
         });
@@ -75,20 +76,20 @@ final class LeaseResource {
 
   private static HttpReply timeLeft(LeaseTimeToLiveResponse response, boolean keys) {
     if (response.getTTL() < 0) {
-      throw RefusedException.of(ErrorCode.LEASE_NOT_FOUND);
+      throw ProblemException.of(ErrorCode.LEASE_NOT_FOUND);
     }
-    return Json.reply(
+    return ResponseJson.reply(
         200,
         json -> {
           json.writeStartObject();
-          json.writeStringField("id", Json.id(response.getID()));
+          json.writeStringField("id", ResponseJson.id(response.getID()));
           json.writeNumberField("ttl", response.getTTL());
           json.writeNumberField("granted_ttl", response.getGrantedTTL());
           if (keys) {
             json.writeArrayFieldStart("keys");
             for (var key : response.getKeysList()) {
               json.writeStartObject();
-              Json.bytes(json, "key", key);
+              ResponseJson.bytes(json, "key", key);
               json.writeEndObject();
             }
             json.writeEndArray();
@@ -108,7 +109,7 @@ final class LeaseResource {
             .thenApply(
                 response -> {
                   if (response.getTTL() <= 0) {
-                    throw RefusedException.of(ErrorCode.LEASE_NOT_FOUND);
+                    throw ProblemException.of(ErrorCode.LEASE_NOT_FOUND);
                   }
                   return lease(200, response.getID(), response.getTTL());
                 }));

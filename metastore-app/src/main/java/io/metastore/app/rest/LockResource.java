@@ -27,7 +27,7 @@ final class LockResource {
   private static ByteString name(ApiRequest request) {
     ByteString name = request.name();
     if (name.isEmpty()) {
-      throw RefusedException.invalid(
+      throw ProblemException.invalid(
           "the path must have the name of a lock, such as /locks/backup");
     }
     return name;
@@ -50,14 +50,14 @@ final class LockResource {
 
   private static HttpReply holder(RangeResponse found) {
     if (found.getKvsCount() == 0) {
-      throw RefusedException.of(ErrorCode.SESSION_EXPIRED); // the lease has ended in the meantime
+      throw ProblemException.of(ErrorCode.SESSION_EXPIRED); // the lease has ended in the meantime
     }
-    return Json.reply(200, json -> write(json, found.getKvs(0)));
+    return ResponseJson.reply(200, json -> write(json, found.getKvs(0)));
   }
 
   private static void write(JsonGenerator json, KeyValue place) throws IOException {
     json.writeStartObject();
-    json.writeStringField("lease", Json.id(place.getLease()));
+    json.writeStringField("lease", ResponseJson.id(place.getLease()));
     json.writeNumberField("revision", place.getCreateRevision());
     json.writeEndObject();
   }
@@ -65,7 +65,7 @@ final class LockResource {
   /** Lists the holder, and then those who wait, in their order. */
   static void list(ApiRequest request) {
     request.parameters().only();
-    KeyRange places = KeyRange.prefix(name(request).concat(SLASH));
+    RequestedKeys places = RequestedKeys.prefix(name(request).concat(SLASH));
     RangeRequest range =
         RangeRequest.newBuilder()
             .setKey(places.key())
@@ -76,7 +76,7 @@ final class LockResource {
     request.reply(
         request
             .call(KVGrpc.getRangeMethod(), range)
-            .thenApply(found -> Json.list(found.getKvsList(), LockResource::write)));
+            .thenApply(found -> ResponseJson.list(found.getKvsList(), LockResource::write)));
   }
 
   /** Gives up the lock, or a place among those who wait. */
@@ -93,7 +93,7 @@ final class LockResource {
             .thenApply(
                 response -> {
                   if (response.getDeleted() == 0) {
-                    throw RefusedException.notFound(
+                    throw ProblemException.notFound(
                         "the lease neither has this lock nor waits for it");
                   }
                   return HttpReply.empty(204);

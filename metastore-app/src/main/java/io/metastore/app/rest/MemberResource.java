@@ -23,12 +23,13 @@ final class MemberResource {
             .call(
                 ClusterGrpc.getMemberListMethod(),
                 MemberListRequest.newBuilder().setLinearizable(true).build())
-            .thenApply(response -> Json.list(response.getMembersList(), MemberResource::write)));
+            .thenApply(
+                response -> ResponseJson.list(response.getMembersList(), MemberResource::write)));
   }
 
   private static void write(JsonGenerator json, Member member) throws IOException {
     json.writeStartObject();
-    json.writeStringField("id", Json.id(member.getID()));
+    json.writeStringField("id", ResponseJson.id(member.getID()));
     json.writeStringField("name", member.getName());
     urls(json, "peer_urls", member.getPeerURLsList());
     urls(json, "client_urls", member.getClientURLsList());
@@ -56,7 +57,8 @@ final class MemberResource {
                     .addAllPeerURLs(parameters.texts("peer_url"))
                     .setIsLearner(parameters.flag("learner"))
                     .build())
-            .thenApply(response -> Json.reply(201, json -> write(json, response.getMember()))));
+            .thenApply(
+                response -> ResponseJson.reply(201, json -> write(json, response.getMember()))));
   }
 
   /** Gives a learner a vote. */

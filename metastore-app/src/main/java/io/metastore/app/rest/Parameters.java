@@ -32,7 +32,7 @@ final class Parameters {
     if (call.method().equals("POST") && call.body().length > 0) {
       String type = call.header(HttpHeaderNames.CONTENT_TYPE);
       if (!type.startsWith(HttpHeaderValues.APPLICATION_X_WWW_FORM_URLENCODED.toString())) {
-        throw new RefusedException(
+        throw new ProblemException(
             HttpReply.problem(
                 415,
                 3,
@@ -55,7 +55,7 @@ final class Parameters {
           .forEach(
               (name, all) -> values.computeIfAbsent(name, first -> new ArrayList<>()).addAll(all));
     } catch (IllegalArgumentException e) {
-      throw RefusedException.invalid("the parameters have an invalid percent-encoding");
+      throw ProblemException.invalid("the parameters have an invalid percent-encoding");
     }
   }
 
@@ -63,7 +63,7 @@ final class Parameters {
   Parameters only(String... allowed) {
     for (String name : values.keySet()) {
       if (!List.of(allowed).contains(name)) {
-        throw RefusedException.invalid(
+        throw ProblemException.invalid(
             "unknown parameter \""
                 + ByteString.copyFrom(name, StandardCharsets.ISO_8859_1).toStringUtf8()
                 + "\"; "
@@ -83,7 +83,7 @@ final class Parameters {
   private String one(String name) {
     List<String> all = values.getOrDefault(name, List.of(""));
     if (all.size() > 1) {
-      throw RefusedException.invalid("parameter " + name + " must be there only once");
+      throw ProblemException.invalid("parameter " + name + " must be there only once");
     }
     return all.getFirst();
   }
@@ -101,7 +101,7 @@ final class Parameters {
     return switch (one(name)) {
       case "", "true" -> true;
       case "false" -> false;
-      default -> throw RefusedException.invalid("parameter " + name + " must be true or false");
+      default -> throw ProblemException.invalid("parameter " + name + " must be true or false");
     };
   }
 
@@ -118,7 +118,7 @@ final class Parameters {
     } catch (NumberFormatException e) {
       // Refused below, like a number that is not positive.
     }
-    throw RefusedException.invalid(
+    throw ProblemException.invalid(
         "parameter " + name + " must be a number from 1 to " + Long.MAX_VALUE);
   }
 
@@ -137,7 +137,7 @@ final class Parameters {
     } catch (NumberFormatException e) {
       // Refused below, like a zero.
     }
-    throw RefusedException.invalid(what + " must have 1 to 16 hexadecimal digits, and not be 0");
+    throw ProblemException.invalid(what + " must have 1 to 16 hexadecimal digits, and not be 0");
   }
 
   /** Returns bytes; none if the client did not send them. */
@@ -155,7 +155,7 @@ final class Parameters {
   /** Refuses the request if a parameter is missing. */
   void require(String name, String meaning) {
     if (!values.containsKey(name)) {
-      throw RefusedException.invalid("parameter " + name + " is missing: " + meaning);
+      throw ProblemException.invalid("parameter " + name + " is missing: " + meaning);
     }
   }
 }

@@ -54,7 +54,7 @@ record Preconditions(Optional<Condition> match, Optional<Condition> noneMatch) {
     }
     Matcher tag = TAG.matcher(value);
     if (!tag.matches()) {
-      throw RefusedException.invalid(
+      throw ProblemException.invalid(
           "header " + header + " must be * or the ETag of one value, such as \"41\"");
     }
     return Optional.of(new Condition(equal, Long.parseLong(tag.group(1))));

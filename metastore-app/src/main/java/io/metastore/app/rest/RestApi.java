@@ -108,8 +108,8 @@ public final class RestApi implements Endpoint {
           return;
         }
       }
-      throw RefusedException.notFound("no such path; /openapi.json has all");
-    } catch (RefusedException e) {
+      throw ProblemException.notFound("no such path; /openapi.json has all");
+    } catch (ProblemException e) {
       exchange.reply(e.reply());
     }
   }
@@ -121,7 +121,7 @@ public final class RestApi implements Endpoint {
       if (allowed.contains("GET")) {
         allowed.add("HEAD");
       }
-      throw RefusedException.notAllowed(String.join(", ", allowed));
+      throw ProblemException.notAllowed(String.join(", ", allowed));
     }
     return handler;
   }

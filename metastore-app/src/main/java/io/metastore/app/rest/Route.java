@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Path of the API and what its methods do.
+ * Path of the API with the handlers of its methods.
  *
  * @param path path as in the OpenAPI document. The variable part, in braces, is the name of a
  *     resource. An {@code id} has no slash; any other name is the whole rest of the path

@@ -141,7 +141,6 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
     // For scrapes, which call native code of the storage engine.
     ExecutorService scraping = Executors.newVirtualThreadPerTaskExecutor();
     Passwords passwords = new Passwords(auth.bcryptCost());
-    node.auth().setTokenTtl(auth.tokenTtl());
     CompletableFuture<?> prepared =
         node.auth().enabled().thenCompose(enabled -> passwords.prepare());
     try {

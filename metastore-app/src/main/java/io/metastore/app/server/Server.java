@@ -128,7 +128,7 @@ public final class Server implements AutoCloseable {
                     config.tuning().electionTimeout(),
                     config.service().requestTimeout(),
                     drain,
-                    config.tuning().requestBytesMax(),
+                    config.tuning().limits().requestBytesMax(),
                     config.service().connections(),
                     config.service().http()),
                 config.service().auth());

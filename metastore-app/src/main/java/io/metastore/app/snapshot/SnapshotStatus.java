@@ -35,7 +35,7 @@ public record SnapshotStatus(
   /** Sizes of the small tables. */
   public record Tables(long leases, int users, int roles, int alarms) {}
 
-  /** Counts of what passes by. */
+  /** Sink that counts a backup's contents. */
   private static final class Counter implements BackupSink {
     private final LiveKeys live = new LiveKeys();
     private final boolean countsKeys;

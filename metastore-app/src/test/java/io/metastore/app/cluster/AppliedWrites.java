@@ -9,8 +9,8 @@ import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
 import io.metastore.testkit.history.Action;
-import io.metastore.testkit.history.Operation;
 import io.metastore.testkit.history.Outcome;
+import io.metastore.testkit.history.RecordedOperation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -80,7 +80,7 @@ final class AppliedWrites {
   }
 
   /** Checks that each acknowledged write was applied exactly once, and no failed write at all. */
-  static void check(List<Operation> history, List<Event> events) {
+  static void check(List<RecordedOperation> history, List<Event> events) {
     Map<String, Integer> applied = new HashMap<>();
     Map<String, Integer> deletes = new HashMap<>();
     for (Event event : events) {
@@ -91,7 +91,7 @@ final class AppliedWrites {
         deletes.merge(key, 1, Integer::sum);
       }
     }
-    for (Operation operation : history) {
+    for (RecordedOperation operation : history) {
       switch (operation.action()) {
         case Action.Put put ->
             checkWrite(operation, put.value(), applied, operation.outcome().isAcknowledged());
@@ -110,7 +110,7 @@ final class AppliedWrites {
   }
 
   private static void checkWrite(
-      Operation operation, String value, Map<String, Integer> applied, boolean done) {
+      RecordedOperation operation, String value, Map<String, Integer> applied, boolean done) {
     int times = applied.getOrDefault(operation.key() + "=" + value, 0);
     if (operation.outcome() instanceof Outcome.Unknown) {
       assertTrue(times <= 1, () -> "applied " + times + " times: " + operation);
@@ -120,10 +120,10 @@ final class AppliedWrites {
   }
 
   private static void checkDeletes(
-      String key, List<Operation> history, Map<String, Integer> deletes) {
+      String key, List<RecordedOperation> history, Map<String, Integer> deletes) {
     int done = 0;
     int unknown = 0;
-    for (Operation operation : history) {
+    for (RecordedOperation operation : history) {
       if (operation.key().equals(key) && operation.action() instanceof Action.Delete) {
         done += operation.outcome() instanceof Outcome.Deleted deleted && deleted.existed() ? 1 : 0;
         unknown += operation.outcome() instanceof Outcome.Unknown ? 1 : 0;

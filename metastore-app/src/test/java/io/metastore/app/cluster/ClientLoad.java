@@ -3,8 +3,8 @@ package io.metastore.app.cluster;
 import io.metastore.testkit.TestThread;
 import io.metastore.testkit.history.Action;
 import io.metastore.testkit.history.HistoryRecorder;
-import io.metastore.testkit.history.Operation;
 import io.metastore.testkit.history.Outcome;
+import io.metastore.testkit.history.RecordedOperation;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -96,7 +96,7 @@ final class ClientLoad {
   }
 
   private String lastAnswers(String member) {
-    List<Operation> all =
+    List<RecordedOperation> all =
         history.operations().stream().filter(o -> o.client().startsWith(member + "/")).toList();
     return "last answers to its clients: " + all.subList(Math.max(0, all.size() - 6), all.size());
   }
@@ -106,7 +106,7 @@ final class ClientLoad {
   }
 
   /** Stops the clients. Returns the recorded operations. */
-  List<Operation> stop() throws InterruptedException {
+  List<RecordedOperation> stop() throws InterruptedException {
     stop.countDown();
     for (Thread thread : threads) {
       thread.join();
@@ -117,8 +117,8 @@ final class ClientLoad {
   /**
    * Stops the clients and reads every key through every member. Returns all recorded operations.
    */
-  List<Operation> end() throws Exception {
-    List<Operation> unused = stop();
+  List<RecordedOperation> end() throws Exception {
+    List<RecordedOperation> unused = stop();
     for (String member : cluster.names()) {
       for (String key : keys()) {
         cluster.await(

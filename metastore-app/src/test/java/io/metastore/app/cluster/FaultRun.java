@@ -6,8 +6,8 @@ import io.metastore.core.message.Event;
 import io.metastore.core.message.HashKVResponse;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.history.LinearizabilityChecker;
-import io.metastore.testkit.history.Operation;
 import io.metastore.testkit.history.Outcome;
+import io.metastore.testkit.history.RecordedOperation;
 import io.metastore.testkit.history.Verdict;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -93,7 +93,7 @@ final class FaultRun {
     revisionBefore = revision(cluster.leader());
     ClientLoad load = ClientLoad.start(cluster, trouble::client, "load" + ++count, random);
     LockLoad locks = LockLoad.start(cluster, trouble::client, load.prefix() + "lock");
-    List<Operation> history;
+    List<RecordedOperation> history;
     try {
       load.awaitProgress(cluster.running(), SERVED);
       trouble.happen(this, load);
@@ -141,7 +141,7 @@ final class FaultRun {
     return followers.get(random.nextInt(followers.size()));
   }
 
-  private static void check(String what, List<Operation> history) {
+  private static void check(String what, List<RecordedOperation> history) {
     Verdict verdict = LinearizabilityChecker.check(history);
     if (verdict instanceof Verdict.Violation violation) {
       throw new AssertionError("after " + what + ": " + violation.explanation());
@@ -161,7 +161,7 @@ final class FaultRun {
     assertEquals(1, hashes.size(), () -> "after " + what + ": " + hashes);
   }
 
-  private static void say(String what, List<Operation> history, long nanos) {
+  private static void say(String what, List<RecordedOperation> history, long nanos) {
     long unknown = history.stream().filter(o -> o.outcome() instanceof Outcome.Unknown).count();
     long failed = history.stream().filter(o -> o.outcome() instanceof Outcome.Failed).count();
     System.out.printf(

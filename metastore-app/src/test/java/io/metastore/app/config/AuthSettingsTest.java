@@ -27,9 +27,15 @@ final class AuthSettingsTest {
 
   @Test
   void defaultsAreThoseOfTheFlags() throws Exception {
-    assertEquals(
-        new AuthOptions(Optional.empty(), Duration.ofMinutes(5), 10, 60), options("simple"));
+    assertEquals(new AuthOptions(Optional.empty(), 10, 60), options("simple"));
     assertEquals(options("simple"), AuthOptions.defaults());
+  }
+
+  @Test
+  void theLifetimeOfTokensReachesTheMember() throws Exception {
+    assertEquals(Duration.ofMinutes(5), ServerConfig.of(Map.of(), Map.of()).tuning().tokenTtl());
+    ServerConfig config = ServerConfig.of(Map.of("auth-token-ttl", List.of("7")), Map.of());
+    assertEquals(Duration.ofSeconds(7), config.tuning().tokenTtl());
   }
 
   @Test

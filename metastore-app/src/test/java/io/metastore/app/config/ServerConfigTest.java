@@ -165,7 +165,7 @@ final class ServerConfigTest {
             """);
     ServerConfig config = config(Map.of(), "config-file=" + file);
     assertEquals(2, config.member().clientUrls().size());
-    assertEquals(2048, config.tuning().requestBytesMax());
+    assertEquals(2048, config.tuning().limits().requestBytesMax());
     assertEquals("64", config.engine().settings().get("cache"));
   }
 

@@ -28,7 +28,7 @@ public final class ConnectionPool implements AutoCloseable {
    *
    * @param tls certificates; needed if an endpoint is secure
    */
-  public record Servers(List<Endpoint> endpoints, Optional<ClientTls> tls) {}
+  public record Servers(List<ServerAddress> endpoints, Optional<ClientTls> tls) {}
 
   /**
    * Opens all connections and waits until each is ready.
@@ -38,12 +38,12 @@ public final class ConnectionPool implements AutoCloseable {
   public static ConnectionPool open(Servers servers, int count, int threads, Duration timeout)
       throws IOException, InterruptedException {
     ConnectionPool pool = new ConnectionPool(threads);
-    List<Endpoint> endpoints = servers.endpoints();
+    List<ServerAddress> endpoints = servers.endpoints();
     boolean opened = false;
     try {
       List<CompletableFuture<Http2Session>> ready = new ArrayList<>();
       for (int i = 0; i < count; i++) {
-        Endpoint endpoint = endpoints.get(i % endpoints.size());
+        ServerAddress endpoint = endpoints.get(i % endpoints.size());
         Http2Connection connection = new Http2Connection(endpoint, servers, pool.loops.next());
         pool.connections.add(connection);
         ready.add(connection.open());
@@ -61,7 +61,7 @@ public final class ConnectionPool implements AutoCloseable {
     }
   }
 
-  private static void await(CompletableFuture<?> ready, Endpoint endpoint, long nanos)
+  private static void await(CompletableFuture<?> ready, ServerAddress endpoint, long nanos)
       throws IOException, InterruptedException {
     String failure = "cannot connect to " + endpoint + ": ";
     try {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Only its event loop uses its state. {@link #send} may be called by any thread.
  */
 final class Http2Connection implements Connection {
-  private final Endpoint endpoint;
+  private final ServerAddress endpoint;
   private final ConnectionPool.Servers servers;
   private final EventLoop loop;
   private final Bootstrap bootstrap;
@@ -27,7 +27,7 @@ final class Http2Connection implements Connection {
   private boolean connecting;
   private boolean closed;
 
-  Http2Connection(Endpoint endpoint, ConnectionPool.Servers servers, EventLoop loop) {
+  Http2Connection(ServerAddress endpoint, ConnectionPool.Servers servers, EventLoop loop) {
     this.endpoint = endpoint;
     this.servers = servers;
     this.loop = loop;

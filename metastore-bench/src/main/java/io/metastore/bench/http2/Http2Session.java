@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
 final class Http2Session extends ByteToMessageDecoder {
   private static final int READ_CREDIT_BYTES = 1 << 24;
 
-  private final RequestHeaders headers;
+  private final HeaderEncoder headers;
   private final CompletableFuture<Http2Session> ready;
   private final DefaultHttp2HeadersDecoder headersDecoder = new DefaultHttp2HeadersDecoder(false);
   private final IntObjectMap<Http2Stream> streams = new IntObjectHashMap<>();
@@ -81,8 +81,8 @@ final class Http2Session extends ByteToMessageDecoder {
   private int readSinceUpdate;
 
   /** Creates a session. {@code ready} completes when the server has sent its settings. */
-  Http2Session(Endpoint endpoint, CompletableFuture<Http2Session> ready) {
-    this.headers = new RequestHeaders(endpoint);
+  Http2Session(ServerAddress endpoint, CompletableFuture<Http2Session> ready) {
+    this.headers = new HeaderEncoder(endpoint);
     this.ready = ready;
   }
 

@@ -70,7 +70,7 @@ public final class ClosedLoop {
   }
 
   /** Runs until a limit is reached, and returns the measurements. */
-  public Outcome run(Progress progress) throws InterruptedException {
+  public Measurements run(Progress progress) throws InterruptedException {
     Duration cpuBefore = cpuTime();
     try {
       for (int i = 0; i < clients; i++) {
@@ -89,11 +89,11 @@ public final class ClosedLoop {
     }
   }
 
-  private Outcome outcome(Duration cpu) {
+  private Measurements outcome(Duration cpu) {
     // The silence before giving up is not part of the measured time.
     long end = stopped ? lastSuccessNanos : System.nanoTime();
     // A copy, because answers may still arrive after giving up.
-    return new Outcome(
+    return new Measurements(
         latencies.copy(),
         errors.byText(),
         Duration.ofNanos(end - startNanos),
@@ -106,7 +106,7 @@ public final class ClosedLoop {
     return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
   }
 
-  /** Client with one request in flight, which hands its fields from thread to thread. */
+  /** Client with one request in flight. One thread at a time uses it. */
   private final class Client implements Requester.Reply {
     private final Requester requester;
     private long number;

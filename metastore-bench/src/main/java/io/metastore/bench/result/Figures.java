@@ -14,7 +14,7 @@ import org.HdrHistogram.AbstractHistogram;
  * @param isClean true if there was no error
  */
 public record Figures(String headline, Map<String, Object> fields, boolean isClean)
-    implements Result {
+    implements Printable {
   private static final double NANOS_PER_MILLI = 1e6;
 
   @Override
@@ -35,7 +35,7 @@ public record Figures(String headline, Map<String, Object> fields, boolean isCle
 
   @Override
   public String json() {
-    return Json.write(fields) + "\n";
+    return JsonEncoder.write(fields) + "\n";
   }
 
   private static Object shown(Object value) {

@@ -1,6 +1,6 @@
 package io.metastore.bench.result;
 
-import io.metastore.bench.load.Outcome;
+import io.metastore.bench.load.Measurements;
 import java.util.Formatter;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -13,8 +13,8 @@ import java.util.Map;
  * @param settings settings of the run, in the order to print
  * @param outcome the measurements
  */
-public record Report(String operation, Map<String, Object> settings, Outcome outcome)
-    implements Result {
+public record Report(String operation, Map<String, Object> settings, Measurements outcome)
+    implements Printable {
   @Override
   public boolean isClean() {
     return outcome.isClean();
@@ -56,7 +56,7 @@ public record Report(String operation, Map<String, Object> settings, Outcome out
     fields.put("latencyMillis", Figures.millis(outcome.latencyNanos()));
     fields.put("clientCpuCores", cores());
     fields.put("errors", outcome.errors());
-    return Json.write(fields) + "\n";
+    return JsonEncoder.write(fields) + "\n";
   }
 
   private double seconds() {

@@ -3,7 +3,7 @@ package io.metastore.bench.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.bench.load.Outcome;
+import io.metastore.bench.load.Measurements;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,12 +13,13 @@ import org.HdrHistogram.AtomicHistogram;
 import org.junit.jupiter.api.Test;
 
 final class ReportTest {
-  private static Outcome oneToThousandMillis() {
+  private static Measurements oneToThousandMillis() {
     AtomicHistogram nanos = new AtomicHistogram(1_000, 600_000_000_000L, 3);
     for (int millis = 1; millis <= 1000; millis++) {
       nanos.recordValue(millis * 1_000_000L);
     }
-    return new Outcome(nanos, new TreeMap<>(), Duration.ofSeconds(4), Duration.ofMillis(480), 0);
+    return new Measurements(
+        nanos, new TreeMap<>(), Duration.ofSeconds(4), Duration.ofMillis(480), 0);
   }
 
   @Test
@@ -52,8 +53,8 @@ final class ReportTest {
 
   @Test
   void aRunWithoutSuccessesHasNoDivisionByZero() {
-    Outcome none =
-        new Outcome(
+    Measurements none =
+        new Measurements(
             new AtomicHistogram(1_000, 600_000_000_000L, 3),
             new TreeMap<>(Map.of("UNAVAILABLE: gone", 3L)),
             Duration.ZERO,
@@ -72,6 +73,6 @@ final class ReportTest {
     fields.put("list", List.of(1, true, Double.NaN));
     assertEquals(
         "{\"quote\\\"\": \"back\\\\slash\\nline\\u0001\", \"list\": [1, true, null]}",
-        Json.write(fields));
+        JsonEncoder.write(fields));
   }
 }

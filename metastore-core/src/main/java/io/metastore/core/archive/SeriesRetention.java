@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Removal of what is too old from an archive. Stateless. */
+/** Removal of old files from an archive. Stateless. */
 public final class SeriesRetention {
   private SeriesRetention() {}
 

@@ -21,7 +21,7 @@ import java.nio.file.Path;
  * store, so that a slow archive keeps no old data alive. Belongs to one thread.
  */
 public final class SnapshotCopy implements Closeable {
-  /** Contents of a store with what the log after them needs. */
+  /** Contents of a store, with the state that a replay of later entries needs. */
   private record Base(BackupHeader header, BackupSource contents) implements BackupSource {
     @Override
     public void copyTo(BackupSink sink) throws IOException {

@@ -35,9 +35,6 @@ public interface AuthStore extends Tokens {
    */
   CompletableFuture<Void> enabled();
 
-  /** Sets the time for which a stored token is valid after its last use. Takes effect at once. */
-  void setTokenTtl(Duration ttl);
-
   /**
    * Changes users or roles, or switches authentication on or off.
    *

@@ -1,7 +1,7 @@
 package io.metastore.core.consensus;
 
 /**
- * Size of what waits in a member's memory until it can be passed on, for monitoring.
+ * Size and limit of a queue in a member's memory, for monitoring.
  *
  * @param name name in the metrics
  * @param bytes present size

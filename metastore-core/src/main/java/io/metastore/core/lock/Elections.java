@@ -34,7 +34,7 @@ public record Elections(MetadataStore store, Duration timeout) {
    * etcd elects such a candidate, whose key does not exist.
    */
   public CompletableFuture<CampaignResponse> campaign(CampaignRequest request) {
-    ContenderQueue queue = queue(request.getName());
+    LockQueue queue = queue(request.getName());
     return queue.contend(
         request.getLease(),
         lease -> enter(queue, lease, request.getValue()),
@@ -52,8 +52,7 @@ public record Elections(MetadataStore store, Duration timeout) {
                 .build());
   }
 
-  private CompletableFuture<ContenderQueue.Place> enter(
-      ContenderQueue queue, long lease, ByteString value) {
+  private CompletableFuture<LockQueue.Place> enter(LockQueue queue, long lease, ByteString value) {
     return queue
         .enter(lease, value)
         .thenCompose(
@@ -79,7 +78,7 @@ public record Elections(MetadataStore store, Duration timeout) {
   private CompletableFuture<ResponseHeader> proclaim(
       ByteString key, long revision, long lease, ByteString value) {
     return store
-        .txn(ContenderQueue.ifHeld(key, revision, ContenderQueue.put(key, value, lease)), timeout)
+        .txn(LockQueue.ifHeld(key, revision, LockQueue.put(key, value, lease)), timeout)
         .thenApply(
             response -> {
               if (!response.getSucceeded()) {
@@ -96,9 +95,7 @@ public record Elections(MetadataStore store, Duration timeout) {
     }
     ByteString key = request.getLeader().getKey();
     return store
-        .txn(
-            ContenderQueue.ifHeld(key, request.getLeader().getRev(), ContenderQueue.delete(key)),
-            timeout)
+        .txn(LockQueue.ifHeld(key, request.getLeader().getRev(), LockQueue.delete(key)), timeout)
         .thenApply(response -> ResignResponse.newBuilder().setHeader(response.getHeader()).build());
   }
 
@@ -125,7 +122,7 @@ public record Elections(MetadataStore store, Duration timeout) {
     return new Observation(queue(request.getName()));
   }
 
-  private ContenderQueue queue(ByteString name) {
-    return new ContenderQueue(store, timeout, name);
+  private LockQueue queue(ByteString name) {
+    return new LockQueue(store, timeout, name);
   }
 }

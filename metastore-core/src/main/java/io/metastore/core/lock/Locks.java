@@ -28,7 +28,7 @@ public record Locks(MetadataStore store, Duration timeout) {
    * future fails with {@link ErrorCode#SESSION_EXPIRED} if the lease ends during the wait.
    */
   public CompletableFuture<LockResponse> lock(LockRequest request) {
-    ContenderQueue queue = new ContenderQueue(store, timeout, request.getName());
+    LockQueue queue = new LockQueue(store, timeout, request.getName());
     return queue.contend(
         request.getLease(),
         lease -> queue.enter(lease, ByteString.EMPTY),

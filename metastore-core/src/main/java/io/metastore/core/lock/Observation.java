@@ -29,14 +29,14 @@ import org.jspecify.annotations.Nullable;
  * #close} may be called at any time.
  */
 public final class Observation {
-  private final ContenderQueue queue;
+  private final LockQueue queue;
   // Proclamations that arrived together. Used by the reader only.
   private final Deque<LeaderResponse> waiting = new ArrayDeque<>();
   // Watches the leader's key; null if the leader must be read first. Written by the reader.
   private volatile @Nullable KeyEvents events;
   private volatile boolean closed; // never reset
 
-  Observation(ContenderQueue queue) {
+  Observation(LockQueue queue) {
     this.queue = queue;
   }
 

@@ -1,9 +1,9 @@
 package io.metastore.raft.apply;
 
-import io.metastore.core.task.Pace;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.mvcc.StoreState;
+import io.metastore.core.task.Pace;
 import io.metastore.core.task.TaskScope;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;

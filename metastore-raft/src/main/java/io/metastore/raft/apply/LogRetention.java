@@ -20,14 +20,14 @@ public final class LogRetention {
   public static final int FLUSHES_MAX = 8;
 
   /**
-   * Members that answer.
+   * Needs and limit of the log for the followers that answer the leader.
    *
    * @param slowest returns the index up to which each of them has the log
    * @param bytesMax returns the size of the log that may be kept for them
    */
   public record Answering(LongSupplier slowest, LongSupplier bytesMax) {}
 
-  /** Flush up to an index, when the log had a size since the start. */
+  /** Flushed index, with the bytes that were logged between the member's start and that flush. */
   private record Flush(long index, long logBytes) {}
 
   private final LongConsumer purge;

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 final class ArchiveAlarm {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveAlarm.class);
 
-  /** Parts of the work, which succeed and fail by themselves. */
+  /** Tasks of the archive. Each fails independently of the others. */
   enum Work {
     LOG,
     SNAPSHOT

@@ -1,6 +1,5 @@
 package io.metastore.raft.archive;
 
-import io.metastore.core.task.Pace;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.archive.ArchiveSeries;
@@ -8,6 +7,7 @@ import io.metastore.core.archive.SeriesRetention;
 import io.metastore.core.archive.SnapshotCopy;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.task.Pace;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.archive.Archiver.Source;
 import io.metastore.raft.options.ArchiveOptions;

@@ -5,9 +5,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Decision whether a member that does not lead archives all the same, because no other member does:
- * the leader has no archive, cannot write to it, or has one of its own that this member does not
- * see. Belongs to one thread.
+ * Rule for when a follower archives instead of the leader. It does if the leader has no archive,
+ * cannot write to it, or has one of its own that this member does not see. Belongs to one thread.
  */
 final class StandIn {
   private final long patienceNanos;

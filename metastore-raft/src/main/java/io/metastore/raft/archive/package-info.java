@@ -10,6 +10,8 @@
  * slow or full archive holds back no write. The files are those of {@code
  * io.metastore.core.archive}. The threads belong to the member's scope, and may block in the file
  * system.
+ *
+ * <p>This package may use {@code apply}, {@code log} and {@code options}.
  */
 @NullMarked
 package io.metastore.raft.archive;

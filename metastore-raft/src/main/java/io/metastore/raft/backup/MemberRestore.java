@@ -68,7 +68,7 @@ public record MemberRestore(
   /** New store, and the member that it belongs to. */
   private record Filled(DataDirectory.Identity identity, StoreState state) {}
 
-  /** Way to fill a directory. */
+  /** Callback that writes the restored store. */
   @FunctionalInterface
   private interface Filling {
     Filled fill(RestoredDirectory directory) throws IOException, StartException;

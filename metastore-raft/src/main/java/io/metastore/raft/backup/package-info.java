@@ -9,6 +9,8 @@
  * <p>All members of a restored cluster are made from the same backup, each by itself. Belongs to
  * the thread of a command, which holds the lock of the data directory; no node runs on it
  * meanwhile.
+ *
+ * <p>This package may use {@code directory}, {@code membership}, {@code options} and {@code ratis}.
  */
 @NullMarked
 package io.metastore.raft.backup;

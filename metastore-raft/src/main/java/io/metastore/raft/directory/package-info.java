@@ -5,6 +5,9 @@
  * <p>{@link io.metastore.raft.directory.DataDirectory} lists the contents. While it is open no
  * other node can open it. A file of the directory is either replaced as a whole or checked when it
  * is read. So after a crash the next start either works or names the damaged file.
+ *
+ * <p>The starting thread opens the directory. Each class says which threads use it afterwards. This
+ * package may use {@code options} and {@code ratis.file}.
  */
 @NullMarked
 package io.metastore.raft.directory;

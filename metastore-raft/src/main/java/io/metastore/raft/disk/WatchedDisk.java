@@ -42,7 +42,7 @@ public final class WatchedDisk {
   /** Looks without a slow call after which a disk works again. */
   private static final int LOOKS_UNTIL_WELL = 2 * LOOKS_IN_LIMIT;
 
-  /** Result of a look. */
+  /** Result of a check for a stall. */
   public enum Change {
     NONE,
     STALLS,

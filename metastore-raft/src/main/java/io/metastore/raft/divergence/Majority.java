@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 record Majority(int voters, boolean voter) {
   /**
-   * Other value than this member's, when this member's has no majority.
+   * Value of other members that opposes this member's, which has no majority.
    *
    * @param right true if a majority has the other value; false if no value has one
    */

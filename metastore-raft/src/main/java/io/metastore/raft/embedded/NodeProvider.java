@@ -72,7 +72,7 @@ public final class NodeProvider implements EmbeddedProvider {
     StorageEngineProvider engine = engine(options.storage());
     PlannedFrontEnd frontEnd = options.clients().map(PlannedFrontEnd::at).orElse(null);
     try {
-      StoreDirectory directory = StoreDirectory.of(options);
+      EmbeddedDirectory directory = EmbeddedDirectory.of(options);
       try {
         return open(options, engine, directory, frontEnd);
       } catch (StartException | InterruptedException | RuntimeException | Error e) {
@@ -92,7 +92,7 @@ public final class NodeProvider implements EmbeddedProvider {
   private static Member open(
       OpenOptions options,
       StorageEngineProvider engine,
-      StoreDirectory directory,
+      EmbeddedDirectory directory,
       @Nullable PlannedFrontEnd planned)
       throws StartException, InterruptedException {
     List<URI> endpoints = planned == null ? List.of() : List.of(planned.url(options));
@@ -134,7 +134,7 @@ public final class NodeProvider implements EmbeddedProvider {
     }
   }
 
-  private static void close(FrontEnd frontEnd, Node node, StoreDirectory directory) {
+  private static void close(FrontEnd frontEnd, Node node, EmbeddedDirectory directory) {
     // Resources close in the reverse order: the node answers all waiting calls before the port
     // closes.
     try (directory;

@@ -4,8 +4,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Entries that the log has not answered yet, and the rule for when the next one may be made: at
- * most {@value #MAX} are unanswered, and none of them holds up the next.
+ * Limit for the entries that the log has not answered yet. The next entry may be made if at most
+ * {@value #MAX} are then unanswered, and no earlier one still blocks it.
  *
  * <p>Thread-safe. One thread makes entries.
  */

@@ -13,6 +13,8 @@
  * barrier has no task: it goes on where the log has answered. With {@link
  * io.metastore.raft.log.ReadLeases} a read skips it. Any thread may call, and no call of a client
  * blocks.
+ *
+ * <p>This package uses no other one of the module.
  */
 @NullMarked
 package io.metastore.raft.log;

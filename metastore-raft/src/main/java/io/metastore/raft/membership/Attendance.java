@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Arrival of this member in the log's configuration, and its departure. A new member announces
+ * Steps by which this member joins and leaves the log's configuration. A new member announces
  * itself to the others until the configuration has it. A removed one keeps voting until another
  * member answers that a configuration without it is committed, because its vote may be needed until
  * then. Neither wait has a deadline.

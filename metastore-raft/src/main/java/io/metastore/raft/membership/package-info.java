@@ -14,6 +14,10 @@
  * <p>{@link io.metastore.raft.membership.Membership} is the package's entry for the node. {@link
  * io.metastore.raft.membership.MemberIdentity} runs before there is a node: it resolves the
  * identity of a starting member.
+ *
+ * <p>Any thread may make a request. One task of the leader executes the requests in their order,
+ * and another changes the configuration. This package may use {@code directory}, {@code log},
+ * {@code options}, {@code peer} and {@code transport}.
  */
 @NullMarked
 package io.metastore.raft.membership;

@@ -21,11 +21,12 @@ public final class NodeOptionsCheck {
     SystemText.check(options.member().dataDirectory());
     require(!options.member().name().isBlank(), "name: must not be empty");
     require(
-        options.tuning().proposalQueueMax() >= 1,
-        "proposal-queue-max: must be at least 1, is " + options.tuning().proposalQueueMax());
+        options.tuning().limits().proposalQueueMax() >= 1,
+        "proposal-queue-max: must be at least 1, is "
+            + options.tuning().limits().proposalQueueMax());
     require(
-        options.tuning().requestBytesMax() >= 1,
-        "max-request-bytes: must be at least 1, is " + options.tuning().requestBytesMax());
+        options.tuning().limits().requestBytesMax() >= 1,
+        "max-request-bytes: must be at least 1, is " + options.tuning().limits().requestBytesMax());
     require(
         options.tuning().electionTimeout().toNanos()
             >= 5 * options.tuning().heartbeatInterval().toNanos(),

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Place of a member's Raft log, and what its guarantees rely on.
+ * Options of a member's Raft log: its directory, forced writes and read leases.
  *
  * @param directory directory for the log; empty for a folder of the data directory, or for the
  *     place that the log has already

@@ -92,7 +92,8 @@ final class Heartbeats {
 
   /**
    * Returns true if this member was elected and cannot apply the log, because a disk stalls or its
-   * store is being replaced. Ratis transfers no leadership before its first entry is applied, so the leader falls silent, and the others elect a new one.
+   * store is being replaced. Ratis transfers no leadership before its first entry is applied, so
+   * the leader falls silent, and the others elect a new one.
    */
   private boolean isStuck() {
     return !peers.settings().receivers().electable().getAsBoolean()

@@ -55,7 +55,8 @@ final class PeerRequests {
                   .toByteArray());
       case ELECTION -> {
         if (!settings.receivers().electable().getAsBoolean()) {
-          throw new ServerNotReadyException("a disk of this member stalls, or its store is being replaced");
+          throw new ServerNotReadyException(
+              "a disk of this member stalls, or its store is being replaced");
         }
         yield done(
             server

@@ -1,6 +1,5 @@
 package io.metastore.raft.ratis;
 
-import java.util.function.BooleanSupplier;
 import io.metastore.core.consensus.Backlog;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.disk.WatchedDisk;
@@ -20,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;

@@ -15,7 +15,7 @@ final class RatisThreads extends ThreadGroup {
     this.ended = ended;
   }
 
-  /** Change of Ratis' settings for the process, which the JVM makes once, however many start. */
+  /** Settings of Ratis for the whole process. The JVM makes them once, when it loads this class. */
   private static final class OfProcess {
     static {
       Thread.UncaughtExceptionHandler handler = Thread.getDefaultUncaughtExceptionHandler();

@@ -14,6 +14,9 @@
  *
  * <p>Ratis' threads must not block here, except on a full commit stream. A few defects of Ratis
  * cannot be avoided from outside; {@code third-party/ratis} replaces the classes that have them.
+ *
+ * <p>This package may use {@code apply}, {@code directory}, {@code disk}, {@code log}, {@code
+ * membership}, {@code options} and {@code transport}.
  */
 @NullMarked
 package io.metastore.raft.ratis;

@@ -9,6 +9,7 @@ import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.SnapshotFile;
 import io.metastore.core.message.SnapshotPiece;
 import io.metastore.core.task.TaskScope;
+import io.metastore.core.task.ThreadPool;
 import io.metastore.raft.directory.StoreFolders;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,8 +25,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -54,6 +53,9 @@ public final class StoreSnapshots implements AutoCloseable {
   /** Two, so that pieces of one snapshot are read while the checkpoint of another is made. */
   private static final int THREADS = 2;
 
+  /** Maximum number of waiting requests. A member sends one at a time. */
+  private static final int WAITING_MAX = 256;
+
   private record Snapshot(Path directory, AtomicLong usedNanos) {}
 
   private final StorageEngine engine;
@@ -74,9 +76,7 @@ public final class StoreSnapshots implements AutoCloseable {
     this.engine = engine;
     this.directory = directory;
     this.idleMax = idleMax;
-    this.executor =
-        Executors.newFixedThreadPool(
-            THREADS, Thread.ofPlatform().daemon().name("snapshot-", 0).factory());
+    this.executor = new ThreadPool("snapshot", THREADS, WAITING_MAX);
   }
 
   /** Starts the removal of idle snapshots as a task of a scope. */
@@ -219,19 +219,15 @@ public final class StoreSnapshots implements AutoCloseable {
   }
 
   private CompletableFuture<PeerResponse.Builder> run(Work work) {
-    try {
-      return CompletableFuture.supplyAsync(
-          () -> {
-            try {
-              return work.run();
-            } catch (IOException e) {
-              throw new UncheckedIOException(e);
-            }
-          },
-          executor);
-    } catch (RejectedExecutionException e) {
-      return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.STOPPED));
-    }
+    return ThreadPool.supply(
+        () -> {
+          try {
+            return work.run();
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        },
+        executor);
   }
 
   /** Rejects new requests, and waits for the running ones. */

@@ -11,6 +11,10 @@
  *
  * <p>Open views keep the old store open. A received snapshot becomes the member's store when the
  * data directory names it, so a partly received one never does.
+ *
+ * <p>The leader reads checkpoints on threads of their own. On the member, one task fetches at a
+ * time, and the apply thread replaces the engine. This package may use {@code apply}, {@code
+ * directory}, {@code options} and {@code peer}.
  */
 @NullMarked
 package io.metastore.raft.snapshot;

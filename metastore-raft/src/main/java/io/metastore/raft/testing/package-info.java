@@ -8,6 +8,8 @@
  * </pre>
  *
  * <p>Thread-safe; no call blocks.
+ *
+ * <p>This package uses no other one of the module.
  */
 @NullMarked
 package io.metastore.raft.testing;

@@ -67,7 +67,7 @@ public final class PeerTls implements AutoCloseable {
     return secured;
   }
 
-  /** Connection that ends with the socket below TLS, which needs no lock of TLS. */
+  /** Connection that is closed through its TCP socket, which needs none of the locks of TLS. */
   private record OpenSocket(Socket socket) implements TlsConnection {
     @Override
     public boolean isOpen() {

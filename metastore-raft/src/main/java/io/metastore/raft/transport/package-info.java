@@ -18,6 +18,8 @@
  * <p>Log entries are sent and answered on one thread each, without a hand-over in between, because
  * every acknowledged write waits for them. All other requests share a connection for each purpose
  * and member.
+ *
+ * <p>This package may use {@code log} and {@code options}.
  */
 @NullMarked
 package io.metastore.raft.transport;

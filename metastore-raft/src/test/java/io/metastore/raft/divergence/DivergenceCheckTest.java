@@ -1,9 +1,6 @@
 package io.metastore.raft.divergence;
 
 import static java.util.Objects.requireNonNullElse;
-import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Queue;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -20,11 +17,14 @@ import io.metastore.core.message.TableHash;
 import io.metastore.core.message.WriteDigests;
 import io.metastore.raft.Nodes;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,7 +55,10 @@ final class DivergenceCheckTest {
             1,
             digests,
             new WholeHashes(revision -> completedFuture(own)),
-            new TableHashes(store, digests, () -> requireNonNullElse(clock.poll(), Duration.ofHours(1)).toNanos()),
+            new TableHashes(
+                store,
+                digests,
+                () -> requireNonNullElse(clock.poll(), Duration.ofHours(1)).toNanos()),
             (member, question, timeout) ->
                 completedFuture(answers.getOrDefault(member, PeerResponse.getDefaultInstance())),
             false);

@@ -47,9 +47,8 @@ final class NodeOptionsCheckTest {
             election,
             Duration.ofMinutes(10),
             false,
-            queueMax,
-            requestBytesMax,
-            128),
+            Duration.ofMinutes(5),
+            new TuningOptions.Limits(queueMax, requestBytesMax, 128)),
         MaintenanceOptions.none(),
         "3.6.0",
         NodeMetrics.NONE);

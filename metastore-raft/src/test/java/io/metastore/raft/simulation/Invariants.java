@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * What must hold in every run, whatever the schedule and the faults are:
+ * Conditions that must hold in every run, whatever the schedule and the faults are:
  *
  * <ul>
  *   <li>acknowledged writes are durable;

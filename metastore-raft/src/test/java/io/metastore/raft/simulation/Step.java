@@ -16,7 +16,7 @@ record Step(int number, Kind kind, int client, int member, int key, int pauseMil
   /** Client that changes the members. */
   static final int OPERATOR = -2;
 
-  /** What happens. */
+  /** Kind of step. */
   enum Kind {
     PUT,
     /** A put of each of many keys at once. */

@@ -30,7 +30,7 @@ final class CheckpointWriter {
    * this method has returned it is the new one. A failed write leaves the old file.
    */
   static void write(Contents contents, Path file) throws IOException {
-    Path unfinished = StoreDirectory.temporaryFile(file);
+    Path unfinished = LockedDirectory.temporaryFile(file);
     boolean renamed = false;
     // A stream, not a channel: an interrupt of the calling thread would close a channel.
     try {
@@ -46,7 +46,7 @@ final class CheckpointWriter {
         Files.deleteIfExists(unfinished);
       }
     }
-    StoreDirectory.sync(file.getParent());
+    LockedDirectory.sync(file.getParent());
   }
 
   private void write(Contents contents) throws IOException {

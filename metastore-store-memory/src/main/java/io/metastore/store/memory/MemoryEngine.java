@@ -13,7 +13,7 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /** Storage engine with its contents on the heap. Thread-safe as {@link StorageEngine} says. */
 final class MemoryEngine implements StorageEngine {
-  private final StoreDirectory directory;
+  private final LockedDirectory directory;
 
   // Held while a checkpoint file is written, one at a time; guards the two fields below.
   private final ReentrantLock checkpointLock = new ReentrantLock();
@@ -27,14 +27,14 @@ final class MemoryEngine implements StorageEngine {
   private volatile boolean closed;
   private volatile long checkpointBytes;
 
-  private MemoryEngine(StoreDirectory directory, Contents contents) throws IOException {
+  private MemoryEngine(LockedDirectory directory, Contents contents) throws IOException {
     this.directory = directory;
     this.contents = contents;
     this.checkpointBytes = Files.size(directory.checkpointFile());
   }
 
   static MemoryEngine open(Path path) {
-    StoreDirectory directory = StoreDirectory.open(path);
+    LockedDirectory directory = LockedDirectory.open(path);
     MemoryEngine engine = null;
     try {
       engine = open(directory);
@@ -54,11 +54,11 @@ final class MemoryEngine implements StorageEngine {
     }
   }
 
-  private static MemoryEngine open(StoreDirectory directory) throws IOException {
+  private static MemoryEngine open(LockedDirectory directory) throws IOException {
     Contents contents;
     if (Files.exists(directory.checkpointFile())) {
       contents = CheckpointReader.read(directory.checkpointFile());
-      Files.deleteIfExists(StoreDirectory.temporaryFile(directory.checkpointFile()));
+      Files.deleteIfExists(LockedDirectory.temporaryFile(directory.checkpointFile()));
     } else {
       // Written at once, so that a store that lost this file is not taken for an empty one.
       contents = Contents.empty();
@@ -116,12 +116,12 @@ final class MemoryEngine implements StorageEngine {
       Files.createDirectory(target);
       boolean done = false;
       try {
-        CheckpointWriter.write(written, StoreDirectory.checkpointFile(target));
-        StoreDirectory.sync(target.toAbsolutePath().getParent());
+        CheckpointWriter.write(written, LockedDirectory.checkpointFile(target));
+        LockedDirectory.sync(target.toAbsolutePath().getParent());
         done = true;
       } finally {
         if (!done) {
-          StoreDirectory.deleteCheckpointFile(target, true);
+          LockedDirectory.deleteCheckpointFile(target, true);
         }
       }
     } catch (IOException e) {

@@ -33,10 +33,10 @@ public final class MemoryEngineProvider implements StorageEngineProvider {
 
   @Override
   public void restore(Path checkpoint, Path directory) {
-    Path source = StoreDirectory.checkpointFile(checkpoint);
-    Path target = StoreDirectory.checkpointFile(directory);
+    Path source = LockedDirectory.checkpointFile(checkpoint);
+    Path target = LockedDirectory.checkpointFile(directory);
     boolean created = !Files.exists(directory);
-    if (!StoreDirectory.isUnused(directory)) {
+    if (!LockedDirectory.isUnused(directory)) {
       throw new StorageException(
           "cannot restore into " + directory + ": it is not empty; empty it");
     }
@@ -50,10 +50,10 @@ public final class MemoryEngineProvider implements StorageEngineProvider {
       Files.createDirectories(directory);
       CheckpointWriter.write(contents, target);
     } catch (IOException e) {
-      StoreDirectory.deleteCheckpointFile(directory, created);
+      LockedDirectory.deleteCheckpointFile(directory, created);
       throw new StorageException("cannot write " + target + " (" + e + "); free space there", e);
     } catch (RuntimeException e) {
-      StoreDirectory.deleteCheckpointFile(directory, created);
+      LockedDirectory.deleteCheckpointFile(directory, created);
       throw e;
     }
   }

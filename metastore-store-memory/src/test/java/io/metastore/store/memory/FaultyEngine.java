@@ -51,7 +51,7 @@ final class FaultyEngine extends ForwardingEngine {
     }
     if (fault == Fault.FILE_LEFT) {
       try {
-        LEFT.add(Files.newInputStream(StoreDirectory.checkpointFile(directory)));
+        LEFT.add(Files.newInputStream(LockedDirectory.checkpointFile(directory)));
       } catch (IOException e) {
         throw new StorageException("cannot open " + directory, e);
       }
@@ -225,8 +225,8 @@ final class FaultyEngine extends ForwardingEngine {
     }
     if (fault == Fault.CHECKPOINT_OF_LAST_FLUSH) {
       try {
-        byte[] content = Files.readAllBytes(StoreDirectory.checkpointFile(directory));
-        Files.write(StoreDirectory.checkpointFile(target), content);
+        byte[] content = Files.readAllBytes(LockedDirectory.checkpointFile(directory));
+        Files.write(LockedDirectory.checkpointFile(target), content);
       } catch (IOException e) {
         throw new StorageException("cannot write " + target, e);
       }
@@ -240,12 +240,12 @@ final class FaultyEngine extends ForwardingEngine {
     super.checkpoint(right);
     try {
       Files.createDirectory(empty);
-      CheckpointWriter.write(Contents.empty(), StoreDirectory.checkpointFile(empty));
+      CheckpointWriter.write(Contents.empty(), LockedDirectory.checkpointFile(empty));
       Files.move(empty, target);
       awaitKill();
       Files.write(
-          StoreDirectory.checkpointFile(target),
-          Files.readAllBytes(StoreDirectory.checkpointFile(right)));
+          LockedDirectory.checkpointFile(target),
+          Files.readAllBytes(LockedDirectory.checkpointFile(right)));
     } catch (IOException e) {
       throw new StorageException("cannot write " + target, e);
     }

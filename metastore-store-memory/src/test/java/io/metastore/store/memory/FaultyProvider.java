@@ -119,8 +119,8 @@ class FaultyProvider implements StorageEngineProvider {
   private static void copy(Path checkpoint, Path directory) {
     try {
       Files.createDirectories(directory);
-      byte[] content = Files.readAllBytes(StoreDirectory.checkpointFile(checkpoint));
-      Files.write(StoreDirectory.checkpointFile(directory), content);
+      byte[] content = Files.readAllBytes(LockedDirectory.checkpointFile(checkpoint));
+      Files.write(LockedDirectory.checkpointFile(directory), content);
     } catch (IOException e) {
       throw new StorageException("cannot restore " + checkpoint + " to " + directory, e);
     }

@@ -111,7 +111,7 @@ final class MemoryEngineTest {
       file.put(body);
     }
     Files.write(
-        StoreDirectory.checkpointFile(directory), Arrays.copyOf(file.array(), file.position()));
+        LockedDirectory.checkpointFile(directory), Arrays.copyOf(file.array(), file.position()));
     byte[] key = {1};
     try (StorageEngine engine = open()) {
       try (StorageView view = engine.view()) {

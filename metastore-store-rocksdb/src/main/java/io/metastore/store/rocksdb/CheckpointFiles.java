@@ -41,8 +41,8 @@ final class CheckpointFiles {
         text.append(line(file)).append('\n');
       }
     }
-    StoreDirectory.write(directory.resolve(LIST), seal(text.toString()));
-    StoreDirectory.sync(directory);
+    StoreMarkers.write(directory.resolve(LIST), seal(text.toString()));
+    StoreMarkers.sync(directory);
   }
 
   /**

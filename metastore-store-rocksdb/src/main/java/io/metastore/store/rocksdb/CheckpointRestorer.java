@@ -15,7 +15,7 @@ final class CheckpointRestorer {
     boolean created = !Files.exists(directory);
     boolean done = false;
     try {
-      if (!created && !StoreDirectory.isEmpty(directory)) {
+      if (!created && !StoreMarkers.isEmpty(directory)) {
         done = true;
         throw new StorageException(
             "cannot restore into " + directory + ": it is not empty; empty it");
@@ -27,16 +27,16 @@ final class CheckpointRestorer {
       }
       verifyData(checkpoint, directory);
       // Marked as a store last: the directory of an interrupted restore does not open.
-      StoreDirectory.beginCreation(directory);
-      StoreDirectory.endCreation(directory);
-      StoreDirectory.sync(directory.toAbsolutePath().getParent());
+      StoreMarkers.beginCreation(directory);
+      StoreMarkers.endCreation(directory);
+      StoreMarkers.sync(directory.toAbsolutePath().getParent());
       done = true;
     } catch (IOException e) {
       throw new StorageException(
           "cannot write " + directory + " (" + e + "); free space or make it writable", e);
     } finally {
       if (!done) {
-        StoreDirectory.clear(directory, created);
+        StoreMarkers.clear(directory, created);
       }
     }
   }
@@ -53,7 +53,7 @@ final class CheckpointRestorer {
       }
     }
     Files.copy(from, to);
-    StoreDirectory.sync(to);
+    StoreMarkers.sync(to);
   }
 
   private static void verifyData(Path checkpoint, Path directory) {

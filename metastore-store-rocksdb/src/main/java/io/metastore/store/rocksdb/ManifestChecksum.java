@@ -31,10 +31,10 @@ final class ManifestChecksum {
 
   /** Writes the checksum of the current manifest, and flushes the manifest to the disk. */
   static void write(Path directory) throws IOException {
-    StoreDirectory.write(directory.resolve(NEW_FILE), describe(directory));
+    StoreMarkers.write(directory.resolve(NEW_FILE), describe(directory));
     Files.move(
         directory.resolve(NEW_FILE), directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
-    StoreDirectory.sync(directory);
+    StoreMarkers.sync(directory);
   }
 
   private static byte[] describe(Path directory) throws IOException {
@@ -42,7 +42,7 @@ final class ManifestChecksum {
       try {
         Path manifest = directory.resolve(current(directory));
         byte[] content = Files.readAllBytes(manifest);
-        StoreDirectory.sync(manifest);
+        StoreMarkers.sync(manifest);
         return seal(manifest.getFileName() + " " + content.length + " " + checksum(content));
       } catch (NoSuchFileException e) {
         if (attempt == ATTEMPTS) {

@@ -45,21 +45,21 @@ final class RocksDbEngine implements StorageEngine {
   }
 
   static RocksDbEngine open(Path directory, RocksDbSettings settings) {
-    boolean create = StoreDirectory.isNew(directory);
+    boolean create = StoreMarkers.isNew(directory);
     Database database = null;
     boolean opened = false;
     try {
       // RocksDB compares paths as text to find a second open in this process.
       Path real = directory.toRealPath();
-      StoreDirectory.requireNative(real);
+      StoreMarkers.requireNative(real);
       if (create) {
-        StoreDirectory.beginCreation(real);
+        StoreMarkers.beginCreation(real);
       } else {
         ManifestChecksum.check(real);
       }
       database = Database.open(real, settings, create);
       if (create) {
-        StoreDirectory.endCreation(real);
+        StoreMarkers.endCreation(real);
       }
       ManifestChecksum.write(real);
       opened = true;
@@ -157,13 +157,13 @@ final class RocksDbEngine implements StorageEngine {
         throw new StorageException(
             "cannot write checkpoint " + target + ": its parent does not exist; create it");
       }
-      StoreDirectory.requireNative(absolute);
+      StoreMarkers.requireNative(absolute);
       // A checkpoint holds only flushed files, as RocksDB's own log is off.
       flushAll();
       checkpoint.createCheckpoint(absolute.toString());
       created = true;
       CheckpointFiles.write(target);
-      StoreDirectory.sync(parent);
+      StoreMarkers.sync(parent);
       done = true;
     } catch (RocksDBException e) {
       throw new StorageException(
@@ -174,7 +174,7 @@ final class RocksDbEngine implements StorageEngine {
           "cannot write checkpoint " + target + " (" + e + "); free space there", e);
     } finally {
       if (created && !done) {
-        StoreDirectory.clear(target, true);
+        StoreMarkers.clear(target, true);
       }
       checkpointLock.unlock();
       gate.leave();

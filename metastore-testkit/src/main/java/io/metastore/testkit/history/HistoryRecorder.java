@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
  */
 public final class HistoryRecorder {
   private final LongSupplier nanoClock;
-  private final Queue<Operation> ended = new ConcurrentLinkedQueue<>();
+  private final Queue<RecordedOperation> ended = new ConcurrentLinkedQueue<>();
 
   /** Begins an empty history that uses the system's monotonic clock. */
   public HistoryRecorder() {
@@ -45,12 +45,12 @@ public final class HistoryRecorder {
      *
      * @throws IllegalStateException when the end was recorded before
      */
-    public Operation end(Outcome outcome) {
+    public RecordedOperation end(Outcome outcome) {
       if (over.getAndSet(true)) {
         throw new IllegalStateException("ended twice: " + client + " " + action + " of " + key);
       }
-      Operation operation =
-          new Operation(client, key, action, outcome, invokedNanos, nanoClock.getAsLong());
+      RecordedOperation operation =
+          new RecordedOperation(client, key, action, outcome, invokedNanos, nanoClock.getAsLong());
       ended.add(operation);
       return operation;
     }
@@ -62,7 +62,7 @@ public final class HistoryRecorder {
   }
 
   /** Returns the operations that have ended so far, in the order of their ends. */
-  public List<Operation> operations() {
+  public List<RecordedOperation> operations() {
     return new ArrayList<>(ended);
   }
 }

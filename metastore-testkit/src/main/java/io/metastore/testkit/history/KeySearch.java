@@ -44,7 +44,7 @@ final class KeySearch {
 
   private final String key;
   // Ordered by start time.
-  private final List<Operation> operations;
+  private final List<RecordedOperation> operations;
   private final long stepsMax;
   private final BitSet placed = new BitSet();
   private final Deque<Placed> order = new ArrayDeque<>();
@@ -54,7 +54,7 @@ final class KeySearch {
   private List<Integer> longest = List.of();
   private Register.State longestState = Register.State.ABSENT;
 
-  KeySearch(String key, List<Operation> operations, long stepsMax) {
+  KeySearch(String key, List<RecordedOperation> operations, long stepsMax) {
     this.key = key;
     this.operations = operations;
     this.stepsMax = stepsMax;
@@ -78,7 +78,7 @@ final class KeySearch {
    */
   private Optional<Integer> inventedValue() {
     Set<String> written = new HashSet<>();
-    for (Operation operation : operations) {
+    for (RecordedOperation operation : operations) {
       switch (operation.action()) {
         case Action.Put put -> written.add(put.value());
         case Action.CompareAndSwap swap -> written.add(swap.value());
@@ -124,7 +124,7 @@ final class KeySearch {
 
   private boolean place(List<Integer> candidates, int chosen) {
     int index = candidates.get(chosen);
-    Operation operation = operations.get(index);
+    RecordedOperation operation = operations.get(index);
     Optional<Register.State> after = Register.step(state, operation.action(), operation.outcome());
     if (after.isEmpty() || isLastUnneeded(operation, after.get())) {
       return false;
@@ -154,7 +154,7 @@ final class KeySearch {
    * is also one in which each unknown operation is needed by the next one. Without this rule, n
    * unknown operations without a visible effect would make 2^n cases.
    */
-  private boolean isLastUnneeded(Operation operation, Register.State after) {
+  private boolean isLastUnneeded(RecordedOperation operation, Register.State after) {
     Placed last = order.peek();
     if (last == null || operations.get(last.operation()).outcome().isAcknowledged()) {
       return false;
@@ -164,7 +164,7 @@ final class KeySearch {
     if (without.isEmpty()) {
       return false;
     }
-    Operation unknown = operations.get(last.operation());
+    RecordedOperation unknown = operations.get(last.operation());
     return without.get().equals(after)
         || Register.step(without.get(), unknown.action(), unknown.outcome())
             .equals(Optional.of(after));
@@ -186,7 +186,7 @@ final class KeySearch {
     List<Integer> next = new ArrayList<>();
     List<Integer> unknown = new ArrayList<>();
     for (int i = placed.nextClearBit(0); i < operations.size(); i = placed.nextClearBit(i + 1)) {
-      Operation operation = operations.get(i);
+      RecordedOperation operation = operations.get(i);
       if (operation.invokedNanos() > firstEnd) {
         break;
       }
@@ -221,7 +221,7 @@ final class KeySearch {
   }
 
   private void line(StringBuilder text, int index) {
-    Operation operation = operations.get(index);
+    RecordedOperation operation = operations.get(index);
     long origin = operations.getFirst().invokedNanos();
     text.append(
             "  %10.3f–%.3f ms  "

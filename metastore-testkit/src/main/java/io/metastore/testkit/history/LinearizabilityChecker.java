@@ -18,7 +18,7 @@ public final class LinearizabilityChecker {
   private LinearizabilityChecker() {}
 
   /** Checks a history of keys that did not exist when it began. */
-  public static Verdict check(List<Operation> history) {
+  public static Verdict check(List<RecordedOperation> history) {
     return check(history, STEPS_MAX);
   }
 
@@ -27,9 +27,9 @@ public final class LinearizabilityChecker {
    *
    * @param stepsMax the maximum number of steps for each key
    */
-  public static Verdict check(List<Operation> history, long stepsMax) {
-    Map<String, List<Operation>> byKey = new TreeMap<>();
-    for (Operation operation : history) {
+  public static Verdict check(List<RecordedOperation> history, long stepsMax) {
+    Map<String, List<RecordedOperation>> byKey = new TreeMap<>();
+    for (RecordedOperation operation : history) {
       boolean isRelevant =
           operation.outcome().isAcknowledged()
               || (operation.outcome() instanceof Outcome.Unknown && operation.action().isWrite());
@@ -37,8 +37,8 @@ public final class LinearizabilityChecker {
         byKey.computeIfAbsent(operation.key(), key -> new ArrayList<>()).add(operation);
       }
     }
-    for (Map.Entry<String, List<Operation>> key : byKey.entrySet()) {
-      key.getValue().sort(Comparator.comparingLong(Operation::invokedNanos));
+    for (Map.Entry<String, List<RecordedOperation>> key : byKey.entrySet()) {
+      key.getValue().sort(Comparator.comparingLong(RecordedOperation::invokedNanos));
       Verdict verdict = new KeySearch(key.getKey(), key.getValue(), stepsMax).run();
       if (!(verdict instanceof Verdict.Linearizable)) {
         return verdict;

@@ -161,7 +161,7 @@ public final class Model {
     RequestChecks.check(txn, limits.txnOpsMax());
     RequestChecks.checkOverlaps(txn);
     alarms.checkWrite(txn);
-    TxnPath path = TxnPath.decide(txn, keys(revision()));
+    ModelTxnPath path = ModelTxnPath.decide(txn, keys(revision()));
     path.check(this, new ArrayList<>());
     return commit(
         new Changes(this),

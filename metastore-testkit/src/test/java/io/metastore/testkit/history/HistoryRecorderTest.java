@@ -19,8 +19,9 @@ class HistoryRecorderTest {
     put.end(new Outcome.Written());
     assertEquals(
         List.of(
-            new Operation("b", "k", new Action.Delete(), new Outcome.Unknown("timed out"), 2, 3),
-            new Operation("a", "k", new Action.Put("1"), new Outcome.Written(), 1, 4)),
+            new RecordedOperation(
+                "b", "k", new Action.Delete(), new Outcome.Unknown("timed out"), 2, 3),
+            new RecordedOperation("a", "k", new Action.Put("1"), new Outcome.Written(), 1, 4)),
         recorder.operations());
   }
 

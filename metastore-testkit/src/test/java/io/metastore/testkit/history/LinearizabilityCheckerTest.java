@@ -26,24 +26,25 @@ class LinearizabilityCheckerTest {
   private static final Outcome UNKNOWN = new Unknown("timed out");
   private static final Outcome NOTHING = new Read(Optional.empty());
 
-  private final List<Operation> history = new ArrayList<>();
+  private final List<RecordedOperation> history = new ArrayList<>();
 
   private void put(String value, Outcome outcome, long from, long to) {
-    history.add(new Operation("c" + history.size(), "k", new Put(value), outcome, from, to));
+    history.add(
+        new RecordedOperation("c" + history.size(), "k", new Put(value), outcome, from, to));
   }
 
   private void get(Outcome outcome, long from, long to) {
-    history.add(new Operation("c" + history.size(), "k", new Get(), outcome, from, to));
+    history.add(new RecordedOperation("c" + history.size(), "k", new Get(), outcome, from, to));
   }
 
   private void delete(Outcome outcome, long from, long to) {
-    history.add(new Operation("c" + history.size(), "k", new Delete(), outcome, from, to));
+    history.add(new RecordedOperation("c" + history.size(), "k", new Delete(), outcome, from, to));
   }
 
   private void swap(String expected, String value, Outcome outcome, long from, long to) {
     Action action =
         new CompareAndSwap(expected.isEmpty() ? Optional.empty() : Optional.of(expected), value);
-    history.add(new Operation("c" + history.size(), "k", action, outcome, from, to));
+    history.add(new RecordedOperation("c" + history.size(), "k", action, outcome, from, to));
   }
 
   private static Outcome read(String value) {
@@ -260,9 +261,9 @@ class LinearizabilityCheckerTest {
   @Test
   void everyKeyIsJudgedByItself() {
     put("a", WRITTEN, 0, 1);
-    history.add(new Operation("c", "other", new Get(), NOTHING, 2, 3));
+    history.add(new RecordedOperation("c", "other", new Get(), NOTHING, 2, 3));
     assertLinearizable();
-    history.add(new Operation("c", "other", new Get(), read("a"), 4, 5));
+    history.add(new RecordedOperation("c", "other", new Get(), read("a"), 4, 5));
     assertEquals("other", assertViolation().key());
   }
 
@@ -300,10 +301,10 @@ class LinearizabilityCheckerTest {
         }
       }
       int stale = reads.get(random.nextInt(reads.size()));
-      Operation read = history.get(stale);
+      RecordedOperation read = history.get(stale);
       history.set(
           stale,
-          new Operation(
+          new RecordedOperation(
               read.client(),
               read.key(),
               read.action(),

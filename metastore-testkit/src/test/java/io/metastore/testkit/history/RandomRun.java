@@ -18,8 +18,8 @@ final class RandomRun {
 
   private RandomRun() {}
 
-  static List<Operation> of(Random random, int count) {
-    List<Operation> history = new ArrayList<>();
+  static List<RecordedOperation> of(Random random, int count) {
+    List<RecordedOperation> history = new ArrayList<>();
     Optional<String> value = Optional.empty();
     long effect = LENGTH_MAX;
     for (int i = 0; i < count; i++) {
@@ -34,7 +34,7 @@ final class RandomRun {
       if (happens) {
         value = Register.step(new Register.State(value), action, outcome).orElseThrow().value();
       }
-      history.add(new Operation("c" + i, "k", action, outcome, from, to));
+      history.add(new RecordedOperation("c" + i, "k", action, outcome, from, to));
     }
     return history;
   }

@@ -19,31 +19,25 @@ import java.util.function.LongSupplier;
  * times, and all tokens at a restart.
  */
 public final class TokenTable {
-  /** The same as in etcd. */
-  private static final Duration TTL_DEFAULT = Duration.ofMinutes(5);
-
   private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final LongSupplier nanoTime;
   private final Map<ByteString, Token> tokens = new ConcurrentHashMap<>();
   private final AtomicLong nextSweep;
-  private volatile long ttlNanos = TTL_DEFAULT.toNanos();
+  private final long ttlNanos;
 
   private record Token(String user, AtomicLong usedAt) {}
 
   /**
    * Creates an empty table.
    *
+   * @param ttl time for which a token remains valid after its last use
    * @param nanoTime a monotonic clock
    */
-  public TokenTable(LongSupplier nanoTime) {
+  public TokenTable(Duration ttl, LongSupplier nanoTime) {
+    this.ttlNanos = ttl.toNanos();
     this.nanoTime = nanoTime;
     nextSweep = new AtomicLong(nanoTime.getAsLong() + SWEEP_NANOS);
-  }
-
-  /** Sets the time for which a token remains valid after its last use. */
-  public void setTtl(Duration ttl) {
-    ttlNanos = ttl.toNanos();
   }
 
   /** Applies the changes that commands made to the valid tokens. */

@@ -18,7 +18,7 @@ final class PageSequence {
   private final PageOutput output;
   private final boolean values;
   private final Iterator<Map.Entry<String, EntrySorter>> buckets;
-  private final TreeBuilder root;
+  private final BucketBuilder root;
   private @Nullable Bucket bucket;
   private long rootPage;
 
@@ -26,10 +26,10 @@ final class PageSequence {
   private static final class Bucket {
     private final byte[] name;
     private final EntryCursor entries;
-    private final TreeBuilder tree;
+    private final BucketBuilder tree;
     private byte @Nullable [] last;
 
-    Bucket(String name, EntryCursor entries, TreeBuilder tree) {
+    Bucket(String name, EntryCursor entries, BucketBuilder tree) {
       this.name = name.getBytes(StandardCharsets.UTF_8);
       this.entries = entries;
       this.tree = tree;
@@ -63,7 +63,7 @@ final class PageSequence {
     this.buckets = buckets.entrySet().iterator();
     this.output = output;
     this.values = values;
-    this.root = new TreeBuilder(output);
+    this.root = new BucketBuilder(output);
   }
 
   /** Processes the next entry. Returns false when all pages are complete. */
@@ -78,7 +78,7 @@ final class PageSequence {
     }
     if (buckets.hasNext()) {
       Map.Entry<String, EntrySorter> next = buckets.next();
-      bucket = new Bucket(next.getKey(), next.getValue().read(), new TreeBuilder(output));
+      bucket = new Bucket(next.getKey(), next.getValue().read(), new BucketBuilder(output));
       return true;
     }
     if (rootPage == 0) {

@@ -8,7 +8,8 @@ import io.metastore.core.message.BackupVersion;
 import java.io.IOException;
 
 /**
- * Source that ends the copy of a large store when nobody wants it any more.
+ * Source of a backup that checks for a cancellation, so that the copy of a large store can end
+ * early.
  *
  * @param check called before each record; throws to end the copy
  */

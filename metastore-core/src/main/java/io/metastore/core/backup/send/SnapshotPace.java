@@ -1,10 +1,10 @@
 package io.metastore.core.backup.send;
 
-import io.metastore.core.task.Pace;
-import java.time.Duration;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.core.task.Pace;
 import io.metastore.core.task.TaskScope;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 

@@ -132,7 +132,7 @@ public final class SnapshotSender implements AutoCloseable {
     }
   }
 
-  /** Snapshot beyond the largest number. */
+  /** Stream that fails because too many snapshots are open. */
   private static final class Refused implements SnapshotStream {
     @Override
     public CompletableFuture<SnapshotResponse> next() {

@@ -4,6 +4,8 @@
  * entries, and repair the states that a crash leaves.
  *
  * <p>Used by one thread, before Ratis opens the files.
+ *
+ * <p>This package may use {@code options}. Its refusals name the file, the offset and the remedy.
  */
 @NullMarked
 package io.metastore.raft.ratis.file;

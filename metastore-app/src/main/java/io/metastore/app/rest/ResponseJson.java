@@ -16,10 +16,10 @@ import java.util.Map;
  * in {@code _base64}, as in the JSON format of CloudEvents. Ids are hexadecimal, as etcdctl prints
  * them.
  */
-final class Json {
+final class ResponseJson {
   private static final JsonFactory FACTORY = new JsonFactory();
 
-  private Json() {}
+  private ResponseJson() {}
 
   /** Content of a JSON document. */
   @FunctionalInterface

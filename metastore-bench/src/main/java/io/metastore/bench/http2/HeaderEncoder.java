@@ -17,7 +17,7 @@ import java.util.Map;
  *
  * <p>Used by the connection's event loop only.
  */
-final class RequestHeaders {
+final class HeaderEncoder {
   private static final int INDEXED = 0x80;
   private static final int LITERAL_AND_ADD = 0x40;
   // These fields are whole entries of the static table.
@@ -26,11 +26,11 @@ final class RequestHeaders {
   private static final int SCHEME_HTTPS = INDEXED | 7;
   private static final int STATIC_ENTRIES = 61;
 
-  private final Endpoint server;
+  private final ServerAddress server;
   private final List<Field> table = new ArrayList<>();
   private final Map<EtcdMethod, byte[]> blocks = new EnumMap<>(EtcdMethod.class);
 
-  RequestHeaders(Endpoint server) {
+  HeaderEncoder(ServerAddress server) {
     this.server = server;
   }
 

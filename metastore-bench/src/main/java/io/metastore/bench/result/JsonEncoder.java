@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Encoder of maps, lists, strings, numbers and booleans as JSON (RFC 8259). */
-final class Json {
-  private Json() {}
+final class JsonEncoder {
+  private JsonEncoder() {}
 
   /** Returns the JSON text of a value; infinite numbers and NaN become null. */
   static String write(Object value) {
@@ -17,7 +17,7 @@ final class Json {
               .map(entry -> quote(entry.getKey().toString()) + ": " + write(entry.getValue()))
               .collect(Collectors.joining(", ", "{", "}"));
       case List<?> list ->
-          list.stream().map(Json::write).collect(Collectors.joining(", ", "[", "]"));
+          list.stream().map(JsonEncoder::write).collect(Collectors.joining(", ", "[", "]"));
       case Double number when !Double.isFinite(number) -> "null";
       case Number number -> number.toString();
       case Boolean flag -> flag.toString();

@@ -14,7 +14,7 @@ import java.util.List;
  *
  * <p>Belongs to one thread.
  */
-final class TreeBuilder {
+final class BucketBuilder {
   /** Smallest number of elements in a branch page: bbolt merges smaller ones with others. */
   private static final int CHILDREN_MIN = 2;
 
@@ -37,7 +37,7 @@ final class TreeBuilder {
   // From the leaves to the root.
   private final List<Level> levels = new ArrayList<>(List.of(new Level()));
 
-  TreeBuilder(PageOutput output) {
+  BucketBuilder(PageOutput output) {
     this.output = output;
   }
 

@@ -11,29 +11,29 @@ import java.nio.charset.StandardCharsets;
  * @param key first key
  * @param end first key after the range; empty for one key, and a zero byte for no end
  */
-record KeyRange(ByteString key, ByteString end) {
+record RequestedKeys(ByteString key, ByteString end) {
   private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
 
   /** Characters that a path may contain as they are, besides letters and digits. */
   private static final String PLAIN = "-._~/";
 
   /** Returns one key. */
-  static KeyRange one(ByteString key) {
-    return new KeyRange(key, ByteString.EMPTY);
+  static RequestedKeys one(ByteString key) {
+    return new RequestedKeys(key, ByteString.EMPTY);
   }
 
   /** Returns all keys that begin with a prefix; all keys if it is empty. */
-  static KeyRange prefix(ByteString prefix) {
+  static RequestedKeys prefix(ByteString prefix) {
     return switch (Keys.prefix(Bytes.copyOf(prefix.toByteArray()))) {
       case Keys.Between between ->
-          new KeyRange(prefix, ByteString.copyFrom(between.to().asByteBuffer()));
-      default -> new KeyRange(prefix.isEmpty() ? ZERO : prefix, ZERO);
+          new RequestedKeys(prefix, ByteString.copyFrom(between.to().asByteBuffer()));
+      default -> new RequestedKeys(prefix.isEmpty() ? ZERO : prefix, ZERO);
     };
   }
 
   /** Returns the keys of this range that are greater than one of them. */
-  KeyRange after(ByteString previous) {
-    return new KeyRange(previous.concat(ZERO), end);
+  RequestedKeys after(ByteString previous) {
+    return new RequestedKeys(previous.concat(ZERO), end);
   }
 
   /** Returns a key as it is written in a path. */

@@ -7,43 +7,43 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import java.util.Map;
 
 /** Refusal of a request. The client gets it as a problem in JSON (RFC 9457). */
-final class RefusedException extends RuntimeException {
+final class ProblemException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final transient HttpReply reply;
 
-  RefusedException(HttpReply reply) {
+  ProblemException(HttpReply reply) {
     super("status " + reply.status(), null, false, false);
     this.reply = reply;
   }
 
   /** Returns the refusal of a request that is wrong, whatever the state of the store. */
-  static RefusedException invalid(String detail) {
-    return new RefusedException(
+  static ProblemException invalid(String detail) {
+    return new ProblemException(
         HttpReply.problem(400, Status.Code.INVALID_ARGUMENT.value(), detail));
   }
 
   /** Returns the refusal of a request for something that does not exist. */
-  static RefusedException notFound(String detail) {
-    return new RefusedException(HttpReply.problem(404, Status.Code.NOT_FOUND.value(), detail));
+  static ProblemException notFound(String detail) {
+    return new ProblemException(HttpReply.problem(404, Status.Code.NOT_FOUND.value(), detail));
   }
 
   /** Returns the refusal of a request that the present state of the store does not allow. */
-  static RefusedException conflict(String detail) {
-    return new RefusedException(
+  static ProblemException conflict(String detail) {
+    return new ProblemException(
         HttpReply.problem(409, Status.Code.FAILED_PRECONDITION.value(), detail));
   }
 
   /** Returns the refusal of a method that a path does not have. */
-  static RefusedException notAllowed(String allowed) {
+  static ProblemException notAllowed(String allowed) {
     int code = Status.Code.UNIMPLEMENTED.value();
-    return new RefusedException(
+    return new ProblemException(
         HttpReply.problem(405, code, "allowed here: " + allowed)
             .with(Map.of(HttpHeaderNames.ALLOW.toString(), allowed)));
   }
 
   /** Returns the refusal with which a service has ended a call. */
-  static RefusedException of(Status status) {
+  static ProblemException of(Status status) {
     String text = String.valueOf(status.getDescription());
     ErrorCode error = ErrorCode.ofText(text);
     // Locks keep only the texts of errors, as in etcd.
@@ -53,14 +53,14 @@ final class RefusedException extends RuntimeException {
             : status.getCode();
     int http = httpStatus(code, error);
     HttpReply problem = HttpReply.problem(http, code.value(), text);
-    return new RefusedException(
+    return new ProblemException(
         http == 401
             ? problem.with(Map.of(HttpHeaderNames.WWW_AUTHENTICATE.toString(), "Bearer"))
             : problem);
   }
 
   /** Returns the refusal with a code of the store. */
-  static RefusedException of(ErrorCode code) {
+  static ProblemException of(ErrorCode code) {
     return of(Status.fromCodeValue(code.status().value()).withDescription(code.text()));
   }
 

@@ -12,7 +12,7 @@ import java.util.List;
  * Choice of free ports for URLs with port 0. It is made before anything else uses the URLs, so that
  * the log and the member list have the real ports. Not thread-safe.
  */
-final class FreePorts implements AutoCloseable {
+final class PortChoice implements AutoCloseable {
   // Held until all ports are chosen, so that none is chosen twice.
   private final List<ServerSocket> held = new ArrayList<>();
 

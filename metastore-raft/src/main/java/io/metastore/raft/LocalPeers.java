@@ -11,11 +11,13 @@ import java.net.InetSocketAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Opening of a member's end of connections to the other members. Stateless. */
-final class PeerSecurity {
-  private static final Logger LOG = LoggerFactory.getLogger(PeerSecurity.class);
+/**
+ * Factory of a member's end of connections to the other members, with or without TLS. Stateless.
+ */
+final class LocalPeers {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalPeers.class);
 
-  private PeerSecurity() {}
+  private LocalPeers() {}
 
   /**
    * Reads the member's certificates, if it has any. Writes a warning if anybody can connect from
@@ -34,7 +36,7 @@ final class PeerSecurity {
       member
           .peerListen()
           .filter(address -> !address.getAddress().isLoopbackAddress())
-          .ifPresent(PeerSecurity::warn);
+          .ifPresent(LocalPeers::warn);
     }
     if (member.peerTls().isEmpty()) {
       return LocalPeer.unsecured(Greeting.STRANGER);

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>Thread-safe.
  */
-final class OpenCalls implements ServerInterceptor {
+final class CallMemoryLimit implements ServerInterceptor {
   /** An idle call takes between one and two thousand bytes, an active one takes more. */
   static final int BYTES_PER_CALL = 16 << 10;
 
@@ -26,11 +26,11 @@ final class OpenCalls implements ServerInterceptor {
   private final long bytesMax;
 
   /** Creates a limit that depends on the heap size of this process. */
-  OpenCalls() {
+  CallMemoryLimit() {
     this(Runtime.getRuntime().maxMemory());
   }
 
-  OpenCalls(long bytesMax) {
+  CallMemoryLimit(long bytesMax) {
     this.bytesMax = bytesMax;
   }
 

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Directory of an open engine, which holds a lock on a file in it until it closes. Thread-safe. */
-final class StoreDirectory implements AutoCloseable {
+final class LockedDirectory implements AutoCloseable {
   private static final String CHECKPOINT_FILE = "store.checkpoint";
   private static final String LOCK = "LOCK";
 
@@ -34,7 +34,7 @@ final class StoreDirectory implements AutoCloseable {
   // Not a channel: an interrupt of a writing thread would close it and drop the lock.
   private final RandomAccessFile lockFile;
 
-  private StoreDirectory(Path directory, Path held, RandomAccessFile lockFile) {
+  private LockedDirectory(Path directory, Path held, RandomAccessFile lockFile) {
     this.directory = directory;
     this.held = held;
     this.lockFile = lockFile;
@@ -56,7 +56,7 @@ final class StoreDirectory implements AutoCloseable {
    * @throws StorageException when the directory is unusable, locked already, or holds the data of
    *     another engine
    */
-  static StoreDirectory open(Path directory) {
+  static LockedDirectory open(Path directory) {
     if (!Files.isDirectory(directory)) {
       throw new StorageException(directory + " is not a directory; create it or name another");
     }
@@ -77,7 +77,7 @@ final class StoreDirectory implements AutoCloseable {
       RandomAccessFile lockFile = null;
       try {
         lockFile = lock(directory);
-        return new StoreDirectory(directory, real, lockFile);
+        return new LockedDirectory(directory, real, lockFile);
       } finally {
         if (lockFile == null) {
           HELD.remove(real);

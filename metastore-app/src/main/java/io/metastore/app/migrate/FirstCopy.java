@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Belongs to one thread.
  */
-final class SnapshotCopy {
+final class FirstCopy {
   private static final int ATTEMPTS_MAX = 60;
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -43,7 +43,7 @@ final class SnapshotCopy {
    * @param file place for the snapshot
    * @param received receives the progress of its transfer
    */
-  SnapshotCopy(
+  FirstCopy(
       RemoteCluster source,
       Mirror mirror,
       Path file,

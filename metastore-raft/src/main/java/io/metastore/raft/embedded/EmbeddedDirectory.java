@@ -13,14 +13,14 @@ import org.slf4j.LoggerFactory;
  *
  * @param temporary true if the directory is deleted when this is closed
  */
-record StoreDirectory(Path path, boolean temporary) implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(StoreDirectory.class);
+record EmbeddedDirectory(Path path, boolean temporary) implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(EmbeddedDirectory.class);
 
   /** Returns the directory in the options, or creates a temporary one. */
-  static StoreDirectory of(OpenOptions options) throws IOException {
+  static EmbeddedDirectory of(OpenOptions options) throws IOException {
     return options.directory().isPresent()
-        ? new StoreDirectory(options.directory().get(), false)
-        : new StoreDirectory(Files.createTempDirectory("metastore-"), true);
+        ? new EmbeddedDirectory(options.directory().get(), false)
+        : new EmbeddedDirectory(Files.createTempDirectory("metastore-"), true);
   }
 
   @Override

@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  * complete store, {@code ENGINE.new} one whose creation was begun and can be begun again. A
  * directory with other files but neither marker belongs to another program. Stateless.
  */
-final class StoreDirectory {
+final class StoreMarkers {
   private static final String MARKER = "ENGINE";
   private static final String NEW_MARKER = "ENGINE.new";
   private static final byte[] CONTENT = "rocksdb 1\n".getBytes(StandardCharsets.US_ASCII);
 
-  private StoreDirectory() {}
+  private StoreMarkers() {}
 
   /**
    * Checks that the directory holds a store of this engine, or is free for one.

@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
  * @param timeout longest time of each operation on the store; waiting for a turn has no limit
  * @param name common name of the contenders, without the slash after it
  */
-record ContenderQueue(MetadataStore store, Duration timeout, ByteString name) {
-  private static final Logger LOG = LoggerFactory.getLogger(ContenderQueue.class);
+record LockQueue(MetadataStore store, Duration timeout, ByteString name) {
+  private static final Logger LOG = LoggerFactory.getLogger(LockQueue.class);
 
   /** TTL of the lease that a contender gets if it has none. Nobody renews it, as in etcd. */
   private static final long LEASE_SECONDS = 60;

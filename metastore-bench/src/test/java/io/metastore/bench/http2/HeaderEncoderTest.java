@@ -8,8 +8,8 @@ import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import io.netty.handler.codec.http2.Http2Headers;
 import org.junit.jupiter.api.Test;
 
-final class RequestHeadersTest {
-  private final RequestHeaders headers = new RequestHeaders(Endpoint.of("localhost:2379"));
+final class HeaderEncoderTest {
+  private final HeaderEncoder headers = new HeaderEncoder(ServerAddress.of("localhost:2379"));
   private final DefaultHttp2HeadersDecoder decoder = new DefaultHttp2HeadersDecoder(true);
 
   @Test

@@ -13,7 +13,7 @@ import org.HdrHistogram.AbstractHistogram;
  * @param cpu CPU time of this process during the run
  * @param outstanding number of requests without an answer when the run gave up
  */
-public record Outcome(
+public record Measurements(
     AbstractHistogram latencyNanos,
     SortedMap<String, Long> errors,
     Duration elapsed,

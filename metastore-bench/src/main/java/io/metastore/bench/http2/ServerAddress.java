@@ -5,7 +5,7 @@ package io.metastore.bench.http2;
  *
  * @param secure true for a connection by TLS
  */
-public record Endpoint(String host, int port, boolean secure) {
+public record ServerAddress(String host, int port, boolean secure) {
   private static final String SECURE = "https://";
 
   /**
@@ -14,7 +14,7 @@ public record Endpoint(String host, int port, boolean secure) {
    *
    * @throws IllegalArgumentException if the text has another form; the message is for the user
    */
-  public static Endpoint of(String text) {
+  public static ServerAddress of(String text) {
     boolean secure = text.startsWith(SECURE);
     String address = text.replaceFirst("^https?://", "");
     int colon = address.lastIndexOf(':');
@@ -28,7 +28,7 @@ public record Endpoint(String host, int port, boolean secure) {
     }
     String host = address.substring(0, colon);
     boolean bracketed = host.startsWith("[") && host.endsWith("]");
-    return new Endpoint(bracketed ? host.substring(1, host.length() - 1) : host, port, secure);
+    return new ServerAddress(bracketed ? host.substring(1, host.length() - 1) : host, port, secure);
   }
 
   /** Returns host and port, without a scheme. */

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * Connection to a cluster: a gRPC channel with its event loop and the requests that wait for a
  * retry. Thread-safe; must be closed once.
  */
-final class Connection implements AutoCloseable {
+final class ClusterConnection implements AutoCloseable {
   /**
    * Interval of pings. A broken connection is noticed after this and {@link #PING_TIMEOUT}
    * together; etcd allows intervals from 5 s up.
@@ -53,7 +53,7 @@ final class Connection implements AutoCloseable {
 
   private volatile boolean closed;
 
-  Connection(ConnectOptions options) {
+  ClusterConnection(ConnectOptions options) {
     tls = options.endpoints().getFirst().getScheme().equals("https") ? open(options.tls()) : null;
     // One thread is enough: it only moves messages, and callers wait on their own threads.
     loop =

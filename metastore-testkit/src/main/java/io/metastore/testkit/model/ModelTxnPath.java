@@ -20,15 +20,15 @@ import java.util.SortedMap;
  * @param succeeded whether all compares were true
  * @param steps the operations of the taken branch, in order
  */
-record TxnPath(boolean succeeded, List<Step> steps) {
+record ModelTxnPath(boolean succeeded, List<Step> steps) {
   /** One operation, or a nested transaction with its own path. */
   private sealed interface Step {
     record Do(Operation operation) implements Step {}
 
-    record Nested(TxnPath path) implements Step {}
+    record Nested(ModelTxnPath path) implements Step {}
   }
 
-  static TxnPath decide(Txn txn, SortedMap<String, KeyState> keys) {
+  static ModelTxnPath decide(Txn txn, SortedMap<String, KeyState> keys) {
     boolean succeeded = txn.compares().stream().allMatch(compare -> holds(compare, keys));
     List<Step> steps = new ArrayList<>();
     for (Operation operation : succeeded ? txn.success() : txn.failure()) {
@@ -37,7 +37,7 @@ record TxnPath(boolean succeeded, List<Step> steps) {
               ? new Step.Nested(decide(nested, keys))
               : new Step.Do(operation));
     }
-    return new TxnPath(succeeded, steps);
+    return new ModelTxnPath(succeeded, steps);
   }
 
   private static boolean holds(Compare compare, SortedMap<String, KeyState> keys) {

@@ -1,7 +1,7 @@
 package io.metastore.bench.result;
 
 /** Result of a command, for people and for programs. */
-public interface Result {
+public interface Printable {
   /** Returns the result as text of several lines. */
   String text();
 

@@ -10,7 +10,7 @@ package io.metastore.testkit.history;
  * @param invokedNanos the start time; all times of a history come from one clock
  * @param returnedNanos the end time; meaningless when the outcome is unknown
  */
-public record Operation(
+public record RecordedOperation(
     String client,
     String key,
     Action action,
@@ -18,7 +18,7 @@ public record Operation(
     long invokedNanos,
     long returnedNanos) {
   /** Checks that the end is not before the start. */
-  public Operation {
+  public RecordedOperation {
     if (returnedNanos < invokedNanos) {
       throw new IllegalArgumentException(
           "returned at " + returnedNanos + ", invoked at " + invokedNanos);

@@ -42,8 +42,8 @@
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
     <maven.compiler.showWarnings>true</maven.compiler.showWarnings>
-    <!-- The JVM of tests. They are short: the second compiler takes more time than it saves. -->
-    <argLine>-XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow -XX:+UseParallelGC -Xshare:auto -XX:TieredStopAtLevel=1 --enable-native-access=${native.access}</argLine>
+    <!-- The JVM of tests. They are short: the compiler's options are those of the testkit's ShortJvm. -->
+    <argLine>-XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow -XX:+UseParallelGC -Xshare:auto -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.25 -XX:+UseTransparentHugePages --enable-native-access=${native.access}</argLine>
     <native.access>ALL-UNNAMED</native.access>
     <trimStackTrace>false</trimStackTrace>
     <!-- Unit tests run on the module path, unless a module says otherwise. -->

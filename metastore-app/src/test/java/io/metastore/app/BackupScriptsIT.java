@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,8 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
  * Backup and restore by the scripts of the operations manual, as they are written there, while
  * processes are killed.
  */
+@Order(0)
 final class BackupScriptsIT {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
+  private static final int WRITES_FIRST = 100;
   private static final Path SCRIPTS = Path.of("../examples/backup").toAbsolutePath();
 
   @TempDir private Path temp;
@@ -61,6 +64,9 @@ final class BackupScriptsIT {
         int number = acknowledged.get() + 1;
         client.put("key" + number, "value" + number);
         acknowledged.set(number);
+        if (number > WRITES_FIRST) {
+          BackgroundLoad.pause();
+        }
       }
     }
 
@@ -100,7 +106,7 @@ final class BackupScriptsIT {
     int before;
     int after;
     try (Writer writer = new Writer(original)) {
-      Await.until("some writes", () -> writer.acknowledged.get() > 100);
+      Await.until("some writes", () -> writer.acknowledged.get() > WRITES_FIRST);
       while (!killASaveHalfway(original)) {
         // The next one may be slower.
       }

@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,11 +34,11 @@ import org.junit.jupiter.api.io.TempDir;
  * Restart of all members of a cluster, one after the other, as for an update. The next one follows
  * when the last one says that it is ready. {@code -Dmetastore.it.restarts=20} does it 20 times.
  */
+@Order(0)
 final class RollingRestartIT {
   private static final int ROUNDS = Integer.getInteger("metastore.it.restarts", 1);
   private static final int MEMBERS = 5;
   private static final int CLIENTS = 5;
-  private static final int PACE_MILLIS = 5;
   private static final String PREFIX = "client";
   private static final int DEADLINE_SECONDS = 10;
 
@@ -96,7 +97,8 @@ final class RollingRestartIT {
 
     void run(CountDownLatch stop) {
       try {
-        while (!stop.await(PACE_MILLIS, TimeUnit.MILLISECONDS)) {
+        while (stop.getCount() > 0) {
+          BackgroundLoad.pause();
           ByteString key = ByteString.copyFromUtf8(PREFIX + number + "/" + written);
           var put = PutRequest.newBuilder().setKey(key).setValue(key).build();
           var unused = call(kv -> kv.put(put));
@@ -106,7 +108,7 @@ final class RollingRestartIT {
             failures.add(key.toStringUtf8() + " is not there");
           }
         }
-      } catch (InterruptedException | StatusRuntimeException e) {
+      } catch (StatusRuntimeException e) {
         // The failure was recorded.
       } finally {
         channel.shutdownNow();

@@ -1,5 +1,6 @@
 package io.metastore.app;
 
+import io.metastore.testkit.ShortJvm;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,13 +20,11 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ServerProcess implements AutoCloseable {
   /**
-   * JVM options for a server that runs for seconds only. Few methods are called often enough to
-   * justify their compilation, and none justifies the second compiler. The method profiles in the
-   * start cache would cause immediate compilation.
+   * JVM options for a server that runs for seconds only. With the method profiles in the start
+   * cache it would compile far more than it needs.
    */
   public static final String JAVA_OPTIONS =
-      "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3"
-          + " -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining";
+      ShortJvm.OPTIONS + " -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining";
 
   /** Longest time to wait, in seconds. Only a failing test reaches it, even on a slow machine. */
   public static final long DEADLINE_SECONDS = 300;
@@ -79,7 +78,7 @@ public final class ServerProcess implements AutoCloseable {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
     while (!condition.call()) {
       // The last thing that the process does may be what is awaited.
-      boolean inVain = process.waitFor(5, TimeUnit.MILLISECONDS) && !condition.call();
+      boolean inVain = process.waitFor(20, TimeUnit.MILLISECONDS) && !condition.call();
       if (inVain || System.nanoTime() > deadline) {
         close();
         throw new IllegalStateException("does not " + what + ": " + output() + errors());

@@ -9,6 +9,7 @@ import io.metastore.api.OpenOptions;
 import io.metastore.api.Put;
 import io.metastore.api.Range;
 import io.metastore.api.Txn;
+import io.metastore.testkit.ShortJvm;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -31,14 +32,13 @@ final class StreamMemoryTest {
   void largeValuesAfterSmallOnesDoNotFillTheMemory() throws Exception {
     Process process =
         new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx192m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+ExitOnOutOfMemoryError",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Reader.class.getName(),
-                directory.resolve("data").toString())
+                ShortJvm.command(
+                    "-Xmx192m",
+                    "-XX:+ExitOnOutOfMemoryError",
+                    "-cp",
+                    System.getProperty("java.class.path"),
+                    Reader.class.getName(),
+                    directory.resolve("data").toString()))
             .redirectErrorStream(true)
             .start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
+import io.metastore.testkit.ShortJvm;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,14 +45,13 @@ final class FullDiskTest {
             .collect(Collectors.joining(File.pathSeparator));
     ProcessBuilder member =
         new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:TieredStopAtLevel=1",
-            "--enable-native-access=ALL-UNNAMED",
-            "-Dmetastore.disk.step=" + STEP,
-            "-cp",
-            classPath,
-            FullDiskTest.class.getName(),
-            engine);
+            ShortJvm.command(
+                "--enable-native-access=ALL-UNNAMED",
+                "-Dmetastore.disk.step=" + STEP,
+                "-cp",
+                classPath,
+                FullDiskTest.class.getName(),
+                engine));
     member.environment().putAll(FillingDisk.environment(temp));
     Path output = temp.resolve("output");
     Process running = member.redirectErrorStream(true).redirectOutput(output.toFile()).start();

@@ -12,7 +12,11 @@ public final class Await {
   /** Longest wait. It allows for a slow machine, so that only a failing test reaches it. */
   private static final Duration DEADLINE = Duration.ofMinutes(3);
 
-  private static final int POLL_MILLIS = 2;
+  private static final Duration PAUSE_MIN = Duration.ofMillis(2);
+  private static final Duration PAUSE_MAX = Duration.ofMillis(50);
+
+  /** Ratio of the time waited so far to the next pause. Frequent attempts slow a long wait down. */
+  private static final int PAUSE_PART = 10;
 
   private Await() {}
 
@@ -27,7 +31,7 @@ public final class Await {
       if (System.nanoTime() - start > DEADLINE.toNanos()) {
         fail("not within " + DEADLINE.toSeconds() + " s: " + what);
       }
-      pause(what);
+      pause(what, start);
     }
   }
 
@@ -49,13 +53,14 @@ public final class Await {
           return fail("not answered within " + DEADLINE.toSeconds() + " s: " + what, e);
         }
       }
-      pause(what);
+      pause(what, start);
     }
   }
 
-  private static void pause(String what) {
+  private static void pause(String what, long startNanos) {
+    long nanos = (System.nanoTime() - startNanos) / PAUSE_PART;
     try {
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+      TimeUnit.NANOSECONDS.sleep(Math.clamp(nanos, PAUSE_MIN.toNanos(), PAUSE_MAX.toNanos()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       fail("interrupted while waiting for: " + what, e);

@@ -3,6 +3,7 @@ package io.metastore.examples;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.testkit.ShortJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,9 +27,8 @@ final class Program {
     builder.environment().put("ETCDCTL_API", "3");
     // The default of 7 s is too short for a busy machine.
     builder.environment().put("METASTORE_REQUEST_TIMEOUT", "60000");
-    // For every JVM, those that a JVM starts included: they end before the second compiler would
-    // pay.
-    builder.environment().put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1");
+    // For every JVM, also for those that a JVM starts.
+    builder.environment().put("JDK_JAVA_OPTIONS", ShortJvm.OPTIONS);
     return builder.start();
   }
 

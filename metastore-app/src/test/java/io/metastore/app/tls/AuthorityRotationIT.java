@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Test of the scripts for certificates, as they are in the security manual. Three members use the
  * certificates for clients and for each other.
  */
+@Order(0)
 final class AuthorityRotationIT {
   private static final Path SCRIPTS = Path.of("../examples/tls").toAbsolutePath();
   private static final Path OPENSSL = Path.of("/usr/bin/openssl");

@@ -8,6 +8,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
+import io.metastore.app.BackgroundLoad;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.RangeRequest;
@@ -36,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 final class SteadyCalls implements AutoCloseable {
   private static final ByteString KEY = ByteString.copyFromUtf8("steady");
   private static final long DEADLINE_SECONDS = 300;
-  private static final int CALLS_PER_CONNECTION = 50;
+  private static final int CALLS_PER_CONNECTION = 10;
+  private static final int CALLS_MIN = 100;
   private static final int REFUSALS = 10;
 
   /** Number of calls before {@link #awaitServed} returns, so that the rate is that of warm JVMs. */
@@ -53,7 +55,7 @@ final class SteadyCalls implements AutoCloseable {
   private final TlsCredentials tls;
   private final TaskScope tasks = TaskScope.open("steady-calls");
   // When all connections were served, and the number of calls until then.
-  private volatile long servedNanos;
+  private volatile long servedNanos = System.nanoTime();
   private volatile int servedCalls;
   private final AtomicInteger succeeded = new AtomicInteger();
   private final AtomicInteger lasting = new AtomicInteger();
@@ -113,6 +115,7 @@ final class SteadyCalls implements AutoCloseable {
         } else if (i == 0) {
           served = own;
         }
+        BackgroundLoad.pause();
       }
     } catch (StatusRuntimeException e) {
       if (!Thread.currentThread().isInterrupted()) {
@@ -141,7 +144,7 @@ final class SteadyCalls implements AutoCloseable {
 
   /** Checks that every call has succeeded, and prints how many there were. */
   void assertNoneFailed() {
-    int enough = servedCalls + 2 * CALLS_PER_CONNECTION;
+    int enough = servedCalls + CALLS_MIN;
     Await.until("many calls", () -> succeeded.get() > enough || !failures.isEmpty());
     long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - servedNanos);
     int calls = succeeded.get() - servedCalls;

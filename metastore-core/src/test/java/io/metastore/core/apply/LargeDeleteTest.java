@@ -2,10 +2,10 @@ package io.metastore.core.apply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.metastore.testkit.ShortJvm;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
@@ -28,11 +28,9 @@ final class LargeDeleteTest {
   void moreThanFitsInMemoryIsDeleted() throws Exception {
     Process process =
         new ProcessBuilder(
-                List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                ShortJvm.command(
                     "-Xmx" + HEAP,
                     "-XX:+UseSerialGC",
-                    "-XX:TieredStopAtLevel=1",
                     "-XX:+ExitOnOutOfMemoryError",
                     "-XX:+IgnoreUnrecognizedVMOptions",
                     "--enable-native-access=ALL-UNNAMED",

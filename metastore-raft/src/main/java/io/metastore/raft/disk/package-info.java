@@ -3,7 +3,8 @@
  * announce each call, which costs them little, and one task looks at the running calls four times
  * in each limit.
  *
- * <p>Any thread may announce a write. A disk stalls if one call is still running after a whole limit; {@code DiskGuard} in the root package reacts (ADR 41). This package may use {@code
+ * <p>Any thread may announce a write. A disk stalls if one call is still running after a whole
+ * limit; {@code DiskGuard} in the root package reacts (ADR 41). This package may use {@code
  * directory}.
  */
 @NullMarked

@@ -7,7 +7,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Unbounded queue whose waits are those of the simulation. */
+/** Queue whose waits are those of the simulation. */
 public final class SimulatedQueue<E> extends LinkedBlockingQueue<E> {
   private static final long serialVersionUID = 1L;
 
@@ -15,6 +15,11 @@ public final class SimulatedQueue<E> extends LinkedBlockingQueue<E> {
 
   /** Creates an empty queue. */
   public SimulatedQueue() {}
+
+  /** Creates an empty queue with a capacity, for a pool that gets no task in the simulation. */
+  public SimulatedQueue(int capacity) {
+    super(capacity);
+  }
 
   @Override
   public boolean offer(E element) {

@@ -5,6 +5,7 @@ import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageOptions;
 import io.metastore.api.storage.StorageView;
+import io.metastore.testkit.ShortJvm;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -14,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.CodeSource;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -69,13 +69,11 @@ final class EngineProcess {
   static Process start(StorageEngineProvider provider, Path directory, Task task, Path temp)
       throws IOException {
     Path childTemp = Files.createDirectories(temp.resolve("child"));
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    List<String> command = ShortJvm.command();
     // Engines may unpack native code there, which a killed process leaves behind.
     command.add("-Djava.io.tmpdir=" + childTemp);
     command.add("-XX:+IgnoreUnrecognizedVMOptions");
     command.add("--enable-native-access=ALL-UNNAMED");
-    command.add("-XX:TieredStopAtLevel=1");
     command.add("-XX:+UseSerialGC");
     command.add("-cp");
     command.add(classPath(provider));

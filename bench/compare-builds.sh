@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
 # Compares the processor time that builds or settings take for a request, as a Markdown table. One member of each
-# runs at the same time under the same load, so a machine that changes its speed changes it for all. That shows
-# differences of a few per cent, which runs one after the other do not.
+# runs at the same time under the same load, so a machine that changes its speed changes it for all. After the
+# warm-up all members share one processor, and the load generators another: the processors of a virtual machine
+# differ in speed by a tenth from moment to moment. That shows differences of a few per cent, which runs one after
+# the other do not. A build that is named twice, under two names, shows the remaining error.
 #
 #   SERVERS='old rocksdb' SERVER_old='../old/bin/metastore serve' bench/compare-builds.sh > table.md
 #
-# It needs curl. Settings from the environment, besides those of bench/servers.sh:
+# It needs curl and taskset. Settings from the environment, besides those of bench/servers.sh:
 #   SERVERS  ratios are to the first one (rocksdb memory)
 #   LOADS    what:clients:connections, separated by spaces. What is put or get (put:100:10 put:8:8 put:1:1 get:100:10)
 #   WARMUP   seconds of each load before its measurement (30)
@@ -29,6 +31,16 @@ sample() {
   echo "$(server_cpu) $calls $EPOCHREALTIME"
 }
 
+# The processors that this script may use, the first of them and the last.
+processors=$(taskset -cp $$ | sed 's/.*: //')
+first_processor=${processors%%[,-]*}
+last_processor=${processors##*[,-]}
+
+# Moves all threads of a process. A thread that ends meanwhile makes taskset fail.
+pin() { # processors process
+  until taskset -acp "$1" "$2" >/dev/null 2>&1; do kill -0 "$2"; done
+}
+
 # Runs all loads on one server. Each window is a line in a file: processor µs for a request, requests per second.
 measure_server() { # server
   local load what clients conns command running before after
@@ -41,6 +53,8 @@ measure_server() { # server
       --duration "$((WARMUP + (WINDOW + 1) * WINDOWS + 2))s"
     running=$!
     sleep "$WARMUP"
+    pin "$first_processor" "${groups[1]}"
+    pin "$last_processor" "$running"
     before=$(sample)
     for _ in $(seq "$WINDOWS"); do
       sleep "$WINDOW"
@@ -49,6 +63,7 @@ measure_server() { # server
       before=$after
     done >"$results/$1-$load"
     wait "$running"
+    pin "$processors" "${groups[1]}"
   done
   stop
   rm -rf "$WORK/data-$1"

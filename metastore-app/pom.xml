@@ -233,15 +233,16 @@
           <properties>
             <!--
               Each class has its own processes and folders, and some classes mostly wait. Without a
-              limit for the pool, JUnit starts a further class whenever one waits. Long classes are
-              @Order(0), so that none runs alone at the end.
+              limit for the pool, JUnit starts a further class whenever one waits. More classes at a
+              time take longer, because their background loads last longer. Long classes are @Order(0), so
+              that none runs alone at the end.
             -->
             <configurationParameters>
               junit.jupiter.execution.parallel.enabled=true
               junit.jupiter.execution.parallel.mode.classes.default=concurrent
               junit.jupiter.execution.parallel.config.strategy=fixed
-              junit.jupiter.execution.parallel.config.fixed.parallelism=4
-              junit.jupiter.execution.parallel.config.fixed.max-pool-size=4
+              junit.jupiter.execution.parallel.config.fixed.parallelism=3
+              junit.jupiter.execution.parallel.config.fixed.max-pool-size=3
               junit.jupiter.testclass.order.default=org.junit.jupiter.api.ClassOrderer$OrderAnnotation
             </configurationParameters>
           </properties>

@@ -9,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
  * -Dmetastore.it.pace-millis=0} lets them call as fast as they can.
  */
 public final class BackgroundLoad {
-  private static final int PAUSE_MILLIS = Sizes.of("metastore.it.pace-millis", 100, 25);
+  private static final int PAUSE_MILLIS = Integer.getInteger("metastore.it.pace-millis", 100);
 
   private BackgroundLoad() {}
 

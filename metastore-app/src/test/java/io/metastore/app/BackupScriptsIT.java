@@ -25,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Backup and restore by the scripts of the operations manual, as they are written there, while
  * processes are killed.
  */
-@Order(0)
 final class BackupScriptsIT {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
   private static final int WRITES_FIRST = 100;

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
  * The own tests of Python packages that use the JSON gateway, run against MetaStore: etcd3gw, a
  * client, and tooz, with which OpenStack's services coordinate themselves.
  */
-@Order(0)
 final class GatewayClientsIT {
   /** Runs tests at the same time, because most of them wait. Prints those that fail. */
   private static final String RUNNER =

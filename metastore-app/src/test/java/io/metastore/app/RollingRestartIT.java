@@ -26,7 +26,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Restart of all members of a cluster, one after the other, as for an update. The next one follows
  * when the last one says that it is ready. {@code -Dmetastore.it.restarts=20} does it 20 times.
  */
-@Order(0)
 final class RollingRestartIT {
   private static final int ROUNDS = Integer.getInteger("metastore.it.restarts", 1);
   private static final int MEMBERS = 5;

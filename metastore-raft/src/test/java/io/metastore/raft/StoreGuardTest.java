@@ -47,6 +47,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class StoreGuardTest {
   private static final byte[] DAMAGED = "damaged".getBytes(StandardCharsets.US_ASCII);
 
+  /** Number of entries after which Ratis waits for the member's apply loop. */
+  private static final int MORE_THAN_THE_COMMIT_STREAM = 300;
+
   @TempDir private Path temp;
 
   @EveryEngine
@@ -125,6 +128,9 @@ final class StoreGuardTest {
                   }));
       try {
         get(restoring);
+        for (int i = 0; i < MORE_THAN_THE_COMMIT_STREAM; i++) {
+          put(other, "filler", "v" + i);
+        }
         TestCluster.until("its election", () -> isElected((RaftNode) wrong));
 
         TestCluster.until("another leader", () -> !wrong.consensus().isLeader());

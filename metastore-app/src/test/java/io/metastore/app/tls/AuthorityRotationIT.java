@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Test of the scripts for certificates, as they are in the security manual. Three members use the
  * certificates for clients and for each other.
  */
-@Order(0)
 final class AuthorityRotationIT {
   private static final Path SCRIPTS = Path.of("../examples/tls").toAbsolutePath();
   private static final Path OPENSSL = Path.of("/usr/bin/openssl");

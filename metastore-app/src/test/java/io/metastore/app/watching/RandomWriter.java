@@ -2,6 +2,7 @@ package io.metastore.app.watching;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.metastore.app.BackgroundLoad;
 import io.metastore.app.grpc.stub.KVGrpc.KVBlockingStub;
 import io.metastore.core.message.DeleteRangeRequest;
 import io.metastore.core.message.PutRequest;
@@ -51,6 +52,7 @@ final class RandomWriter implements Runnable {
         if (e.getStatus().getCode() != Status.Code.UNAVAILABLE) {
           throw e;
         }
+        BackgroundLoad.pause();
       }
     }
   }

@@ -7,7 +7,8 @@
 #
 #   SERVERS='old rocksdb' SERVER_old='../old/bin/metastore serve' bench/compare-builds.sh > table.md
 #
-# It needs curl and taskset. Settings from the environment, besides those of bench/servers.sh:
+# It needs curl and taskset, and commands that become the server by exec.
+# Settings from the environment, besides those of bench/servers.sh:
 #   SERVERS  ratios are to the first one (rocksdb memory)
 #   LOADS    what:clients:connections, separated by spaces. What is put or get (put:100:10 put:8:8 put:1:1 get:100:10)
 #   WARMUP   seconds of each load before its measurement (30)

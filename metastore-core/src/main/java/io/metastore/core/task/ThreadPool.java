@@ -36,7 +36,7 @@ public final class ThreadPool extends ThreadPoolExecutor {
         (task, pool) -> {
           throw pool.isShutdown()
               ? new RejectedExecutionException(name + " is closed")
-              : new Full();
+              : new Full(name);
         });
     allowCoreThreadTimeOut(true);
   }
@@ -60,5 +60,9 @@ public final class ThreadPool extends ThreadPoolExecutor {
   /** Rejection of a task for which the queue has no room. */
   private static final class Full extends RejectedExecutionException {
     private static final long serialVersionUID = 1;
+
+    Full(String pool) {
+      super(pool + " has too many waiting tasks");
+    }
   }
 }

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Task that flushes the engine from time to time, so that the log up to that point can be purged
  * and a restart replays few entries. It flushes after a fixed amount of log, in which each entry
- * counts with a fixed size besides its own. It spends at most a tenth of the time on flushes,
- * because the cost of a flush may grow with the size of the store.
+ * counts with a fixed size besides its own. It spends about a tenth of the time on flushes, because
+ * the cost of a flush may grow with the size of the store.
  *
  * <p>Thread-safe.
  */

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class ArchiveSnapshots {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveSnapshots.class);
 
-  /** Length of the pause after a failure, as a multiple of the time that the snapshot took. */
+  /** Length of the pause after a failure, as a multiple of the time of a failed snapshot. */
   private static final int PAUSE_FACTOR = 9;
 
   private final ArchiveOptions options;

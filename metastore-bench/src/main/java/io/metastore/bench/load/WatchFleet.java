@@ -125,9 +125,12 @@ public final class WatchFleet {
     delays.reset();
   }
 
-  /** Returns the times from sending a put to the arrival of each of its events. */
+  /**
+   * Returns the times from sending a put to the arrival of each of its events. The result is a
+   * copy, because events may still arrive after a failure.
+   */
   public AbstractHistogram delays() {
-    return delays;
+    return delays.copy();
   }
 
   /** Returns the number of events so far. */

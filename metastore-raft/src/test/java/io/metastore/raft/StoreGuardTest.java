@@ -173,7 +173,8 @@ final class StoreGuardTest {
   void aBitThatFlipsInAnyKeyspaceOfAStoppedMemberIsFound(String engine) throws Exception {
     try (TestCluster cluster = TestCluster.start(temp, engine, 3)) {
       fillEveryKeyspace(cluster);
-      String name = cluster.follower();
+      // A member repairs its own record when it publishes its URLs, maybe before it compares.
+      String name = cluster.other(cluster.leader(), ownerOfLastMemberRecord(cluster));
       for (Keyspace keyspace :
           List.of(
               Keyspace.LEASE,
@@ -199,6 +200,10 @@ final class StoreGuardTest {
         awaitRebuilt(cluster, name);
       }
     }
+  }
+
+  private static String ownerOfLastMemberRecord(TestCluster cluster) throws Exception {
+    return Nodes.members(cluster.nodes().getFirst()).getLast().getName();
   }
 
   private static void fillEveryKeyspace(TestCluster cluster) throws Exception {

@@ -139,7 +139,7 @@ final class HistoryCopy {
   }
 
   /** Compacts the mirror like the source. */
-  private void compact() throws IOException, InterruptedException {
+  void compact() throws IOException, InterruptedException {
     long compacted;
     try {
       compacted = source.compactedRevision(mirror.compactedRevision());

@@ -79,12 +79,15 @@ final class LeaseCopy {
     send(describe(known, shortest.toSeconds()));
   }
 
-  /** Returns the number of leases that only one of the clusters has. */
-  long countDifferences() throws IOException, InterruptedException {
-    Set<Long> mirrored = ids(mirror.cluster());
-    Set<Long> present = ids(source);
-    return present.stream().filter(id -> !mirrored.contains(id)).count()
-        + mirrored.stream().filter(id -> !present.contains(id)).count();
+  /** Returns a new set with the ids of the leases that only one of the clusters has. */
+  Set<Long> differences() throws IOException, InterruptedException {
+    Set<Long> different = ids(mirror.cluster());
+    for (long id : ids(source)) {
+      if (!different.remove(id)) {
+        different.add(id);
+      }
+    }
+    return different;
   }
 
   private void send(List<BackupLease> leases) throws IOException, InterruptedException {

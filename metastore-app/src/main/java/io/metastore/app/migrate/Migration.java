@@ -14,6 +14,7 @@ import io.metastore.core.message.MirrorPhase;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -126,18 +127,22 @@ public final class Migration implements AutoCloseable {
     return true;
   }
 
-  /** Compares the leases, several times because new ones are granted meanwhile. */
+  /**
+   * Returns the number of leases that differ in each of several comparisons. A lease that begins or
+   * ends during one comparison is copied before the next.
+   */
   private long countDifferentLeases() throws IOException, InterruptedException {
-    long different = 0;
-    for (int attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
-      copyUntil(source.revision());
-      leases.update();
-      different = leases.countDifferences();
-      if (different == 0) {
-        return 0;
-      }
+    Set<Long> different = copyAndCompareLeases();
+    for (int attempt = 2; attempt <= ATTEMPTS_MAX && !different.isEmpty(); attempt++) {
+      different.retainAll(copyAndCompareLeases());
     }
-    return different;
+    return different.size();
+  }
+
+  private Set<Long> copyAndCompareLeases() throws IOException, InterruptedException {
+    copyUntil(source.revision());
+    leases.update();
+    return leases.differences();
   }
 
   /**
@@ -155,11 +160,14 @@ public final class Migration implements AutoCloseable {
       return true;
     }
     copyUntil(source.revision());
+    // Also here, because a MetaStore source does not show its compaction from behind the fence.
+    history.compact();
     progress.step(
         "The source takes no more changes from now on. If this command does not end, repeat it, or"
             + " undo this step with --unfence instead of --cut-over.");
     Fence fence = new Fence(source);
     copyUntil(fence.raise());
+    history.compact();
     leases.finish(leaseTime);
     if (haveUsersChanged()) {
       snapshot.copyUsers();

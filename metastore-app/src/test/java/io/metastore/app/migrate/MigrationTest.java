@@ -37,6 +37,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -187,6 +191,52 @@ final class MigrationTest {
     steps.clear();
     assertTrue(isEqual(), steps::toString);
     assertTrue(steps.getFirst().contains("compacted further"), steps::toString);
+  }
+
+  @Test
+  void aCompactionJustBeforeTheCutOverIsCopied() throws Exception {
+    long compacted = put(old, "a");
+    long oldest = put(old, "a");
+    put(old, "a");
+    assertTrue(isEqual(), steps::toString);
+    var unused =
+        KVGrpc.newBlockingStub(old)
+            .compact(CompactionRequest.newBuilder().setRevision(oldest).build());
+
+    try (Migration migration = migration()) {
+      assertTrue(migration.cutOver(false, LEASE_TIME), steps::toString);
+    }
+
+    KVGrpc.KVBlockingStub keys = KVGrpc.newBlockingStub(copy);
+    RangeRequest.Builder read = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a"));
+    assertEquals(1, keys.range(read.setRevision(oldest).build()).getCount());
+    RangeRequest tooOld = read.setRevision(compacted).build();
+    assertEquals(
+        Status.Code.OUT_OF_RANGE,
+        assertThrows(StatusRuntimeException.class, () -> keys.range(tooOld)).getStatus().getCode());
+  }
+
+  @Test
+  void leasesThatAreGrantedDuringAComparisonAreNoDifference() throws Exception {
+    put(old, "a");
+    assertTrue(isEqual(), steps::toString);
+    AtomicBoolean compared = new AtomicBoolean();
+    try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
+      Future<?> granting = clients.submit(() -> grantUntil(compared));
+      try {
+        assertTrue(isEqual(), steps::toString);
+      } finally {
+        compared.set(true);
+      }
+      granting.get();
+    }
+  }
+
+  private void grantUntil(AtomicBoolean ended) {
+    LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setTTL(LEASE_TIME.toSeconds()).build();
+    while (!ended.get()) {
+      var unused = LeaseGrpc.newBlockingStub(old).leaseGrant(grant);
+    }
   }
 
   @Test

@@ -117,12 +117,14 @@ public final class ClosedLoop {
     }
 
     void next() {
-      if (stopped || ended || taken.getAndIncrement() >= limits.total()) {
+      long earlier = taken.getAndIncrement();
+      if (stopped || ended || earlier >= limits.total()) {
         running.countDown();
         return;
       }
       dueNanos = pacer.nextDueNanos();
-      if (dueNanos - startNanos >= limits.duration().toNanos()) {
+      // On a busy machine a short run may be over before it begins. It must measure something.
+      if (earlier > 0 && dueNanos - startNanos >= limits.duration().toNanos()) {
         running.countDown();
         return;
       }

@@ -6,7 +6,8 @@ import java.time.Duration;
  * Limits of a run: its end and its highest rate.
  *
  * @param total requests to send; {@link Long#MAX_VALUE} for no limit
- * @param duration time after which no request is sent; {@link #UNLIMITED} for no limit
+ * @param duration time after which no request but the first is sent; {@link #UNLIMITED} for no
+ *     limit
  * @param perSecond rate of all clients together; {@link #UNPACED} for as fast as the server answers
  * @param giveUp silence of the server after which the run ends
  */

@@ -23,11 +23,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /**
@@ -59,8 +60,10 @@ final class FakeKv implements AutoCloseable {
   /** Number of puts during a compaction. */
   volatile int compactionPuts;
 
-  private volatile int compactionEnds;
-  private final AtomicReference<Runnable> compaction = new AtomicReference<>(() -> {});
+  /** Compaction whose answer is due after a number of puts in all. */
+  private record Compaction(int endsAtPuts, Runnable answer) {}
+
+  private final Queue<Compaction> compactions = new ConcurrentLinkedQueue<>();
 
   /** True to leave puts without an answer. */
   volatile boolean silent;
@@ -156,14 +159,15 @@ final class FakeKv implements AutoCloseable {
     if (request.getPhysical()) {
       compacted.set(request.getRevision());
     }
-    compactionEnds = puts.get() + compactionPuts;
-    compaction.set(() -> answer(compactionStatus, CompactionResponse.getDefaultInstance(), out));
+    Runnable answer = () -> answer(compactionStatus, CompactionResponse.getDefaultInstance(), out);
+    compactions.add(new Compaction(puts.get() + compactionPuts, answer));
     endCompaction();
   }
 
   private void endCompaction() {
-    if (puts.get() >= compactionEnds) {
-      compaction.getAndSet(() -> {}).run();
+    Compaction next = compactions.peek();
+    if (next != null && puts.get() >= next.endsAtPuts() && compactions.remove(next)) {
+      next.answer().run();
     }
   }
 

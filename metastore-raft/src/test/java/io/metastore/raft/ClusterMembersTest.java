@@ -368,7 +368,7 @@ class ClusterMembersTest {
   @Test
   @DisplayName("79, 86: only the leader hands over, to a member that exists; no header is returned")
   void leadershipIsHandedOverByTheLeaderAlone() throws Exception {
-    try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
+    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 3)) {
       String leads = cluster.leader();
       Node leader = cluster.node(leads);
       Node heir = cluster.node(cluster.other(leads));

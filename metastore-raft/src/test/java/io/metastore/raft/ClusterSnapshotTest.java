@@ -18,6 +18,7 @@ import io.metastore.raft.apply.LogRetention;
 import io.metastore.raft.directory.StoreFolders;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -34,6 +35,9 @@ class ClusterSnapshotTest {
 
   /** Number of values that fill more than two segments of the log. */
   private static final int VALUES = 40;
+
+  /** Short, so that a test has time to repeat a transfer of leadership that the heir refused. */
+  private static final Duration TRANSFER_MAX = Duration.ofSeconds(3);
 
   @TempDir private Path temp;
 
@@ -159,7 +163,7 @@ class ClusterSnapshotTest {
   /** Without the log after the snapshot, the new member would need another one, and so on. */
   @Test
   void aNewMemberNeedsOneSnapshotHoweverMuchIsWrittenMeanwhile() throws Exception {
-    try (TestCluster cluster = TestCluster.start(temp, "rocksdb", 1)) {
+    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "rocksdb", 1)) {
       Node first = cluster.node("n1");
       fillLog(first);
       purge(cluster);
@@ -199,7 +203,7 @@ class ClusterSnapshotTest {
 
   @Test
   void anEmptyMemberGetsOneSnapshotWhileNobodyWrites() throws Exception {
-    try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
+    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 3)) {
       cluster.awaitPublished();
       fillLog(cluster.node(cluster.leader()));
       for (Node node : cluster.nodes()) {
@@ -317,7 +321,7 @@ class ClusterSnapshotTest {
             .cluster()
             .moveLeader(
                 MoveLeaderRequest.newBuilder().setTargetID(heir.consensus().memberId()).build(),
-                TIMEOUT)
+                TRANSFER_MAX)
             .exceptionally(e -> null);
     unused.join();
   }

@@ -44,7 +44,7 @@ class StaleReadTest {
 
   @Test
   void theMemberWithAReadConfirmsTheLeaderUnlessItKnowsALaterTerm() throws Exception {
-    try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
+    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 3)) {
       String name = cluster.leader();
       RaftNode leader = (RaftNode) cluster.node(name);
       long follower = cluster.node(cluster.other(name)).consensus().memberId();

@@ -41,6 +41,9 @@ public final class TestCluster implements AutoCloseable {
   static final Duration HEARTBEAT = Duration.ofMillis(40);
   static final Duration ELECTION = Duration.ofMillis(300);
 
+  /** Election timeout that outlasts the usual pauses of a busy machine. */
+  private static final Duration LONG_ELECTION = Duration.ofSeconds(3);
+
   /** Short, so that every test also shows that its members do not differ. */
   private static final Duration COMPARISON = Duration.ofMillis(100);
 
@@ -69,6 +72,12 @@ public final class TestCluster implements AutoCloseable {
   /** Starts a new cluster and waits until each member is ready. */
   public static TestCluster start(Path directory, String engine, int members) throws Exception {
     return start(new TestCluster(directory, engine), members);
+  }
+
+  /** Starts a new cluster with a long election timeout, for a test that an election would spoil. */
+  static TestCluster startWithLastingLeader(Path directory, String engine, int members)
+      throws Exception {
+    return start(new TestCluster(directory, engine, HEARTBEAT, LONG_ELECTION), members);
   }
 
   /** Starts a new cluster with a long interval between heartbeats. */

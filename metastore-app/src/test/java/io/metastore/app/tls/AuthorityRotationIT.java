@@ -158,7 +158,7 @@ final class AuthorityRotationIT {
   private boolean isServed(String name, KeyFiles client) throws Exception {
     return new TlsClients(
             "https://" + member(name).endpoint(), folder.resolve("authority/ca.crt"), client)
-        .curl()
+        .get("/health?serializable=true") // also healthy during an election
         .startsWith("0 ");
   }
 

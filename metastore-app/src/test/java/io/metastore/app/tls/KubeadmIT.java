@@ -10,8 +10,10 @@ import io.metastore.core.tls.CertificateRequest;
 import io.metastore.core.tls.CertificateRequest.Usage;
 import io.metastore.core.tls.CertifiedKey;
 import io.metastore.core.tls.KeyFiles;
+import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -33,6 +35,14 @@ final class KubeadmIT {
             List.of("localhost", "127.0.0.1", "127.0.0.2"),
             Set.of(Usage.SERVER, Usage.CLIENT),
             Duration.ofDays(365)));
+  }
+
+  private static boolean isReady(int port) {
+    try {
+      return TestServer.http(port, "GET", "/readyz").status() == 200;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Test
@@ -67,7 +77,8 @@ final class KubeadmIT {
     };
     try (ServerProcess process = ServerProcess.launch(folder, clients, Map.of(), flags)) {
       process.awaitServing();
-      assertEquals(200, TestServer.http(metrics, "GET", "/readyz").status());
+      // Asked again, as the kubelet does: a member is not ready while a write to its disk is slow.
+      Await.until("it is ready", () -> isReady(metrics));
       assertEquals(200, TestServer.http(metrics, "GET", "/livez").status());
       String health = "/health?exclude=NOSPACE&serializable=true";
       assertEquals(200, TestServer.http(metrics, "GET", health).status());

@@ -11,6 +11,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.metastore.api.ConnectOptions;
+import io.metastore.app.Installed;
 import io.metastore.app.differential.OurNode;
 import io.metastore.app.grpc.stub.AuthGrpc;
 import io.metastore.app.grpc.stub.KVGrpc;
@@ -24,6 +25,7 @@ import io.metastore.core.message.BackupVersion;
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.LeaseGrantRequest;
+import io.metastore.core.message.LeaseRevokeRequest;
 import io.metastore.core.message.LeaseTimeToLiveRequest;
 import io.metastore.core.message.MirrorPiece;
 import io.metastore.core.message.PutRequest;
@@ -32,11 +34,13 @@ import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.StatusRequest;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.testkit.Await;
+import io.metastore.testkit.Etcd;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -46,7 +50,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Migration between two servers in this process. */
+/** Migration between two servers in this process, and from etcd. */
 final class MigrationTest {
   private static final Duration LEASE_TIME = Duration.ofSeconds(1000);
 
@@ -56,12 +60,16 @@ final class MigrationTest {
   private OurNode target;
   private ManagedChannel old;
   private ManagedChannel copy;
+  private Runnable beforeFence = () -> {};
 
   private final MigrationProgress progress =
       new MigrationProgress() {
         @Override
         public void step(String text) {
           steps.add(text);
+          if (text.startsWith("The source takes no more changes")) {
+            beforeFence.run();
+          }
         }
 
         @Override
@@ -75,8 +83,8 @@ final class MigrationTest {
   void start() throws Exception {
     source = OurNode.start(Files.createDirectory(temp.resolve("source")), "memory");
     target = OurNode.start(Files.createDirectory(temp.resolve("target")), "memory");
-    old = channel(source);
-    copy = channel(target);
+    old = channel(source.port());
+    copy = channel(target.port());
   }
 
   @AfterEach
@@ -87,17 +95,20 @@ final class MigrationTest {
     target.close();
   }
 
-  private static ManagedChannel channel(OurNode node) {
-    return NettyChannelBuilder.forAddress("127.0.0.1", node.port()).usePlaintext().build();
+  private static ManagedChannel channel(int port) {
+    return NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
   }
 
-  private static ConnectOptions options(OurNode node) {
-    return ConnectOptions.to("http://127.0.0.1:" + node.port());
+  private static ConnectOptions options(int port) {
+    return ConnectOptions.to("http://127.0.0.1:" + port);
   }
 
   private Migration migration() throws Exception {
-    return Migration.between(
-        options(source), options(target), temp, (received, remaining) -> {}, progress);
+    return migration(options(source.port()), options(target.port()));
+  }
+
+  private Migration migration(ConnectOptions from, ConnectOptions to) throws Exception {
+    return Migration.between(from, to, temp, (received, remaining) -> {}, progress);
   }
 
   private boolean isEqual() throws Exception {
@@ -114,7 +125,11 @@ final class MigrationTest {
   }
 
   private static long put(ManagedChannel server, String key) {
-    return KVGrpc.newBlockingStub(server).put(put(key, 5)).getHeader().getRevision();
+    return KVGrpc.newBlockingStub(server)
+        .withWaitForReady()
+        .put(put(key, 5))
+        .getHeader()
+        .getRevision();
   }
 
   private void putTogether(int bytes) {
@@ -150,7 +165,7 @@ final class MigrationTest {
     Await.until(
         "the lease lives longer than its TTL",
         () -> LeaseGrpc.newBlockingStub(copy).leaseTimeToLive(question).getTTL() > 100);
-    Migration.fence(options(source), false, progress);
+    Migration.fence(options(source.port()), false, progress);
     assertEquals(5, put(old, "a"));
   }
 
@@ -168,7 +183,8 @@ final class MigrationTest {
         KVGrpc.newBlockingStub(old)
             .range(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("x")).build())
             .getKvs(0);
-    try (RemoteCluster cluster = new RemoteCluster("new cluster", options(target), progress)) {
+    try (RemoteCluster cluster =
+        new RemoteCluster("new cluster", options(target.port()), progress)) {
       Mirror.of(cluster, id)
           .add(
               MirrorPiece.newBuilder()
@@ -185,9 +201,7 @@ final class MigrationTest {
     assertTrue(isEqual(), steps::toString);
     put(old, "a");
     long newest = put(old, "b");
-    var unused =
-        KVGrpc.newBlockingStub(old)
-            .compact(CompactionRequest.newBuilder().setRevision(newest).build());
+    compactSource(newest);
     steps.clear();
     assertTrue(isEqual(), steps::toString);
     assertTrue(steps.getFirst().contains("compacted further"), steps::toString);
@@ -195,22 +209,53 @@ final class MigrationTest {
 
   @Test
   void aCompactionJustBeforeTheCutOverIsCopied() throws Exception {
-    long compacted = put(old, "a");
-    long oldest = put(old, "a");
-    put(old, "a");
+    long oldest = putThreeVersions();
     assertTrue(isEqual(), steps::toString);
-    var unused =
-        KVGrpc.newBlockingStub(old)
-            .compact(CompactionRequest.newBuilder().setRevision(oldest).build());
+    compactSource(oldest);
 
     try (Migration migration = migration()) {
       assertTrue(migration.cutOver(false, LEASE_TIME), steps::toString);
     }
 
+    assertCopyBeginsAt(oldest);
+  }
+
+  @Test
+  void aCompactionOfEtcdDuringTheCutOverIsCopied() throws Exception {
+    Installed.require(Etcd.EXECUTABLE, "etcd-server");
+    try (Etcd etcd = Etcd.start(temp.resolve("etcd"))) {
+      old.shutdownNow();
+      old = channel(etcd.port());
+      long oldest = putThreeVersions();
+      beforeFence = () -> compactSource(oldest);
+
+      try (Migration migration = migration(options(etcd.port()), options(target.port()))) {
+        assertTrue(migration.cutOver(false, LEASE_TIME), steps::toString);
+      }
+
+      assertCopyBeginsAt(oldest);
+    }
+  }
+
+  /** Returns the revision of the second version. */
+  private long putThreeVersions() {
+    put(old, "a");
+    long second = put(old, "a");
+    put(old, "a");
+    return second;
+  }
+
+  private void compactSource(long revision) {
+    var unused =
+        KVGrpc.newBlockingStub(old)
+            .compact(CompactionRequest.newBuilder().setRevision(revision).build());
+  }
+
+  private void assertCopyBeginsAt(long oldest) {
     KVGrpc.KVBlockingStub keys = KVGrpc.newBlockingStub(copy);
     RangeRequest.Builder read = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a"));
     assertEquals(1, keys.range(read.setRevision(oldest).build()).getCount());
-    RangeRequest tooOld = read.setRevision(compacted).build();
+    RangeRequest tooOld = read.setRevision(oldest - 1).build();
     assertEquals(
         Status.Code.OUT_OF_RANGE,
         assertThrows(StatusRuntimeException.class, () -> keys.range(tooOld)).getStatus().getCode());
@@ -233,9 +278,31 @@ final class MigrationTest {
   }
 
   private void grantUntil(AtomicBoolean ended) {
-    LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setTTL(LEASE_TIME.toSeconds()).build();
     while (!ended.get()) {
-      var unused = LeaseGrpc.newBlockingStub(old).leaseGrant(grant);
+      grant();
+    }
+  }
+
+  private long grant() {
+    LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setTTL(LEASE_TIME.toSeconds()).build();
+    return LeaseGrpc.newBlockingStub(old).leaseGrant(grant).getID();
+  }
+
+  @Test
+  void aLeaseThatOnlyOneClusterHasIsADifference() throws Exception {
+    put(old, "a");
+    grant();
+    long revoked = grant();
+    assertTrue(isEqual(), steps::toString);
+    var unused =
+        LeaseGrpc.newBlockingStub(old)
+            .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(revoked).build());
+    long granted = grant();
+
+    try (RemoteCluster from = new RemoteCluster("source", options(source.port()), progress);
+        RemoteCluster to = new RemoteCluster("new cluster", options(target.port()), progress)) {
+      Mirror mirror = Mirror.of(to, from.status().getHeader().getClusterId());
+      assertEquals(Set.of(revoked, granted), new LeaseCopy(from, mirror).differences());
     }
   }
 
@@ -248,10 +315,9 @@ final class MigrationTest {
         auth.userGrantRole(
             AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build());
     var unusedSwitch = auth.authEnable(AuthEnableRequest.getDefaultInstance());
-    ConnectOptions from = options(source).asUser("root", "secret");
-    ConnectOptions to = options(target).asUser("root", "secret");
-    try (Migration migration =
-        Migration.between(from, to, temp, (received, remaining) -> {}, progress)) {
+    ConnectOptions from = options(source.port()).asUser("root", "secret");
+    ConnectOptions to = options(target.port()).asUser("root", "secret");
+    try (Migration migration = migration(from, to)) {
       assertTrue(migration.verify(), steps::toString);
       assertFalse(migration.cutOver(true, LEASE_TIME), "a fenced source cannot be read");
       assertTrue(migration.cutOver(false, LEASE_TIME), steps::toString);

@@ -56,7 +56,7 @@ final class MvStoreEngine implements StorageEngine {
     MVMap.Builder<byte[], byte[]> builder =
         new MVMap.Builder<byte[], byte[]>()
             .keyType(ByteArrayDataType.INSTANCE)
-            .valueType(ByteArrayDataType.INSTANCE);
+            .valueType(new ValueType(this::allowChanges));
     for (Keyspace keyspace : Keyspace.values()) {
       maps.put(keyspace, store.openMap(keyspace.name(), builder));
     }
@@ -156,17 +156,10 @@ final class MvStoreEngine implements StorageEngine {
   public void flush() {
     flushing.lock();
     try {
-      long version;
-      changing.lock();
-      try {
-        checkUsable();
-        store.compact(FILL_RATE_MIN, REWRITE_BYTES);
-        store.commit();
-        version = store.getCurrentVersion();
-      } finally {
-        changing.unlock();
-      }
-      // Reads and commits continue meanwhile.
+      checkUsable();
+      // Moves pages without changing their content, so commits may go on.
+      store.compact(FILL_RATE_MIN, REWRITE_BYTES);
+      long version = writeVersion();
       if (version != files.flushed()) {
         store.sync();
         files.flushed(version);
@@ -179,6 +172,25 @@ final class MvStoreEngine implements StorageEngine {
           "cannot write " + files.data() + " (" + e.getMessage() + "); check space and disk", e);
     } finally {
       flushing.unlock();
+    }
+  }
+
+  /** Writes a version of whole batches. Commits and views wait only until its roots are taken. */
+  private long writeVersion() {
+    changing.lock();
+    try {
+      checkUsable();
+      store.commit();
+      return store.getCurrentVersion();
+    } finally {
+      allowChanges();
+    }
+  }
+
+  /** Releases the lock of {@link #writeVersion}, unless an earlier value of the version did. */
+  private void allowChanges() {
+    if (changing.isHeldByCurrentThread()) {
+      changing.unlock();
     }
   }
 

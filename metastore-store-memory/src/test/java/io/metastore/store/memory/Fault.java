@@ -4,6 +4,7 @@ package io.metastore.store.memory;
 enum Fault {
   NONE("Commits", "putIsReadBack"),
   HALF_BATCHES("Views", "everyViewHoldsWholeBatchesWhileCommitsGoOn"),
+  HALF_BATCHES_FLUSHED("Durability", "flushDuringACommitKeepsTheWholeBatchOrNothingOfIt"),
   FIRST_OPERATION_WINS("Commits", "laterOperationOfBatchWins"),
   ONE_KEYSPACE("Commits", "sameKeyInAnotherKeyspaceIsAnotherKey"),
   EMPTY_VALUES_DROPPED("Commits", "emptyKeysAndValuesAreKept"),

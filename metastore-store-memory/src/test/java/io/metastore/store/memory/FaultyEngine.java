@@ -131,7 +131,7 @@ final class FaultyEngine extends ForwardingEngine {
   }
 
   private void commitHalf(WriteBatch changed) {
-    if (fault == Fault.HALF_BATCHES) {
+    if (fault == Fault.HALF_BATCHES || fault == Fault.HALF_BATCHES_FLUSHED) {
       super.commit(changed);
       changed.clear();
       awaitView();

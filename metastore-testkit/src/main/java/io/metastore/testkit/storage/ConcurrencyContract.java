@@ -9,9 +9,11 @@ import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -36,7 +38,7 @@ abstract class ConcurrencyContract extends EngineCase {
   /** Pause between two steps of a thread, so that the measured work finds a free processor. */
   private static final long REST_NANOS = 100_000;
 
-  /** More operations than can pass at the release of a lock. */
+  /** Operations that show that a thread ran during the work. */
   private static final long OPERATIONS_MIN = 6;
 
   private interface LongWork {
@@ -69,62 +71,108 @@ abstract class ConcurrencyContract extends EngineCase {
         waiting.decrementAndGet();
       }
     }
+
+    void awaitBoth() {
+      TestThreads.await("both threads", () -> waiting.get() == 2);
+    }
+  }
+
+  /** Operations of one thread, which repeats them until the test is done. */
+  private static final class Operations {
+    private final AtomicLong count = new AtomicLong();
+    private final AtomicLong longestNanos = new AtomicLong();
+
+    Object repeat(AtomicBoolean done, Gate gate, Callable<?> one) throws Exception {
+      do {
+        gate.pass();
+        long begin = System.nanoTime();
+        one.call();
+        longestNanos.accumulateAndGet(System.nanoTime() - begin, Math::max);
+        count.incrementAndGet();
+        LockSupport.parkNanos(REST_NANOS);
+      } while (!done.get());
+      return count;
+    }
+
+    void reset() {
+      count.set(0);
+      longestNanos.set(0);
+    }
+
+    Round during(long workNanos) {
+      return new Round(count.get(), longestNanos.get(), workNanos);
+    }
+  }
+
+  /** Operations of one thread during one piece of work. */
+  private record Round(long operations, long longestNanos, long workNanos) {
+    /**
+     * The count alone proves nothing. A worker can lose its processor when it releases a lock, and
+     * many operations then pass before it notices that the work has ended.
+     */
+    boolean wentOn() {
+      return operations >= OPERATIONS_MIN && longestNanos < workNanos / 2;
+    }
   }
 
   /**
-   * Counts the commits of one thread and the reads of another that run completely during a piece of
-   * work. An engine that holds one lock during all the work lets none pass, or one or two at the
-   * end.
+   * Watches the commits of one thread and the reads of another during a piece of work. If an engine
+   * holds one lock during the work, one operation waits for most of it.
    */
   private static void assertOthersGoOn(StorageEngine engine, LongWork work) throws Exception {
-    AtomicLong commits = new AtomicLong();
-    AtomicLong reads = new AtomicLong();
+    Operations commits = new Operations();
+    Operations reads = new Operations();
+    AtomicLong keys = new AtomicLong();
     AtomicBoolean done = new AtomicBoolean();
     Gate gate = new Gate();
-    long[] committed = new long[ROUNDS_MAX];
-    long[] read = new long[ROUNDS_MAX];
+    List<Round> committed = new ArrayList<>();
+    List<Round> read = new ArrayList<>();
     try (TestThreads threads = new TestThreads()) {
-      threads.run(() -> untilDone(done, gate, commits, () -> commitLarge(engine, commits.get())));
-      threads.run(() -> untilDone(done, gate, reads, () -> readOne(engine)));
+      threads.run(
+          () -> commits.repeat(done, gate, () -> commitLarge(engine, keys.getAndIncrement())));
+      threads.run(() -> reads.repeat(done, gate, () -> readOne(engine)));
       for (int i = 0; i < ROUNDS_MAX && !(isEnough(committed) && isEnough(read)); i++) {
-        int round = i;
-        long wanted = commits.get() + BETWEEN;
-        TestThreads.await("commits", () -> commits.get() >= wanted);
-        gate.closed = true;
+        long wanted = commits.count.get() + BETWEEN;
+        TestThreads.await("commits", () -> commits.count.get() >= wanted);
         // Both threads wait at the gate, so that the work can begin without competing with them.
-        TestThreads.await("both threads", () -> gate.waiting.get() == 2);
-        long commitsBefore = commits.get();
-        long readsBefore = reads.get();
-        try (TestThreads worker = new TestThreads()) {
-          worker.run(
-              () -> {
-                work.run(round);
-                committed[round] = commits.get() - commitsBefore;
-                read[round] = reads.get() - readsBefore;
-                return null;
-              });
-          // Time for the work to begin before the two threads compete with it.
-          TimeUnit.MILLISECONDS.sleep(1);
-          gate.closed = false;
-          worker.join();
-        }
+        gate.closed = true;
+        gate.awaitBoth();
+        commits.reset();
+        reads.reset();
+        long workNanos = runBehindGate(gate, work, i);
+        gate.awaitBoth();
+        committed.add(commits.during(workNanos));
+        read.add(reads.during(workNanos));
+        gate.closed = false;
       }
       done.set(true);
       threads.join();
     }
-    assertTrue(isEnough(committed), () -> "commits: " + Arrays.toString(committed));
-    assertTrue(isEnough(read), () -> "reads: " + Arrays.toString(read));
+    assertTrue(isEnough(committed), () -> "commits: " + committed);
+    assertTrue(isEnough(read), () -> "reads: " + read);
   }
 
-  private static Object untilDone(AtomicBoolean done, Gate gate, AtomicLong count, Callable<?> one)
-      throws Exception {
-    do {
-      gate.pass();
-      one.call();
-      count.incrementAndGet();
-      LockSupport.parkNanos(REST_NANOS);
-    } while (!done.get());
-    return count;
+  /** Opens the gate while the work runs, and returns how long the work took in nanoseconds. */
+  private static long runBehindGate(Gate gate, LongWork work, int round) throws Exception {
+    AtomicLong workNanos = new AtomicLong();
+    CountDownLatch opened = new CountDownLatch(1);
+    try (TestThreads worker = new TestThreads()) {
+      worker.run(
+          () -> {
+            long begin = System.nanoTime();
+            work.run(round);
+            workNanos.set(System.nanoTime() - begin);
+            opened.await();
+            gate.closed = true;
+            return null;
+          });
+      // Time for the work to begin before the two threads compete with it.
+      TimeUnit.MILLISECONDS.sleep(1);
+      gate.closed = false;
+      opened.countDown();
+      worker.join();
+    }
+    return workNanos.get();
   }
 
   private static Object commitLarge(StorageEngine engine, long n) {
@@ -147,9 +195,8 @@ abstract class ConcurrencyContract extends EngineCase {
     }
   }
 
-  private static boolean isEnough(long[] operations) {
-    return Arrays.stream(operations).filter(count -> count >= OPERATIONS_MIN).count()
-        >= GOOD_ROUNDS;
+  private static boolean isEnough(List<Round> rounds) {
+    return rounds.stream().filter(Round::wentOn).count() >= GOOD_ROUNDS;
   }
 
   @Test
@@ -158,17 +205,16 @@ abstract class ConcurrencyContract extends EngineCase {
     commitNumbered(engine, 1, 100);
     AtomicBoolean done = new AtomicBoolean();
     AtomicLong committed = new AtomicLong(100);
-    AtomicLong reads = new AtomicLong();
+    Operations reads = new Operations();
     long[] before = new long[6];
     try (TestThreads threads = new TestThreads();
         StorageView view = engine.view();
         TestThreads checkpoints = new TestThreads()) {
       threads.run(
           () ->
-              untilDone(
+              reads.repeat(
                   done,
                   new Gate(),
-                  reads,
                   () -> {
                     NumberedBatches.after(100).assertIn(view, "view at 100");
                     long least = committed.get();

@@ -15,6 +15,9 @@ import org.junit.jupiter.api.Test;
 abstract class DurabilityContract extends EngineCase {
   private static final int CRASHES = 8;
 
+  /** Not every flush begins in the middle of a commit, so there are several. */
+  private static final int FLUSHES_DURING_COMMITS = 12;
+
   @Test
   void flushedCommitsAreThereAfterReopening() {
     for (long n = 0; n < 1_000; n += 250) {
@@ -42,6 +45,43 @@ abstract class DurabilityContract extends EngineCase {
       long count = NumberedBatches.count(view);
       assertTrue(count >= 100 && count <= 150, "reopened at " + count);
       NumberedBatches.after(count).assertIn(view, "reopened at " + count);
+    }
+  }
+
+  @Test
+  void flushDuringACommitKeepsTheWholeBatchOrNothingOfIt() throws Exception {
+    long reopened = 0;
+    for (int round = 0; round < FLUSHES_DURING_COMMITS; round++) {
+      StorageEngine engine = open();
+      flushWhileCommitting(engine, reopened);
+      engine.close();
+      try (StorageEngine again = open();
+          StorageView view = again.view()) {
+        reopened = NumberedBatches.count(view);
+        NumberedBatches.after(reopened).assertIn(view, "reopened at " + reopened);
+      }
+    }
+  }
+
+  private static void flushWhileCommitting(StorageEngine engine, long last) throws Exception {
+    AtomicBoolean done = new AtomicBoolean();
+    AtomicLong committed = new AtomicLong(last);
+    try (TestThreads threads = new TestThreads()) {
+      threads.run(
+          () -> {
+            while (!done.get()) {
+              engine.commit(NumberedBatches.batch(committed.get() + 1));
+              committed.incrementAndGet();
+            }
+            return null;
+          });
+      try {
+        TestThreads.await("a commit", () -> committed.get() > last);
+        engine.flush();
+      } finally {
+        done.set(true);
+      }
+      threads.join();
     }
   }
 

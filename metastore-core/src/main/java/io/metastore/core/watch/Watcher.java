@@ -159,9 +159,14 @@ final class Watcher extends Subscriber {
     }
   }
 
-  /** Returns true if a notice of progress at the hub's position would be true for this watcher. */
+  /**
+   * Returns true if a notice of progress at the hub's position would be true for this watcher. A
+   * watcher that was created or caught up while the hub lagged is ahead of that position, and the
+   * notice would take its client back.
+   */
   boolean isAt(long position) {
-    return state == State.SYNCED && ((flags & BEGUN) != 0 || next <= position);
+    long earliest = (flags & BEGUN) != 0 ? next - 1 : next;
+    return state == State.SYNCED && earliest <= position;
   }
 
   /** Records that events were sent. The next periodic notice is then skipped. */

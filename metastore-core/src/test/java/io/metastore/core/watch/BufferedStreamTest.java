@@ -101,6 +101,35 @@ final class BufferedStreamTest {
   }
 
   @Test
+  void noNoticeOfProgressIsOlderThanTheCreationOfAWatch() throws Exception {
+    client.go();
+    client.request(Client.key("b").setProgressNotify(true));
+    Watcher later = ((HubMessage.SyncRequested) hub.mailbox().take()).watch();
+    assertTrue(stream.sync(later, 1, List.of(), 0));
+    stream.reportProgressOfQuiet(1);
+    stream.reportProgressOfQuiet(2);
+    stream.drain();
+    assertEquals(2, client.next().getHeader().getRevision(), "created at");
+    assertEquals(List.of(2L), revisionsOfNotices());
+  }
+
+  @Test
+  void noNoticeOfProgressIsOlderThanTheHistoryThatAWatchHasRead() {
+    client.go();
+    assertEquals(CatchUpResult.ADVANCED, stream.offerHistory(watch, 2, 5, 5, List.of(), 0));
+    assertTrue(stream.sync(watch, 3, List.of(), 0));
+    for (long position = 3; position <= 6; position++) {
+      stream.reportProgressOfAll(position);
+    }
+    stream.drain();
+    assertEquals(List.of(5L, 6L), revisionsOfNotices());
+  }
+
+  private List<Long> revisionsOfNotices() {
+    return client.drain().stream().map(notice -> notice.getHeader().getRevision()).toList();
+  }
+
+  @Test
   void noticesOfProgressAreDroppedWithTheEventsBeforeThem() {
     assertTrue(stream.sync(watch, 1, List.of(), 0));
     assertTrue(stream.offerLive(watch, 2, 4, EVENTS, 1000));

@@ -46,6 +46,10 @@ public interface ClusterStore {
    */
   CompletableFuture<MemberListResponse> memberList(MemberListRequest request, Duration timeout);
 
-  /** Hands the leadership to another member. Only the leader accepts this request. */
+  /**
+   * Hands the leadership to another member. Only the leader accepts this request. Writes wait
+   * during the transfer, for at most 3 s; the answer waits until the target leads or the timeout
+   * ends.
+   */
   CompletableFuture<MoveLeaderResponse> moveLeader(MoveLeaderRequest request, Duration timeout);
 }

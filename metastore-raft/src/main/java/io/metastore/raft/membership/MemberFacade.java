@@ -183,16 +183,14 @@ final class MemberFacade implements ClusterStore, AutoCloseable {
     if (known().stream().noneMatch(m -> m.getID() == transferee && !m.getIsLearner())) {
       return failed(ErrorCode.BAD_LEADER_TRANSFEREE);
     }
+    long deadline = System.nanoTime() + timeout.toNanos();
     return reconfigurer
         .transfer(transferee, timeout)
-        .thenApply(
-            moved -> {
-              if (!moved) {
-                throw MetastoreException.of(ErrorCode.TIMEOUT);
-              }
-              // It has no header, as in etcd.
-              return MoveLeaderResponse.getDefaultInstance();
-            });
+        // A slow target may still win its election after the transfer was given up.
+        .thenCompose(
+            moved -> until(() -> moved || consensus.status().leaderId() == transferee, deadline))
+        // It has no header, as in etcd.
+        .thenApply(leads -> MoveLeaderResponse.getDefaultInstance());
   }
 
   /** Returns the members as far as this member has applied the log. */
@@ -339,10 +337,7 @@ final class MemberFacade implements ClusterStore, AutoCloseable {
    */
   private CompletableFuture<Reply> leaveToNextLeader(long deadline) {
     Duration left = Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
-    return reconfigurer
-        .transferToBest(
-            left.compareTo(Reconfigurer.TRANSFER_MAX) < 0 ? left : Reconfigurer.TRANSFER_MAX)
-        .thenCompose(moved -> failed(ErrorCode.NO_LEADER));
+    return reconfigurer.transferToBest(left).thenCompose(moved -> failed(ErrorCode.NO_LEADER));
   }
 
   private static CompletableFuture<Void> until(BooleanSupplier condition, long deadlineNanos) {

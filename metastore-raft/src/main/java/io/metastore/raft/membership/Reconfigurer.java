@@ -38,7 +38,7 @@ final class Reconfigurer {
    * Longest wait for a transfer of leadership. Clients' writes wait as well. A transfer may still
    * succeed later.
    */
-  static final Duration TRANSFER_MAX = Duration.ofSeconds(3);
+  private static final Duration TRANSFER_MAX = Duration.ofSeconds(3);
 
   /** Time for which the announcement of a new member is valid. */
   private static final Duration ANNOUNCEMENT_MAX = Duration.ofSeconds(5);
@@ -181,9 +181,9 @@ final class Reconfigurer {
     }
   }
 
-  /** See {@link ClusterLog#transfer}. */
+  /** See {@link ClusterLog#transfer}. Gives up after {@link #TRANSFER_MAX} at the latest. */
   CompletableFuture<Boolean> transfer(long transferee, Duration timeout) {
-    return log.transfer(transferee, timeout);
+    return log.transfer(transferee, timeout.compareTo(TRANSFER_MAX) < 0 ? timeout : TRANSFER_MAX);
   }
 
   /**

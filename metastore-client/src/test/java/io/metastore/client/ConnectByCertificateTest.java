@@ -37,6 +37,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -309,6 +310,8 @@ final class ConnectByCertificateTest {
     }
     Logger log = (Logger) LoggerFactory.getLogger(PortSecurity.class);
     ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    // The server adds lines while the test reads them.
+    lines.list = new CopyOnWriteArrayList<>();
     lines.start();
     log.addAppender(lines);
     try {
@@ -316,7 +319,7 @@ final class ConnectByCertificateTest {
       Await.until(
           "the reason is in the log",
           () ->
-              List.copyOf(lines.list).stream()
+              lines.list.stream()
                   .anyMatch(line -> line.getKeyValuePairs().toString().contains(refusal)));
     } finally {
       log.detachAppender(lines);

@@ -190,6 +190,8 @@ final class BacklogIT {
     Member leader = leader();
     LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setTTL(600).build();
     long lease = Await.answer("a lease", () -> leader.client().leases().leaseGrant(grant)).getID();
+    // A majority acknowledges it. A member that stalls without it cannot answer linearizable reads.
+    await("all have the lease", () -> MEMBERS.stream().allMatch(m -> m.client().serves()));
     // Nothing can be committed, but the followers still answer heartbeats.
     for (Member member : MEMBERS) {
       if (!member.equals(leader)) {

@@ -27,6 +27,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -184,6 +185,8 @@ final class TlsIT {
   private static void assertLogged(String reason, Refused client) throws Exception {
     Logger log = (Logger) LoggerFactory.getLogger(PortSecurity.class);
     ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    // The server adds lines while the test reads them.
+    lines.list = new CopyOnWriteArrayList<>();
     lines.start();
     log.addAppender(lines);
     try {
@@ -192,7 +195,7 @@ final class TlsIT {
           "the reason is in the log",
           () -> {
             assertRefused(client);
-            return List.copyOf(lines.list).stream()
+            return lines.list.stream()
                 .anyMatch(line -> line.getKeyValuePairs().toString().contains(reason));
           });
     } finally {

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ class MoveLeaderTest {
   @TempDir private Path temp;
 
   @Test
+  @DisplayName("86: writes continue while the call waits for a target that is down")
   void writesContinueWhileTheCallWaitsForATargetThatIsDown() throws Exception {
     try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 3)) {
       String leads = cluster.leader();

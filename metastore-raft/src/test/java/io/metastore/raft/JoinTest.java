@@ -11,11 +11,13 @@ import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.membership.ClusterProbe;
 import io.metastore.raft.membership.MemberIdentity;
 import io.metastore.raft.options.NodeOptions;
+import io.metastore.raft.options.PortCheck;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.transport.Greeting;
 import io.metastore.raft.transport.LocalPeer;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +53,9 @@ class JoinTest {
 
   /** Opens a port in the place of a member that does not answer. */
   private static ServerSocket deaf(TestCluster cluster, String member) throws IOException {
-    return new ServerSocket(cluster.peerUrl(member).getPort(), 1, InetAddress.getLoopbackAddress());
+    int port = cluster.peerUrl(member).getPort();
+    PortCheck.awaitFree(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+    return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
   }
 
   @Test

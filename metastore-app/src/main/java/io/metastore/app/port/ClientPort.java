@@ -139,7 +139,7 @@ public final class ClientPort {
       servers.forEach(Server::shutdownNow);
       stop(acceptor, workers);
       throw e instanceof IOException failure
-          ? new StartException(addresses.setting() + ": " + Reservation.reason(failure), e)
+          ? new StartException(addresses.setting() + ": " + AddressCheck.reason(failure), e)
           : (StartException) e;
     }
   }

@@ -56,7 +56,7 @@ final class HttpSockets {
         throw new StartException(
             addresses.setting()
                 + ": "
-                + Reservation.reason(new IOException(cause.getMessage(), cause)),
+                + AddressCheck.reason(new IOException(cause.getMessage(), cause)),
             cause);
       }
       sockets.add(bound.channel());

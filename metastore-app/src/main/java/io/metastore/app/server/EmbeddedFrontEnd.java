@@ -4,6 +4,7 @@ import io.metastore.app.config.AuthOptions;
 import io.metastore.app.config.ConnectionLimits;
 import io.metastore.app.config.HttpOptions;
 import io.metastore.app.metrics.ProcessGauges;
+import io.metastore.app.port.AddressCheck;
 import io.metastore.app.port.ListenAddress;
 import io.metastore.app.port.PortAddresses;
 import io.metastore.app.port.PortSecurity;
@@ -38,6 +39,7 @@ public final class EmbeddedFrontEnd implements FrontEndProvider {
 
   private static PortAddresses addresses(Port port) throws StartException {
     String setting = "client address " + port.address();
+    AddressCheck.awaitFree(setting + ": ", port.address());
     if (port.tls().isEmpty()) {
       return PortAddresses.plain(setting, port.address());
     }

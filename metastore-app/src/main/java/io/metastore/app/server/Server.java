@@ -7,9 +7,9 @@ import io.metastore.app.metrics.BackupMetrics;
 import io.metastore.app.metrics.CertificateGauge;
 import io.metastore.app.metrics.ProcessGauges;
 import io.metastore.app.metrics.ServerMetrics;
+import io.metastore.app.port.AddressCheck;
 import io.metastore.app.port.PortAddresses;
 import io.metastore.app.port.PortSecurity;
-import io.metastore.app.port.Reservation;
 import io.metastore.app.snapshot.ScheduledSnapshots;
 import io.metastore.app.version.Versions;
 import io.metastore.raft.Node;
@@ -86,21 +86,15 @@ public final class Server implements AutoCloseable {
       ServerConfig config, StorageEngineProvider storage, NodeStarter nodes, Duration drain)
       throws StartException, InterruptedException {
     ServerConfig.MemberSettings member = config.member();
-    ClientFront.Addresses addresses;
-    InetSocketAddress peers;
-    // Released before the node starts. Clients are then refused and use another member; a socket
-    // that listens would make them wait.
-    try (Reservation reservation = new Reservation()) {
-      PortAddresses clients =
-          reservation.take(config.spelled("listen-client-urls"), member.clientUrls());
-      PortAddresses http =
-          reservation.take(
-              config.spelled("listen-client-http-urls"), config.service().http().urls());
-      peers = reservation.take(config.spelled("listen-peer-urls"), member.peerUrls().getFirst());
-      PortAddresses scrapers =
-          reservation.take(config.spelled("listen-metrics-urls"), member.metricsUrls());
-      addresses = new ClientFront.Addresses(clients, http, scrapers);
-    }
+    AddressCheck check = new AddressCheck();
+    PortAddresses clients = check.take(config.spelled("listen-client-urls"), member.clientUrls());
+    PortAddresses http =
+        check.take(config.spelled("listen-client-http-urls"), config.service().http().urls());
+    InetSocketAddress peers =
+        check.take(config.spelled("listen-peer-urls"), member.peerUrls().getFirst());
+    PortAddresses scrapers =
+        check.take(config.spelled("listen-metrics-urls"), member.metricsUrls());
+    ClientFront.Addresses addresses = new ClientFront.Addresses(clients, http, scrapers);
     PrometheusRegistry registry = new PrometheusRegistry();
     CertificateGauge certificates = new CertificateGauge(registry);
     Optional<PortSecurity> security = ServerCertificates.open(config, certificates);

@@ -6,10 +6,10 @@ import io.metastore.api.error.RefusedException;
 import io.metastore.raft.InstalledEngines;
 import io.metastore.raft.Node;
 import io.metastore.raft.embedded.FrontEndProvider.FrontEnd;
+import io.metastore.raft.options.PortCheck;
 import io.metastore.raft.options.StartException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
@@ -56,8 +56,8 @@ record PlannedFrontEnd(FrontEndProvider provider, InetSocketAddress address) {
     for (int i = 0; i < TRIES_MAX; i++) {
       int port = ThreadLocalRandom.current().nextInt(PORT_MIN, PORT_MAX);
       InetSocketAddress address = new InetSocketAddress(wanted.getAddress(), port);
-      try (ServerSocket socket = new ServerSocket()) {
-        socket.bind(address);
+      try {
+        PortCheck.requireFree(address);
         return address;
       } catch (IOException e) {
         reason = String.valueOf(e.getMessage());

@@ -2,7 +2,6 @@ package io.metastore.raft.options;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.util.HashSet;
 import java.util.List;
@@ -103,9 +102,8 @@ public final class NodeOptionsCheck {
 
   private static void checkPeerPort(InetSocketAddress address) throws StartException {
     // Ratis reports a port in use only after it has opened the log, and without an exception.
-    try (ServerSocket socket = new ServerSocket()) {
-      socket.setReuseAddress(true);
-      socket.bind(address);
+    try {
+      PortCheck.awaitFree(address);
     } catch (IOException e) {
       throw new StartException(
           "listen-peer-urls",

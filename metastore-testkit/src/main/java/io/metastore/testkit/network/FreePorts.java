@@ -2,7 +2,9 @@ package io.metastore.testkit.network;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -59,8 +61,11 @@ public final class FreePorts {
       while (portsLeft > 0 || takeBlock()) {
         int port = nextPort++;
         portsLeft--;
-        try (ServerSocket socket = listen(port)) {
-          return socket.getLocalPort();
+        // It does not listen: a process that starts now would keep the port for a moment.
+        try (Socket socket = new Socket()) {
+          socket.setReuseAddress(true);
+          socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+          return port;
         } catch (IOException e) {
           // The port is in use: try the next one.
         }
@@ -78,7 +83,7 @@ public final class FreePorts {
       nextBlock++;
       blocksLeft--;
       try {
-        firstPorts.add(listen(first));
+        firstPorts.add(new ServerSocket(first, 1, InetAddress.getLoopbackAddress()));
         nextPort = first + 1;
         portsLeft = BLOCK_PORTS - 1;
         return true;
@@ -87,9 +92,5 @@ public final class FreePorts {
       }
     }
     return false;
-  }
-
-  private static ServerSocket listen(int port) throws IOException {
-    return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
   }
 }

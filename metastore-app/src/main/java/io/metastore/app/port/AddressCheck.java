@@ -1,11 +1,11 @@
 package io.metastore.app.port;
 
 import io.metastore.app.config.value.Urls;
+import io.metastore.raft.options.PortCheck;
 import io.metastore.raft.options.StartException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.StandardProtocolFamily;
 import java.net.URI;
 import java.net.UnixDomainSocketAddress;
@@ -17,20 +17,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Temporary reservation of all addresses of a server. It finds an address that cannot be used
- * before the server opens or writes any file. Not thread-safe.
+ * Check of all addresses of a server. It finds an address that cannot be used before the server
+ * opens or writes any file. Not thread-safe.
  */
-public final class Reservation implements AutoCloseable {
-  private record Held(String setting, InetSocketAddress address) {}
+public final class AddressCheck {
+  private record Taken(String setting, InetSocketAddress address) {}
 
-  private final List<Held> held = new ArrayList<>();
-  private final List<ServerSocket> sockets = new ArrayList<>();
+  private final List<Taken> taken = new ArrayList<>();
 
-  /** Creates an empty reservation. */
-  public Reservation() {}
+  /** Creates a check that has seen no address. */
+  public AddressCheck() {}
 
   /**
-   * Reserves the addresses of URLs until {@link #close}.
+   * Checks the addresses of URLs, and takes them for a setting.
    *
    * @param setting the setting as the operator wrote it
    * @throws StartException if an address cannot be used; the message names it
@@ -48,7 +47,7 @@ public final class Reservation implements AutoCloseable {
   }
 
   /**
-   * Reserves the host and port of one URL until {@link #close}.
+   * Checks the host and port of one URL, and takes them for a setting.
    *
    * @param setting the setting as the operator wrote it
    * @throws StartException if the address cannot be used
@@ -62,14 +61,14 @@ public final class Reservation implements AutoCloseable {
     if (address.isUnresolved()) {
       throw new StartException(which + "the host has no address");
     }
-    for (Held other : held) {
+    for (Taken other : taken) {
       if (collide(other.address, address)) {
         throw new StartException(
             which + "is also an address of " + other.setting + "; each needs a port of its own");
       }
     }
-    bind(which, address);
-    held.add(new Held(setting, address));
+    awaitFree(which, address);
+    taken.add(new Taken(setting, address));
     return address;
   }
 
@@ -103,12 +102,15 @@ public final class Reservation implements AutoCloseable {
     }
   }
 
-  private void bind(String which, InetSocketAddress address) throws StartException {
+  /**
+   * Waits until an address is free, as {@link PortCheck#awaitFree(InetSocketAddress)} does.
+   *
+   * @param which beginning of the message, which names the setting
+   * @throws StartException if the address cannot be used
+   */
+  public static void awaitFree(String which, InetSocketAddress address) throws StartException {
     try {
-      ServerSocket socket = new ServerSocket();
-      sockets.add(socket);
-      socket.setReuseAddress(true);
-      socket.bind(address);
+      PortCheck.awaitFree(address);
     } catch (IOException e) {
       throw new StartException(which + reason(e), e);
     }
@@ -135,18 +137,5 @@ public final class Reservation implements AutoCloseable {
       return "this user may not open the port; choose one above 1023";
     }
     return message;
-  }
-
-  /** Releases the addresses, so that the server can listen on them. */
-  @Override
-  public void close() {
-    for (ServerSocket socket : sockets) {
-      try {
-        socket.close();
-      } catch (IOException e) {
-        throw new IllegalStateException("cannot close a socket that was never used", e);
-      }
-    }
-    sockets.clear();
   }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLSocket;
@@ -37,9 +38,9 @@ final class Handshake {
         }
         return (X509Certificate) socket.getSession().getPeerCertificates()[0];
       } catch (IOException e) {
-        // The side that gets an alert does not know the reason.
-        IOException other = refusal.join();
-        throw other.toString().contains("alert") ? e : other;
+        // Only the side that refuses knows the reason. The other gets an alert or a broken pipe.
+        IOException ofServer = refusal.join();
+        throw e.getCause() instanceof CertificateException ? e : ofServer;
       }
     }
   }

@@ -11,7 +11,10 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
+// A process that one test starts keeps the ports of all others for a moment.
+@Isolated
 final class PortCheckTest {
   private static final int PROCESSES = 200;
 

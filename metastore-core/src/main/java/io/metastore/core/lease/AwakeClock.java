@@ -1,6 +1,6 @@
 package io.metastore.core.lease;
 
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /**
@@ -8,15 +8,20 @@ import java.util.function.LongSupplier;
  * was paused, its machine was suspended, or it could not confirm its leadership. Clients could not
  * renew their leases in that time, so the leases must not age.
  *
- * <p>{@link #beat} belongs to one thread; all other methods are thread-safe.
+ * <p>When a beat is late, the clock stands still until it comes. So a request that is served after
+ * a pause, but before the next beat, does not see the pause either.
+ *
+ * <p>Thread-safe.
  */
 final class AwakeClock {
   private final LongSupplier nanoTime;
   private final long gapNanosMax;
-  private final long start;
-  private final AtomicLong leftOut = new AtomicLong();
-  // Written by the beating thread only.
+  // Also held while the underlying clock is read. Otherwise a beat that is delayed after its
+  // reading would make this clock jump ahead, and a lease would end early.
+  private final ReentrantLock lock = new ReentrantLock();
+  // Guarded by lock: the time of the last beat by the underlying clock, and by this one.
   private long lastBeat;
+  private long awakeAtLastBeat;
 
   /**
    * Creates a clock that starts near 0.
@@ -27,27 +32,42 @@ final class AwakeClock {
   AwakeClock(LongSupplier nanoTime, long gapNanosMax) {
     this.nanoTime = nanoTime;
     this.gapNanosMax = gapNanosMax;
-    this.start = nanoTime.getAsLong();
-    this.lastBeat = start;
+    this.lastBeat = nanoTime.getAsLong();
   }
 
   /** Records that the member runs. */
   void beat() {
-    long beat = nanoTime.getAsLong();
-    long gap = beat - lastBeat;
-    lastBeat = beat;
-    if (gap > gapNanosMax) {
-      leftOut.addAndGet(gap - gapNanosMax);
+    lock.lock();
+    try {
+      long beat = nanoTime.getAsLong();
+      awakeAtLastBeat = awakeAt(beat);
+      lastBeat = beat;
+    } finally {
+      lock.unlock();
     }
   }
 
   /** Moves the clock forward. */
   void moveForward(long nanos) {
-    leftOut.addAndGet(-nanos);
+    lock.lock();
+    try {
+      awakeAtLastBeat += nanos;
+    } finally {
+      lock.unlock();
+    }
   }
 
-  /** Returns the time in nanoseconds. After a long gap it goes back a little with the next beat. */
+  /** Returns the time in nanoseconds. It never goes back. */
   long now() {
-    return nanoTime.getAsLong() - start - leftOut.get();
+    lock.lock();
+    try {
+      return awakeAt(nanoTime.getAsLong());
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private long awakeAt(long time) {
+    return awakeAtLastBeat + Math.min(time - lastBeat, gapNanosMax);
   }
 }

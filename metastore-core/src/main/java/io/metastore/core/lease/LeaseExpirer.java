@@ -270,6 +270,8 @@ public final class LeaseExpirer implements LeaseListener {
   private boolean confirmLeadership() throws InterruptedException {
     try {
       consensus.readBarrier().await().get();
+      // If the confirmation took long, the clock has stood still. Now clients can renew again.
+      clock.beat();
       return true;
     } catch (ExecutionException e) {
       // The barrier has counted and logged the failure; the next check tries again.
@@ -285,8 +287,6 @@ public final class LeaseExpirer implements LeaseListener {
     if (held || timesReplaced) {
       return; // Clients could not renew, maybe only while this waited for the confirmation.
     }
-    // If the confirmation took long, clients could not renew in that time either.
-    clock.beat();
     leadership.deadlines().takeExpired(clock.now(), max).forEach(id -> revoke(leadership, id));
   }
 

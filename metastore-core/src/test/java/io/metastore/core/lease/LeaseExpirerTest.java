@@ -262,6 +262,33 @@ final class LeaseExpirerTest {
   }
 
   @Test
+  void leaseIsRenewedBetweenAPauseAndTheNextCheck() throws Exception {
+    rig.grant(1, 5);
+    rig.clock.move(Duration.ofMinutes(10));
+    assertEquals(5, rig.keepAlive(1));
+    rig.check();
+    rig.pass(Duration.ofMillis(4500));
+    assertTrue(rig.exists(1));
+    rig.pass(Duration.ofMillis(500));
+    assertFalse(rig.exists(1));
+  }
+
+  @Test
+  void timeLeftIsRightBetweenAPauseAndTheNextCheck() throws Exception {
+    rig.grant(1, 5);
+    rig.clock.move(Duration.ofMinutes(10));
+    assertEquals(4, rig.timeToLive(1).getTTL(), "only the first second of a pause counts");
+  }
+
+  @Test
+  void leaseGrantedBetweenAPauseAndTheNextCheckDoesNotGainThePause() throws Exception {
+    rig.clock.move(Duration.ofSeconds(12));
+    rig.grant(1, 3600);
+    rig.check();
+    assertEquals(3600, rig.timeToLive(1).getTTL());
+  }
+
+  @Test
   @DisplayName("59: a renewal that waits for an expired lease is answered by the next leader")
   void waitingRenewalSurvivesAChangeOfLeader() throws Exception {
     rig.grant(1, 5);

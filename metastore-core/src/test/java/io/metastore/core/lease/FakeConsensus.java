@@ -39,6 +39,7 @@ final class FakeConsensus implements LocalProposals {
   private volatile long leader = SELF;
   private final AtomicLong term = new AtomicLong(1);
   private boolean holding;
+  private Runnable duringBarrier = () -> {};
   private Optional<ErrorCode> barrierFailure = Optional.empty();
   private Optional<ErrorCode> proposalFailure = Optional.empty();
 
@@ -70,6 +71,11 @@ final class FakeConsensus implements LocalProposals {
 
   void failBarrier(boolean fail) {
     barrierFailure = fail ? Optional.of(ErrorCode.NO_LEADER) : Optional.empty();
+  }
+
+  /** Runs an action in every further read barrier, before the barrier is passed. */
+  void duringBarrier(Runnable action) {
+    duringBarrier = action;
   }
 
   void failProposals(boolean fail) {
@@ -137,6 +143,7 @@ final class FakeConsensus implements LocalProposals {
   }
 
   CompletableFuture<Void> readBarrier() {
+    duringBarrier.run();
     return barrierFailure
         .<CompletableFuture<Void>>map(
             code -> CompletableFuture.failedFuture(MetastoreException.of(code)))

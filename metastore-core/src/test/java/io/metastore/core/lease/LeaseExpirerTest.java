@@ -289,6 +289,17 @@ final class LeaseExpirerTest {
   }
 
   @Test
+  void leasesAgeAgainAsSoonAsASlowConfirmationEnds() throws Exception {
+    rig.grant(1, 5);
+    rig.consensus.lead();
+    rig.consensus.duringBarrier(() -> rig.clock.move(Duration.ofSeconds(12)));
+    rig.check();
+    rig.consensus.duringBarrier(() -> {});
+    rig.clock.move(Duration.ofMillis(100));
+    assertEquals(5, rig.timeToLive(1).getTTL(), "its TTL and an election timeout, less 100 ms");
+  }
+
+  @Test
   @DisplayName("59: a renewal that waits for an expired lease is answered by the next leader")
   void waitingRenewalSurvivesAChangeOfLeader() throws Exception {
     rig.grant(1, 5);

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,8 +49,10 @@ enum ClockFault implements FaultRun.Trouble {
         load.awaitProgress(cluster.names(), 4);
         assertTrue(remaining(cluster, member, lease) > TTL_SECONDS / 2);
       }
-      set(clock, "2020-02-02 02:02:02");
-      awaitClock(cluster, member, () -> Instant.parse("2020-02-02T02:02:02Z"));
+      // The certificates must be valid at this time, or the member refuses new peer connections.
+      Instant yesterday = Instant.now().minus(Duration.ofDays(1));
+      set(clock, "%1$tF %1$tT".formatted(yesterday.atZone(ZoneOffset.UTC)));
+      awaitClock(cluster, member, () -> yesterday);
       load.awaitProgress(cluster.names(), 4);
       long brief = grant(cluster, member, 1);
       cluster.await(

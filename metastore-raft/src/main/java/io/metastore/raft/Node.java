@@ -89,6 +89,28 @@ public interface Node extends AutoCloseable {
   boolean awaitReady(Duration timeout) throws InterruptedException;
 
   /**
+   * Waits until clients may be authorised against this member's store: it is older than neither the
+   * member's log at its start nor its join, and no snapshot is about to replace it. A front end
+   * calls this before each request of a client. The default is for a store that is always current.
+   *
+   * @return complete already if the store is current. Fails after the timeout with {@code
+   *     NO_LEADER} or {@code TIMEOUT}, with {@code CORRUPT} if the store differs from that of the
+   *     majority, and with {@code STOPPED}. Cancelling it ends the wait. Dependents must not block
+   */
+  default CompletableFuture<Void> whenCurrent(Duration timeout) {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /**
+   * Returns a future that completes when this member has caught up with a leader, and the list of
+   * members has its name and client URLs. It fails if the node closes before that. The default is
+   * for a node that is ready from its start.
+   */
+  default CompletableFuture<Void> ready() {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /**
    * Returns the outcome of the node. It completes once: normally after {@link #close()}, or with
    * the first failure that made the node stop by itself.
    */

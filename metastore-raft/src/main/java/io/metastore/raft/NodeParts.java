@@ -16,6 +16,8 @@ import io.metastore.core.lease.LeaseRenewer;
 import io.metastore.core.member.MemberTable;
 import io.metastore.core.message.HashKVRequest;
 import io.metastore.core.message.HashKVResponse;
+import io.metastore.core.message.PeerRequest;
+import io.metastore.core.message.PeerResponse;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.quota.Quota;
 import io.metastore.core.task.ThreadPool;
@@ -50,6 +52,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -73,6 +76,9 @@ final class NodeParts {
   private static final int READERS_MAX = 1 << 16;
   private static final int SCAN_THREADS = 2;
 
+  /** Limits the time by which a token can outlive its TTL on a member that lags. */
+  private static final int BARRIERS_PER_TOKEN_TTL = 60;
+
   /** Clients accept messages that are this much longer than the largest request, as in etcd. */
   private static final int RECEIVE_OVERHEAD_BYTES = 512 * 1024;
 
@@ -89,6 +95,9 @@ final class NodeParts {
   final Proposer proposer;
   final ReadBarrier barrier;
   final Consensus consensus;
+  private final ReadBarrier ownBarrier;
+  final Currency currency;
+  final Startup startup;
   final Compactor compactor;
   final WatchHub watches;
   final LeaseExpirer leaseExpirer;
@@ -145,6 +154,10 @@ final class NodeParts {
     proposer = newProposer();
     barrier = new ReadBarrier(log, READERS_MAX, requestTimeout(), options.metrics());
     consensus = new Consensus(proposer, barrier, log::status);
+    ownBarrier = new ReadBarrier(log, 1, requestTimeout(), NodeMetrics.NONE);
+    currency = newCurrency();
+    startup =
+        new Startup(options, directory.path(), currency, views, log, new RatisLogReader(ratis));
     membership =
         new Membership(
             options, directory.identity(), new RatisMembership(ratis), consensus, views, peers);
@@ -153,7 +166,7 @@ final class NodeParts {
     compactor = new Compactor(views::acquire, System::nanoTime);
     watches = newWatchHub();
     leaseExpirer = newLeaseExpirer();
-    TokenTable tokens = new TokenTable(options.tuning().tokenTtl(), System::nanoTime);
+    TokenTable tokens = newTokenTable();
 
     // The API for clients.
     quota = newQuota();
@@ -178,6 +191,16 @@ final class NodeParts {
     hashes = new WholeHashes(this::hash);
     tables = new TableHashes(views, stateMachine.digests(), System::nanoTime);
     archiver = options.maintenance().archive().map(this::newArchiver).orElse(null);
+  }
+
+  private Currency newCurrency() {
+    Duration share = options.tuning().tokenTtl().dividedBy(BARRIERS_PER_TOKEN_TTL);
+    Duration interval = Collections.max(List.of(share, options.tuning().electionTimeout()));
+    return new Currency(ownBarrier, views, () -> log.status().hasLeader(), interval);
+  }
+
+  private TokenTable newTokenTable() {
+    return new TokenTable(options.tuning().tokenTtl(), System::nanoTime, currency::lagNanos);
   }
 
   private Quota newQuota() {
@@ -211,6 +234,23 @@ final class NodeParts {
             () -> log.status().isLeader()),
         InstantSource.system(),
         options.metrics());
+  }
+
+  /** Sends a request for a snapshot or its pieces. A store that needs one is not current. */
+  CompletableFuture<PeerResponse> askForSnapshot(
+      String address, PeerRequest.Builder request, Duration timeout) {
+    if (request.hasSnapshotBegin()) {
+      currency.fellBehind();
+    }
+    return peers.ask(address, request, timeout);
+  }
+
+  /** Closes the read barriers, and ends the waits that depend on them. */
+  void closeBarriers() {
+    startup.close();
+    currency.close();
+    ownBarrier.close();
+    barrier.close();
   }
 
   /** Returns the rule for the part of the log that the store no longer needs. */
@@ -249,7 +289,7 @@ final class NodeParts {
     LOG.atInfo()
         .addKeyValue("name", options.member().name())
         .addKeyValue("entries", missing)
-        .log("replaying the log; until then, serializable reads may see an older state");
+        .log("replaying the log; until then, clients wait");
     var unused =
         log.applied(last)
             .thenRun(

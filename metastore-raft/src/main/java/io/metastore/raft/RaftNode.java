@@ -75,7 +75,7 @@ final class RaftNode implements Node, TestHooks {
   private void startParts() throws IOException, StartException {
     SnapshotInstaller installer =
         new SnapshotInstaller(
-            parts.peers::ask,
+            parts::askForSnapshot,
             directory.folders(),
             options.engine().provider(),
             options.engine().settings(),
@@ -103,7 +103,7 @@ final class RaftNode implements Node, TestHooks {
     }
     closing.add("commit stream", parts.applyLoop::close);
     closing.add("rebuild of the store", replacement::close);
-    closing.add("read barrier", parts.barrier::close);
+    closing.add("read barrier", parts::closeBarriers);
     closing.add("proposer", parts.proposer::close);
     closing.add("members", parts.membership::close);
     closing.add("watch streams", parts.watches::close);
@@ -154,6 +154,8 @@ final class RaftNode implements Node, TestHooks {
     parts.proposer.start(scope);
     scope.fork("log-mark", directory.logMark()::writeLoop);
     parts.log.start(scope);
+    scope.fork("currency", parts.currency::run);
+    scope.fork("startup", parts.startup::run);
     parts.membership.start(scope);
     parts.storeSnapshots.start(scope);
     new PeerHealthLog(
@@ -343,7 +345,9 @@ final class RaftNode implements Node, TestHooks {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (!end.isClosing() && System.nanoTime() < deadline) {
       try {
-        parts.barrier.await().get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
+        long began = System.nanoTime();
+        parts.barrier.await().get(Math.max(0, deadline - began), TimeUnit.NANOSECONDS);
+        parts.currency.passed(began);
         return true;
       } catch (ExecutionException e) {
         if (!(e.getCause() instanceof MetastoreException)) {
@@ -354,6 +358,16 @@ final class RaftNode implements Node, TestHooks {
       }
     }
     return false;
+  }
+
+  @Override
+  public CompletableFuture<Void> whenCurrent(Duration timeout) {
+    return parts.currency.await(timeout);
+  }
+
+  @Override
+  public CompletableFuture<Void> ready() {
+    return parts.startup.ready();
   }
 
   @Override

@@ -16,12 +16,14 @@ import java.util.function.LongSupplier;
  *
  * <p>Thread-safe. The apply thread adds and removes tokens before the command's effects are
  * published. The table is not part of the replicated state: members forget a token at different
- * times, and all tokens at a restart.
+ * times, and all tokens at a restart. A member that applies a token's entry late, as in a replay of
+ * its log, counts the delay as time in which the token was not used.
  */
 public final class TokenTable {
   private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final LongSupplier nanoTime;
+  private final LongSupplier lagNanos;
   private final Map<ByteString, Token> tokens = new ConcurrentHashMap<>();
   private final AtomicLong nextSweep;
   private final long ttlNanos;
@@ -29,12 +31,24 @@ public final class TokenTable {
   private record Token(String user, AtomicLong usedAt) {}
 
   /**
-   * Creates an empty table.
+   * Creates an empty table for a member that applies each entry as soon as it is committed.
    *
    * @param ttl time for which a token remains valid after its last use
    * @param nanoTime a monotonic clock
    */
   public TokenTable(Duration ttl, LongSupplier nanoTime) {
+    this(ttl, nanoTime, () -> 0);
+  }
+
+  /**
+   * Creates an empty table.
+   *
+   * @param ttl time for which a token remains valid after its last use
+   * @param nanoTime a monotonic clock
+   * @param lagNanos returns how long ago an entry that is applied now may have been committed
+   */
+  public TokenTable(Duration ttl, LongSupplier nanoTime, LongSupplier lagNanos) {
+    this.lagNanos = lagNanos;
     this.ttlNanos = ttl.toNanos();
     this.nanoTime = nanoTime;
     nextSweep = new AtomicLong(nanoTime.getAsLong() + SWEEP_NANOS);
@@ -58,7 +72,11 @@ public final class TokenTable {
     if (now - due >= 0 && nextSweep.compareAndSet(due, now + SWEEP_NANOS)) {
       tokens.values().removeIf(token -> isOver(token, now));
     }
-    tokens.put(TokenDigest.of(issued.token()), new Token(issued.user(), new AtomicLong(now)));
+    long lag = lagNanos.getAsLong();
+    if (lag <= ttlNanos) {
+      tokens.put(
+          TokenDigest.of(issued.token()), new Token(issued.user(), new AtomicLong(now - lag)));
+    }
   }
 
   /**

@@ -1,0 +1,243 @@
+package io.metastore.raft;
+
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
+import io.metastore.core.apply.PublishedViews;
+import io.metastore.core.consensus.Consensus;
+import io.metastore.core.task.Timeouts;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Knowledge of how new a member's store is. Clients may be authorised against a store only while it
+ * is <i>current</i>: an older one may lack the entry that switched authentication on.
+ *
+ * <p>A store is current once a read barrier has passed that began after the member's start, and
+ * after it last began to fetch a snapshot. It remains current without a majority, as in etcd. For
+ * the one case that needs no barrier, see {@link Startup}.
+ *
+ * <p>The barrier is repeated at an interval. An entry that is applied now was committed after the
+ * last passed one began, which limits the age of the tokens in it without a comparison of clocks.
+ *
+ * <p>Thread-safe; only {@link #run} blocks.
+ */
+final class Currency implements AutoCloseable {
+  /** Largest number of calls that wait for the store. */
+  static final int WAITING_MAX = 1 << 14;
+
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(20);
+  private static final CompletableFuture<Void> CURRENT = CompletableFuture.completedFuture(null);
+
+  private final Consensus.Barrier barrier;
+  private final PublishedViews views;
+  private final BooleanSupplier leaderKnown;
+  private final long intervalNanos;
+  private final Timeouts timeouts = new Timeouts();
+  private final Semaphore wake = new Semaphore(0);
+  private final ReentrantLock lock = new ReentrantLock();
+  // Guarded by lock, like the next two fields.
+  private final Set<CompletableFuture<Void>> waiting = new LinkedHashSet<>();
+  private long behindAtNanos = System.nanoTime();
+  private boolean closed;
+  // Written under lock, like the next two fields: when the last passed barrier began.
+  private volatile @Nullable Long confirmedAtNanos;
+  private volatile boolean confirmed;
+  private volatile boolean acceptedWithoutLeader;
+
+  /**
+   * Creates the knowledge of a member that starts.
+   *
+   * @param barrier a read barrier that no client shares
+   * @param interval time from one barrier to the next
+   */
+  Currency(
+      Consensus.Barrier barrier,
+      PublishedViews views,
+      BooleanSupplier leaderKnown,
+      Duration interval) {
+    this.barrier = barrier;
+    this.views = views;
+    this.leaderKnown = leaderKnown;
+    this.intervalNanos = interval.toNanos();
+  }
+
+  /** Passes barriers until interrupted. */
+  void run() throws InterruptedException {
+    while (true) {
+      long began = System.nanoTime();
+      boolean passed = pass(began);
+      long rest = passed ? began + intervalNanos - System.nanoTime() : RETRY_INTERVAL.toNanos();
+      if (wake.tryAcquire(rest, TimeUnit.NANOSECONDS)) {
+        wake.drainPermits();
+      }
+    }
+  }
+
+  private boolean pass(long beganNanos) throws InterruptedException {
+    if (views.isDistrusted()) {
+      return false;
+    }
+    try {
+      barrier.await().get();
+    } catch (ExecutionException e) {
+      // There is no leader, or the member has not caught up yet. The caller tries again.
+      return false;
+    }
+    passed(beganNanos);
+    return confirmed;
+  }
+
+  /** Records that a read barrier has passed that began at this time. */
+  void passed(long beganNanos) {
+    lock.lock();
+    try {
+      Long before = confirmedAtNanos;
+      if (before == null || beganNanos - before > 0) {
+        confirmedAtNanos = beganNanos;
+      }
+      if (beganNanos - behindAtNanos >= 0) {
+        confirmed = true;
+      }
+    } finally {
+      lock.unlock();
+    }
+    release();
+  }
+
+  /** Records that the member needs a snapshot, so that its store is no longer current. */
+  void fellBehind() {
+    lock.lock();
+    try {
+      behindAtNanos = System.nanoTime();
+      confirmed = false;
+      acceptedWithoutLeader = false;
+    } finally {
+      lock.unlock();
+    }
+    wake.release();
+  }
+
+  /** Lets the store count as current while no leader is known, or ends that. */
+  void acceptWithoutLeader(boolean accepted) {
+    lock.lock();
+    try {
+      acceptedWithoutLeader = accepted;
+    } finally {
+      lock.unlock();
+    }
+    release();
+  }
+
+  /** Returns true if a read barrier has shown that the store is current. */
+  boolean isConfirmed() {
+    return confirmed;
+  }
+
+  private boolean isCurrent() {
+    return confirmed || (acceptedWithoutLeader && !leaderKnown.getAsBoolean());
+  }
+
+  /**
+   * Returns how long ago an entry that is applied now may have been committed; {@code
+   * Long.MAX_VALUE} if that is unknown. Two intervals do not count, so that the result is 0 on a
+   * member that keeps up.
+   */
+  long lagNanos() {
+    Long since = confirmedAtNanos;
+    return since == null
+        ? Long.MAX_VALUE
+        : Math.max(0, System.nanoTime() - since - 2 * intervalNanos);
+  }
+
+  /** Waits until the store is current; see {@link Node#whenCurrent}. */
+  CompletableFuture<Void> await(Duration timeout) {
+    if (views.isDistrusted()) {
+      return refused(ErrorCode.CORRUPT);
+    }
+    if (isCurrent()) {
+      return CURRENT;
+    }
+    CompletableFuture<Void> caller = new CompletableFuture<>();
+    lock.lock();
+    try {
+      if (closed || waiting.size() >= WAITING_MAX) {
+        return refused(closed ? ErrorCode.STOPPED : ErrorCode.REQUEST_TOO_MANY_REQUESTS);
+      }
+      waiting.add(caller);
+    } finally {
+      lock.unlock();
+    }
+    CompletableFuture<Void> timer = timeouts.limit(new CompletableFuture<>(), timeout);
+    var unusedTimer =
+        timer.whenComplete(
+            (answered, timedOut) -> {
+              if (timedOut != null) {
+                caller.completeExceptionally(late());
+              }
+            });
+    var unused =
+        caller.whenComplete(
+            (current, failure) -> {
+              forget(caller);
+              timer.complete(null);
+            });
+    release(); // the store may have become current meanwhile
+    return caller;
+  }
+
+  private MetastoreException late() {
+    return MetastoreException.of(
+        leaderKnown.getAsBoolean() ? ErrorCode.TIMEOUT : ErrorCode.NO_LEADER);
+  }
+
+  private static CompletableFuture<Void> refused(ErrorCode code) {
+    return CompletableFuture.failedFuture(MetastoreException.of(code));
+  }
+
+  private void forget(CompletableFuture<Void> caller) {
+    lock.lock();
+    try {
+      waiting.remove(caller);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void release() {
+    if (isCurrent()) {
+      callers().forEach(caller -> caller.complete(null));
+    }
+  }
+
+  private List<CompletableFuture<Void>> callers() {
+    lock.lock();
+    try {
+      return new ArrayList<>(waiting);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Fails the calls that wait, and those that would from now on. */
+  @Override
+  public void close() {
+    lock.lock();
+    try {
+      closed = true;
+    } finally {
+      lock.unlock();
+    }
+    callers()
+        .forEach(caller -> caller.completeExceptionally(MetastoreException.of(ErrorCode.STOPPED)));
+  }
+}

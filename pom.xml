@@ -31,6 +31,7 @@
     <module>metastore-client</module>
     <module>metastore-junit</module>
     <module>build/examples-it</module>
+    <module>build/ratis-defects</module>
   </modules>
 
   <!-- Every version of every library and plug-in, here and nowhere else. -->
@@ -154,6 +155,11 @@
       <dependency>
         <groupId>org.apache.ratis</groupId>
         <artifactId>ratis-server</artifactId>
+        <version>${ratis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-metrics-default</artifactId>
         <version>${ratis.version}</version>
       </dependency>
       <dependency>

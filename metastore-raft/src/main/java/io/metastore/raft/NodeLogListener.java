@@ -9,6 +9,7 @@ import io.metastore.raft.membership.Membership;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.ratis.file.LogFiles;
 import io.metastore.raft.snapshot.StoreReplacement;
+import io.metastore.raft.transport.PeerAddress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -130,8 +131,13 @@ final class NodeLogListener implements LogListener {
   }
 
   @Override
-  public CompletableFuture<StoreState> fetchSnapshot(String leader) {
-    return replacement.fetch(leader);
+  public CompletableFuture<StoreState> fetchSnapshot(long leader, String address) {
+    return replacement.fetch(new PeerAddress(leader, address));
+  }
+
+  @Override
+  public boolean isRemoved(long member) {
+    return membership.isRemoved(member);
   }
 
   @Override

@@ -46,6 +46,7 @@ import io.metastore.raft.ratis.RatisRaftLog;
 import io.metastore.raft.ratis.RatisServer;
 import io.metastore.raft.snapshot.StoreSnapshots;
 import io.metastore.raft.transport.LocalPeer;
+import io.metastore.raft.transport.PeerAddress;
 import io.metastore.raft.transport.PeerLink;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -238,7 +239,7 @@ final class NodeParts {
 
   /** Sends a request for a snapshot or its pieces. A store that needs one is not current. */
   CompletableFuture<PeerResponse> askForSnapshot(
-      String address, PeerRequest.Builder request, Duration timeout) {
+      PeerAddress address, PeerRequest.Builder request, Duration timeout) {
     if (request.hasSnapshotBegin()) {
       currency.fellBehind();
     }

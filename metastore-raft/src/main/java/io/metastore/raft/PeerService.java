@@ -108,7 +108,8 @@ final class PeerService {
       case DIGESTS ->
           CompletableFuture.completedFuture(
               DivergenceCheck.answer(store.digests(), hashes, tables, request.getDigests()));
-      case CALL_NOT_SET ->
+      // The transport answers an introduction itself.
+      case INTRODUCTION, CALL_NOT_SET ->
           CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NOT_CAPABLE));
     };
   }

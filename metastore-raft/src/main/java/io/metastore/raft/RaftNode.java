@@ -16,6 +16,7 @@ import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.directory.NodeStorage;
 import io.metastore.raft.membership.ClusterProbe;
 import io.metastore.raft.membership.MemberIdentity;
+import io.metastore.raft.membership.RestoredCluster;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.NodeOptionsCheck;
 import io.metastore.raft.options.RemovedException;
@@ -249,11 +250,15 @@ final class RaftNode implements Node, TestHooks {
     try {
       ClusterProbe probe = new ClusterProbe(unidentified);
       SoleMember.prepare(options, probe);
+      Path path = options.member().dataDirectory();
+      DataDirectory.Identity identity = MemberIdentity.identity(options, probe::ask);
       DataDirectory directory =
           DataDirectory.open(
-              options.member().dataDirectory(),
+              path,
               options.member().log(),
-              MemberIdentity.identity(options, probe::ask));
+              DataDirectory.holdsMember(path)
+                  ? identity
+                  : RestoredCluster.identity(identity, probe));
       closing.add("data directory", directory::close);
       return directory;
     } catch (StartException | InterruptedException | RuntimeException e) {

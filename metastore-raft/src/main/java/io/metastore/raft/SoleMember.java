@@ -15,6 +15,7 @@ import io.metastore.raft.ratis.FoundingLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -78,7 +79,8 @@ final class SoleMember {
     DataDirectory.Identity old = MemberIdentity.identity(options, probe::ask);
     DataDirectory.Identity sole =
         new DataDirectory.Identity(
-            MemberIds.restoredClusterId(List.of(old.memberId()), old.clusterId()),
+            // Random, so that two copies of one directory become two clusters.
+            MemberIds.restoredClusterId(List.of(old.memberId()), new SecureRandom().nextLong()),
             old.memberId(),
             old.name(),
             old.storage(),

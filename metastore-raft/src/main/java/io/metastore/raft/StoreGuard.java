@@ -11,6 +11,7 @@ import io.metastore.raft.divergence.WholeHashes;
 import io.metastore.raft.membership.ClusterLog;
 import io.metastore.raft.options.DivergenceOptions;
 import io.metastore.raft.snapshot.StoreReplacement;
+import io.metastore.raft.transport.PeerAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -160,13 +161,13 @@ final class StoreGuard {
   }
 
   /** Returns the address of the leader, after this member has given up the leadership. */
-  private Optional<String> source() {
+  private Optional<PeerAddress> source() {
     ConsensusStatus status = parts.log.status();
     if (status.isLeader()) {
       // A leader that applies no entries would hold up the whole cluster.
       parts.membership.transferLeadership(HANDOVER_MAX);
       return Optional.empty();
     }
-    return status.hasLeader() ? parts.ratis.address(status.leaderId()) : Optional.empty();
+    return status.hasLeader() ? parts.ratis.target(status.leaderId()) : Optional.empty();
   }
 }

@@ -15,6 +15,7 @@ import io.metastore.core.message.MemberListRequest;
 import io.metastore.core.message.MemberPromoteRequest;
 import io.metastore.core.message.PeerNothing;
 import io.metastore.core.message.PeerRequest;
+import io.metastore.raft.transport.PeerAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -97,7 +98,7 @@ final class CurrencyTest {
           behind
               .parts()
               .askForSnapshot(
-                  cluster.reserve("nobody").getAuthority(),
+                  PeerAddress.anyMemberAt(cluster.reserve("nobody").getAuthority()),
                   PeerRequest.newBuilder().setSnapshotBegin(PeerNothing.getDefaultInstance()),
                   TIMEOUT);
       CompletableFuture<Void> waiting = behind.whenCurrent(TIMEOUT);

@@ -11,6 +11,7 @@ import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.message.DeleteRangeRequest;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberListRequest;
+import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.RangeRequest;
@@ -92,7 +93,7 @@ public final class Nodes {
     return with(options, options.member(), maintenance);
   }
 
-  private static NodeOptions with(
+  static NodeOptions with(
       NodeOptions options, MemberOptions member, MaintenanceOptions maintenance) {
     return new NodeOptions(
         member,
@@ -178,6 +179,17 @@ public final class Nodes {
       assertTrue(System.nanoTime() < deadline, "not all members are published");
       TimeUnit.MILLISECONDS.sleep(5);
     }
+  }
+
+  /** Asks another member a question. Returns true if it has answered. */
+  static boolean answers(RaftNode asker, long member) {
+    PeerRequest.Builder question = PeerRequest.newBuilder().setJoin(asker.consensus().memberId());
+    return asker
+        .parts()
+        .peers
+        .ask(member, question, TIMEOUT)
+        .handle((answer, failure) -> failure == null)
+        .join();
   }
 
   /** Returns the number of voters in a member's log. */

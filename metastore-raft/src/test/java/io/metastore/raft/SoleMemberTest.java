@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.core.message.MemberAddRequest;
+import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.options.StartException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,6 +52,33 @@ class SoleMemberTest {
       assertTrue(again.awaitReady(TIMEOUT));
       assertEquals(2, memberCount(again));
       ClusterTest.assertEqualHashes(cluster);
+    }
+  }
+
+  @Test
+  void membersOfTheOldClusterThatStillRunHaveNoEffect() throws Exception {
+    try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
+      put(cluster.node("n1"), "a", "1");
+      cluster.stop("n1");
+      Node sole = cluster.startForced("n1");
+      assertTrue(sole.awaitReady(TIMEOUT));
+      put(cluster.node("n2"), "old", "1");
+      put(sole, "new", "1");
+      assertEquals(List.of("a", "new"), keys(sole));
+      assertEquals(List.of("a", "old"), keys(cluster.node("n3")));
+    }
+  }
+
+  @Test
+  void twoCopiesOfADirectoryBecomeTwoClusters() throws Exception {
+    try (TestCluster cluster = TestCluster.start(temp.resolve("cluster"), "memory", 1)) {
+      cluster.stop("n1");
+      DataCopies.copy(cluster.data("n1"), temp.resolve("copy"));
+      long first = cluster.startForced("n1").consensus().clusterId();
+      cluster.stop("n1");
+      StoreFolders.delete(cluster.data("n1"));
+      Files.move(temp.resolve("copy"), cluster.data("n1"));
+      assertNotEquals(first, cluster.startForced("n1").consensus().clusterId());
     }
   }
 

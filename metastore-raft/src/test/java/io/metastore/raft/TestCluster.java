@@ -142,6 +142,21 @@ public final class TestCluster implements AutoCloseable {
     return start(options(name, provider, founding()));
   }
 
+  /** Starts a founder with the options that it had when the cluster had only some members. */
+  Node startAsFounderOf(String name, Set<String> founders) throws Exception {
+    return start(
+        options(name, Nodes.provider(engine), ClusterOptions.ofNew(urls(founders), TOKEN)));
+  }
+
+  /** Starts a second process of a member, with another directory and another peer port. */
+  Node startCopy(String name, Path copy) throws Exception {
+    NodeOptions own = options(name, Nodes.provider(engine), founding());
+    InetSocketAddress port =
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
+    MemberOptions member = MemberOptions.of(name, copy, port, List.of(peerUrl(name)), List.of());
+    return Node.start(Nodes.with(own, member, maintenance));
+  }
+
   /** Starts a member as the only one of a new cluster. */
   Node startForced(String name) throws Exception {
     return start(options(name, Nodes.provider(engine), founding().forcingNew()));

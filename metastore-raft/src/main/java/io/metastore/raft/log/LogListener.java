@@ -42,6 +42,9 @@ public interface LogListener {
    */
   void logEnded(boolean rejected);
 
+  /** Returns true if a member was removed, and a configuration without it is committed. */
+  boolean isRemoved(long member);
+
   /** Answers a request of another member. */
   CompletableFuture<byte[]> answer(byte[] request);
 
@@ -49,10 +52,10 @@ public interface LogListener {
    * Fetches a snapshot of the leader's store, because the leader's log no longer has the entries
    * that this member needs next.
    *
-   * @param leader address of the leader's peer port
+   * @param address address of the leader's peer port
    * @return the state in the snapshot
    */
-  CompletableFuture<StoreState> fetchSnapshot(String leader);
+  CompletableFuture<StoreState> fetchSnapshot(long leader, String address);
 
   /** Called when the last requested snapshot is not needed, because there is a new leader. */
   void snapshotDropped();

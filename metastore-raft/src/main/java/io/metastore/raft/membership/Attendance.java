@@ -5,6 +5,7 @@ import io.metastore.core.message.PeerRequest;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.peer.PeerClient;
+import io.metastore.raft.transport.PeerAddress;
 import java.net.URI;
 import java.util.HashMap;
 import java.util.Map;
@@ -59,18 +60,20 @@ final class Attendance {
 
   /** Waits until the configuration has this member, or another member says that it was removed. */
   void arrive() throws InterruptedException {
-    if (log.isMember()) {
+    if (hasArrived()) {
       return;
     }
     Map<String, Inquiry.Question<Boolean>> questions = new HashMap<>();
     options
         .cluster()
         .initialCluster()
-        .forEach((name, urls) -> questions.put(name, isWithout(urls.getFirst())));
+        .forEach(
+            (name, urls) ->
+                questions.put(
+                    name, isWithout(PeerAddress.anyMemberAt(urls.getFirst().getAuthority()))));
     // The member's own log answers as well: the members in the options may be down.
     questions.put(
-        options.member().name(),
-        patience -> log.isMember() ? Optional.of(false) : Optional.empty());
+        options.member().name(), patience -> hasArrived() ? Optional.of(false) : Optional.empty());
     if (new Inquiry<>(
             options.member().name(),
             "the leader to add this member",
@@ -78,6 +81,11 @@ final class Attendance {
         .put(questions)) {
       rejected();
     }
+  }
+
+  /** Returns true if this member stays: the next leader may not have the first half of a change. */
+  private boolean hasArrived() {
+    return log.isMember() && !log.configuration().changing();
   }
 
   /**
@@ -88,7 +96,9 @@ final class Attendance {
     Map<String, Inquiry.Question<Boolean>> questions = new HashMap<>();
     for (Member member : log.configuration().members()) {
       if (!member.getIsLearner() && member.getID() != self) {
-        questions.put(MemberIds.hex(member.getID()), isWithout(URI.create(member.getPeerURLs(0))));
+        String address = URI.create(member.getPeerURLs(0)).getAuthority();
+        questions.put(
+            MemberIds.hex(member.getID()), isWithout(new PeerAddress(member.getID(), address)));
       }
     }
     if (!questions.isEmpty() && !removed.isDone()) {
@@ -112,10 +122,10 @@ final class Attendance {
   }
 
   /** Announces this member to another one, and asks whether its removal is committed. */
-  private Inquiry.Question<Boolean> isWithout(URI peerUrl) {
+  private Inquiry.Question<Boolean> isWithout(PeerAddress member) {
     return patience ->
         peers
-                    .ask(peerUrl.getAuthority(), PeerRequest.newBuilder().setJoin(self), patience)
+                    .ask(member, PeerRequest.newBuilder().setJoin(self), patience)
                     .get(patience.toMillis(), TimeUnit.MILLISECONDS)
                     .getNumber()
                 == 1

@@ -48,7 +48,10 @@ public interface ClusterLog {
   /** Returns true if a change that is under way removes this member. */
   boolean isBeingRemoved();
 
-  /** Returns true if this member leads and has committed an entry of its term. */
+  /**
+   * Returns true if this member leads, and its store has the log up to the configuration. So the
+   * table of members is not older than the configuration.
+   */
   boolean isLeaderReady();
 
   /** Returns the time since this member's last change of role, in milliseconds. */

@@ -4,7 +4,9 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.PeerNothing;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.raft.peer.PeerClient;
+import io.metastore.raft.transport.Greeting;
 import io.metastore.raft.transport.LocalPeer;
+import io.metastore.raft.transport.PeerAddress;
 import io.metastore.raft.transport.RequestKind;
 import io.metastore.raft.transport.SerialConnection;
 import java.io.IOException;
@@ -22,6 +24,14 @@ public final class ClusterProbe {
     this.own = own;
   }
 
+  /** Returns the greeting of the member at an address. Blocks. */
+  Greeting greet(String address, Duration timeout) throws IOException {
+    try (SerialConnection connection =
+        new SerialConnection(PeerAddress.anyMemberAt(address), own, timeout, timeout)) {
+      return connection.peer();
+    }
+  }
+
   /**
    * Asks a member. Blocks.
    *
@@ -36,7 +46,8 @@ public final class ClusterProbe {
             .setTimeoutMillis(timeout.toMillis())
             .build()
             .toByteArray();
-    try (SerialConnection connection = new SerialConnection(address, own, timeout, timeout)) {
+    try (SerialConnection connection =
+        new SerialConnection(PeerAddress.anyMemberAt(address), own, timeout, timeout)) {
       byte[] answer = connection.ask(RequestKind.QUESTION, question);
       return new RunningCluster(
           connection.peer().cluster(), PeerClient.decode(answer).getMembersList());

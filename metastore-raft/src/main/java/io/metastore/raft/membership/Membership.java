@@ -110,6 +110,11 @@ public final class Membership implements AutoCloseable {
    */
   public boolean joins(long member) {
     reconfigurer.joins(member);
+    return isRemoved(member);
+  }
+
+  /** Returns true if a member was removed, and a configuration without it is committed. */
+  public boolean isRemoved(long member) {
     try (PublishedView view = views.acquire()) {
       return MemberTable.isRemoved(view.view(), member) && reconfigurer.isWithout(member);
     }

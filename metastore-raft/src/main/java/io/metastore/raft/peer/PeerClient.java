@@ -7,6 +7,7 @@ import io.metastore.core.lease.LeasePeers;
 import io.metastore.core.message.PeerNothing;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
+import io.metastore.raft.transport.PeerAddress;
 import io.metastore.raft.transport.PeerLink;
 import io.metastore.raft.transport.RequestKind;
 import java.time.Duration;
@@ -48,7 +49,7 @@ public final class PeerClient implements LeasePeers {
       long member, PeerRequest.Builder question, Duration timeout) {
     return addresses
         .apply(member)
-        .map(address -> ask(address, question, timeout))
+        .map(address -> ask(new PeerAddress(member, address), question, timeout))
         .orElseGet(
             () -> CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.LEADER_CHANGED)));
   }
@@ -59,7 +60,7 @@ public final class PeerClient implements LeasePeers {
    * @param timeout after which the answer is no longer needed, at most {@link #TIMEOUT_MAX}
    */
   public CompletableFuture<PeerResponse> ask(
-      String address, PeerRequest.Builder question, Duration timeout) {
+      PeerAddress address, PeerRequest.Builder question, Duration timeout) {
     byte[] encoded = question.setTimeoutMillis(timeout.toMillis()).build().toByteArray();
     return link.ask(address, RequestKind.QUESTION, encoded, timeout)
         .handle(

@@ -1,5 +1,6 @@
 package io.metastore.raft.ratis;
 
+import io.metastore.core.message.ConfirmedEntries;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.log.RaftLog.RetryableException;
 import io.metastore.raft.log.ReadLeases;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -21,9 +21,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -31,6 +30,7 @@ import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.server.raftlog.segmented.LogWorkers;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -62,6 +62,8 @@ final class EntrySender extends LogAppenderBase {
   private final PeerServer peers;
   private final long term;
   private final Heartbeats heartbeats;
+  private final SnapshotNotices notices;
+  private final ConfirmedLog confirmed;
   private final AtomicLong nextCall = new AtomicLong();
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final AtomicReference<@Nullable SerialConnection> connection = new AtomicReference<>();
@@ -72,6 +74,7 @@ final class EntrySender extends LogAppenderBase {
   // Of the sender's thread: up to where the follower knows that the log is committed.
   private long toldCommitted = RaftLog.INVALID_LOG_INDEX;
   private int failures;
+  private CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
 
   EntrySender(
       RaftServer.Division division, LeaderState leader, FollowerInfo follower, PeerServer peers) {
@@ -79,6 +82,8 @@ final class EntrySender extends LogAppenderBase {
     this.peers = peers;
     this.term = division.getInfo().getCurrentTerm();
     this.heartbeats = new Heartbeats(this, peers);
+    this.notices = new SnapshotNotices(this, peers, term);
+    this.confirmed = new ConfirmedLog(follower, peers.settings().member().incarnation(), term);
   }
 
   @Override
@@ -112,14 +117,18 @@ final class EntrySender extends LogAppenderBase {
 
   /** Sends what there is to send. Returns false if there is nothing. */
   private boolean send() throws IOException, InterruptedException {
+    boolean unused = isReplaced();
     long end = followerEnd.getAndSet(RaftLog.INVALID_LOG_INDEX);
     if (end != RaftLog.INVALID_LOG_INDEX) {
       getFollower().setNextIndex(getNextIndexForInconsistency(getFollower().getNextIndex(), end));
     }
     // After that, because the log may not have the follower's next entry any more.
-    TermIndex firstInLog = shouldNotifyToInstallSnapshot();
-    if (firstInLog != null) {
-      announceSnapshot(firstInLog);
+    Optional<TermIndex> firstInLog = notices.due();
+    if (firstInLog.isPresent()) {
+      InstallSnapshotReplyProto reply = notices.send(firstInLog.get(), connection());
+      if (!isReplaced() && !notices.record(reply)) {
+        deposed();
+      }
       pause(SNAPSHOT_INTERVAL);
       return true;
     }
@@ -136,6 +145,20 @@ final class EntrySender extends LogAppenderBase {
       return true;
     }
     return false;
+  }
+
+  /** Starts again if the follower has lost its data. Its last answer must not count then. */
+  private boolean isReplaced() {
+    boolean replaced = confirmed.forgetIfReplaced();
+    if (replaced) {
+      disconnect();
+    }
+    return replaced;
+  }
+
+  /** Returns what the follower has confirmed to this leader. */
+  Optional<ConfirmedEntries> confirmed() {
+    return confirmed.entries();
   }
 
   /**
@@ -166,11 +189,36 @@ final class EntrySender extends LogAppenderBase {
       entries.add(next);
       next = getRaftLog().get(next.getIndex() + 1);
     }
+    long last = lastToSend(entries);
+    entries.removeIf(entry -> entry.getIndex() > last);
     return entries.isEmpty()
         ? Optional.empty()
         : Optional.of(
             getLeaderState()
                 .newAppendEntriesRequestProto(getFollower(), entries, previous, nextCall()));
+  }
+
+  /**
+   * Returns the last entry that the follower may get. While the members change, that is the last
+   * one on the leader's disk. If a member that is being removed had a longer log than the leader
+   * after a crash, it would neither vote nor be a candidate, and of two members none would lead.
+   */
+  private long lastToSend(List<LogEntryProto> entries) {
+    RaftConfiguration now = getServer().getRaftConf();
+    // Ratis appends the entry of a configuration before it uses the configuration.
+    boolean changes =
+        !now.getPreviousPeers().isEmpty()
+            || entries.stream()
+                .anyMatch(entry -> entry.getConfigurationEntry().getOldPeersCount() > 0);
+    if (!changes) {
+      return Long.MAX_VALUE;
+    }
+    long flushed = getRaftLog().getFlushIndex();
+    if (flushed < getRaftLog().getNextIndex() - 1 && written.isDone()) {
+      written = LogWorkers.drained(getServer().getId());
+      var unused = written.thenRun(this::notifyLogAppender);
+    }
+    return flushed;
   }
 
   private void append(AppendEntriesRequestProto request) throws IOException, InterruptedException {
@@ -182,10 +230,12 @@ final class EntrySender extends LogAppenderBase {
     count(encoded, answer);
     AppendEntriesReplyProto reply = AppendEntriesReplyProto.parseFrom(answer);
     getFollower().updateLastRpcResponseTime();
+    if (isReplaced()) {
+      return;
+    }
     switch (reply.getResult()) {
       case SUCCESS -> {
         toldCommitted = Math.max(toldCommitted, request.getLeaderCommit());
-        // Also if it has confirmed them before, and then lost its data.
         getFollower().updateNextIndex(reply.getMatchIndex() + 1);
         leases.awaitHolders(RatisIds.member(getFollowerId()), term, reply.getMatchIndex());
         if (getFollower().updateMatchIndex(reply.getMatchIndex())) {
@@ -208,6 +258,9 @@ final class EntrySender extends LogAppenderBase {
    * would not start another change before.
    */
   void onSilence() {
+    if (confirmed.isReplaced()) {
+      notifyLogAppender();
+    }
     if (getLeaderState().isFollowerBootstrapping(getFollower())) {
       getLeaderState().onFollowerSuccessAppendEntries(getFollower());
     }
@@ -223,53 +276,6 @@ final class EntrySender extends LogAppenderBase {
   /** Counts a request that the follower did not answer. */
   void countFailure() {
     peers.settings().metrics().peerSendFailed(RatisIds.member(getFollowerId()));
-  }
-
-  /** Tells the follower that it needs a snapshot, which it fetches by itself. */
-  private void announceSnapshot(TermIndex firstInLog) throws IOException, InterruptedException {
-    byte[] request;
-    try {
-      // On another thread, because it needs the monitor of Ratis' server; see deposed().
-      request = CompletableFuture.supplyAsync(() -> snapshotNotice(firstInLog).toByteArray()).get();
-    } catch (ExecutionException e) {
-      throw new IOException("no notice of a snapshot", e);
-    }
-    getFollower().updateLastRpcSendTime(false);
-    InstallSnapshotReplyProto reply =
-        InstallSnapshotReplyProto.parseFrom(connection().ask(RequestKind.SNAPSHOT, request));
-    getFollower().updateLastRpcResponseTime();
-    switch (reply.getResult()) {
-      case ALREADY_INSTALLED, SNAPSHOT_INSTALLED -> {
-        long installed = reply.getSnapshotIndex();
-        getFollower().setSnapshotIndex(installed);
-        getFollower().setAttemptedToInstallSnapshot();
-        getLeaderState().onFollowerCommitIndex(getFollower(), installed);
-        getFollower().updateNextIndex(installed + 1);
-      }
-      case SUCCESS, SNAPSHOT_UNAVAILABLE -> getFollower().setAttemptedToInstallSnapshot();
-      case NOT_LEADER -> deposed();
-      case IN_PROGRESS, SNAPSHOT_EXPIRED -> {}
-      case CONF_MISMATCH, UNRECOGNIZED ->
-          throw new IOException("unexpected answer " + reply.getResult() + " to " + this);
-    }
-  }
-
-  /**
-   * Returns a notice with the members' present addresses. The log's configuration has those that
-   * they had when they were added, and the follower would ask for the snapshot there.
-   */
-  private InstallSnapshotRequestProto snapshotNotice(TermIndex firstInLog) {
-    InstallSnapshotRequestProto.Builder notice =
-        newInstallSnapshotNotificationRequest(firstInLog).toBuilder();
-    if (notice.hasLastRaftConfigurationLogEntryProto()) {
-      notice
-          .getLastRaftConfigurationLogEntryProtoBuilder()
-          .getConfigurationEntryBuilder()
-          .getPeersBuilderList()
-          .forEach(
-              peer -> peers.address(RaftPeerId.valueOf(peer.getId())).ifPresent(peer::setAddress));
-    }
-    return notice.build();
   }
 
   private SerialConnection connection() throws IOException {

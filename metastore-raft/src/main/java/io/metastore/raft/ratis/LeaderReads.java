@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -49,6 +50,11 @@ final class LeaderReads {
   void add(EntrySender sender, long term) {
     leases.lead(term);
     senders.put(sender.getFollowerId(), sender);
+  }
+
+  /** Returns the sender to a follower; empty if this member does not lead it. */
+  Optional<EntrySender> sender(RaftPeerId follower) {
+    return Optional.ofNullable(senders.get(follower));
   }
 
   void remove(EntrySender sender) {

@@ -1,138 +1,175 @@
 package io.metastore.raft.ratis;
 
+import io.metastore.core.message.PeerRequest;
+import io.metastore.raft.incarnation.Admission;
+import io.metastore.raft.incarnation.Incarnation;
 import io.metastore.raft.log.ReadIndex;
+import io.metastore.raft.transport.Greeting;
 import io.metastore.raft.transport.RequestKind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.impl.UnfinishedChange;
-import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
-import org.apache.ratis.server.raftlog.segmented.LogWorkers;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
-/** Requests of other members to this one. Thread-safe. */
+/**
+ * Requests of other members to this one. Each passes the {@link PeerGate}, and those that can
+ * change the log are executed under the {@link TermLock}. Thread-safe.
+ */
 final class PeerRequests {
   private static final byte[] DONE = new byte[0];
 
-  private final RaftServer server;
-  private final PeerServer.Settings settings;
-  private final LeaderReads reads;
-  private final AtomicBoolean appending = new AtomicBoolean();
+  /** Term of a request that ends no candidacy. */
+  private static final long NO_TERM = -1;
 
-  PeerRequests(RaftServer server, PeerServer.Settings settings, LeaderReads reads) {
-    this.server = server;
-    this.settings = settings;
-    this.reads = reads;
+  private final PeerServer peers;
+  private final PeerServer.Settings settings;
+  private final Incarnation incarnation;
+  private final Admission admission;
+  private final TermLock lock;
+  private final Votes votes;
+  private final PeerGate gate;
+  private final FollowerAppends appends = new FollowerAppends();
+
+  PeerRequests(PeerServer peers, Admission admission, TermLock lock, Votes votes) {
+    this.peers = peers;
+    this.settings = peers.settings();
+    this.incarnation = settings.member().incarnation();
+    this.admission = admission;
+    this.lock = lock;
+    this.votes = votes;
+    this.gate =
+        new PeerGate(
+            settings.own().greeting(), incarnation, admission, settings.member().removals());
   }
 
   /** Handles a request; see {@link io.metastore.raft.transport.RequestHandler}. */
-  CompletableFuture<byte[]> handle(RequestKind kind, byte[] body) throws IOException {
+  CompletableFuture<byte[]> handle(Greeting from, RequestKind kind, byte[] body)
+      throws IOException {
+    if (kind != RequestKind.QUESTION) {
+      gate.check(from, kind);
+    }
     return switch (kind) {
-      case APPEND, HEARTBEAT, COMMIT -> {
-        AppendEntriesRequestProto request = AppendEntriesRequestProto.parseFrom(input(body));
-        long leader =
-            RatisIds.member(RaftPeerId.valueOf(request.getServerRequest().getRequestorId()));
-        settings.metrics().peerReceived(leader, body.length);
-        CompletableFuture<AppendEntriesReplyProto> reply = take(leader, request, body.length);
-        yield kind == RequestKind.COMMIT
-            ? reply.thenApply(unsent -> DONE)
-            : reply.thenApply(sent -> counted(leader, sent.toByteArray()));
+      case APPEND, HEARTBEAT -> append(from, body).thenApply(r -> counted(from, r.toByteArray()));
+      case COMMIT -> append(from, body).thenApply(unsent -> DONE);
+      case VOTE -> {
+        RequestVoteRequestProto request = RequestVoteRequestProto.parseFrom(body);
+        gate.check(from, request.getServerRequest());
+        yield done(votes.answer(peers.division(), from.member(), request));
       }
-      case VOTE ->
-          done(
-              UnfinishedChange.vote(division(), RequestVoteRequestProto.parseFrom(body))
-                  .toByteArray());
-      case ELECTION -> {
-        if (!settings.receivers().electable().getAsBoolean()) {
-          throw new ServerNotReadyException(
-              "a disk of this member stalls, or its store is being replaced");
-        }
-        yield done(
-            server
-                .startLeaderElection(StartLeaderElectionRequestProto.parseFrom(body))
-                .toByteArray());
+      case ELECTION -> done(takeOver(from, StartLeaderElectionRequestProto.parseFrom(body)));
+      case SNAPSHOT -> done(install(from, InstallSnapshotRequestProto.parseFrom(body)));
+      case READ_INDEX -> {
+        Confirmation asker = Confirmation.parse(body);
+        gate.requireSender(from, asker.member());
+        yield peers.reads().next(peers.division(), asker).thenApply(ReadIndex::encoded);
       }
-      case SNAPSHOT ->
-          done(server.installSnapshot(InstallSnapshotRequestProto.parseFrom(body)).toByteArray());
-      case READ_INDEX ->
-          reads.next(division(), Confirmation.parse(body)).thenApply(ReadIndex::encoded);
-      case TERM -> done(number(division().getInfo().getCurrentTerm()));
+      case TERM -> done(number(peers.division().getInfo().getCurrentTerm()));
       case PROPOSAL -> settings.receivers().proposals().apply(body).thenApply(appended -> DONE);
-      case QUESTION -> settings.receivers().questions().apply(body);
+      case QUESTION -> {
+        PeerRequest question = PeerRequest.parseFrom(body);
+        gate.check(from, question);
+        yield question.hasIntroduction()
+            ? done(admission.introductions().answer(from.member(), question.getIntroduction()))
+            : settings.receivers().questions().apply(body);
+      }
     };
   }
 
+  /** Returns true if nothing but a request keeps this member from being a candidate. */
+  boolean isEligible(RaftServer.Division division) {
+    return incarnation.isAdmitted()
+        && appends.isIdle()
+        && !incarnation.isBelowFloor(RatisStanding.last(division));
+  }
+
+  /** Makes this member a candidate, because its leader transfers the leadership. */
+  private byte[] takeOver(Greeting from, StartLeaderElectionRequestProto request)
+      throws IOException {
+    gate.check(from, request.getServerRequest());
+    if (!settings.receivers().electable().getAsBoolean()) {
+      throw new ServerNotReadyException(
+          "a disk of this member stalls, or its store is being replaced");
+    }
+    RaftServer.Division division = peers.division();
+    return lock.alone(
+        division,
+        NO_TERM,
+        () -> {
+          if (!isEligible(division)) {
+            throw new ServerNotReadyException("this member does not have its log on the disk yet");
+          }
+          return division.getRaftServer().startLeaderElection(request).toByteArray();
+        });
+  }
+
+  private byte[] install(Greeting from, InstallSnapshotRequestProto notice) throws IOException {
+    gate.check(from, notice.getServerRequest());
+    RaftServer.Division division = peers.division();
+    return lock.alone(
+        division,
+        notice.getLeaderTerm(),
+        () -> division.getRaftServer().installSnapshot(notice).toByteArray());
+  }
+
   /** Appends entries, waits until there is room for more, and counts a failure. */
-  private CompletableFuture<AppendEntriesReplyProto> take(
-      long leader, AppendEntriesRequestProto request, int size) {
+  private CompletableFuture<AppendEntriesReplyProto> append(Greeting from, byte[] body)
+      throws IOException {
+    AppendEntriesRequestProto request = AppendEntriesRequestProto.parseFrom(input(body));
+    gate.check(from, request.getServerRequest());
+    settings.metrics().peerReceived(from.member(), body.length);
+    long term = request.getLeaderTerm();
     if (request.getEntriesCount() > 0) {
-      settings.leases().see(request.getLeaderTerm(), request.getEntriesList().getLast().getIndex());
+      settings.leases().see(term, request.getEntriesList().getLast().getIndex());
     }
     CompletableFuture<AppendEntriesReplyProto> reply;
     try {
-      RaftServer.Division division = division();
+      RaftServer.Division division = peers.division();
       reply =
-          request.getEntriesCount() > 0
-              ? appendAlone(division, request)
-              : append(division, request);
-      if (request.getEntriesCount() > 0) {
-        reply =
-            reply.thenCompose(
-                done ->
-                    done.getResult() == AppendResult.SUCCESS
-                        ? settings
-                            .receivers()
-                            .unapplied()
-                            .add(
-                                request.getEntries(0).getIndex(),
-                                request.getEntriesCount(),
-                                size,
-                                division.getInfo().getLastAppliedIndex(),
-                                division.getRaftLog().getLastCommittedIndex())
-                            .thenApply(room -> done)
-                        : CompletableFuture.completedFuture(done));
-      }
+          lock.ofLeader(division, term, () -> appends.append(division, request))
+              .thenCompose(done -> awaitRoom(division, request, body.length, done))
+              .thenApply(done -> FollowerAppends.inTerm(division, term, done));
     } catch (IOException e) {
       reply = CompletableFuture.failedFuture(e);
     }
     return reply.whenComplete(
         (done, failure) -> {
           if (failure != null) {
-            settings.metrics().peerReceiveFailed(leader);
+            settings.metrics().peerReceiveFailed(from.member());
           }
         });
   }
 
-  /**
-   * Appends entries, unless another thread does. A leader that gives up a slow connection sends
-   * them again on a new one. Ratis would fail the second request but count it as running for ever,
-   * and this member would not become a candidate.
-   */
-  private CompletableFuture<AppendEntriesReplyProto> appendAlone(
-      RaftServer.Division division, AppendEntriesRequestProto request) throws IOException {
-    if (!appending.compareAndSet(false, true)) {
-      throw new ServerNotReadyException("earlier entries are still being appended");
+  private CompletableFuture<AppendEntriesReplyProto> awaitRoom(
+      RaftServer.Division division,
+      AppendEntriesRequestProto request,
+      int size,
+      AppendEntriesReplyProto reply) {
+    if (request.getEntriesCount() == 0 || reply.getResult() != AppendResult.SUCCESS) {
+      return CompletableFuture.completedFuture(reply);
     }
-    try {
-      return append(division, request);
-    } finally {
-      appending.set(false);
-    }
+    return settings
+        .receivers()
+        .unapplied()
+        .add(
+            request.getEntries(0).getIndex(),
+            request.getEntriesCount(),
+            size,
+            division.getInfo().getLastAppliedIndex(),
+            division.getRaftLog().getLastCommittedIndex())
+        .thenApply(room -> reply);
   }
 
-  private byte[] counted(long member, byte[] answer) {
-    settings.metrics().peerSent(member, answer.length);
+  private byte[] counted(Greeting to, byte[] answer) {
+    settings.metrics().peerSent(to.member(), answer.length);
     return answer;
   }
 
@@ -149,33 +186,5 @@ final class PeerRequests {
     CodedInputStream input = UnsafeByteOperations.unsafeWrap(body).newCodedInput();
     input.enableAliasing(true);
     return input;
-  }
-
-  /** Returns the one division of the server; it exists before the server listens. */
-  private RaftServer.Division division() throws IOException {
-    return server.getDivision(server.getGroupIds().iterator().next());
-  }
-
-  /**
-   * Appends entries, and confirms them only once they are on this member's disk.
-   *
-   * <p>Ratis 3.3.0 confirms an entry that it is sent a second time at once, also while the first
-   * copy still waits to be written, or after it could not be. The leader then counts a copy that a
-   * crash loses. And as it never sends again what was confirmed, a member that comes back without
-   * the entry gets no further ones from this leader.
-   */
-  static CompletableFuture<AppendEntriesReplyProto> append(
-      RaftServer.Division division, AppendEntriesRequestProto request) throws IOException {
-    if (division.getInfo().getLifeCycleState().isClosingOrClosed()) {
-      // Ratis would refuse it as well, and log an error with the whole request.
-      throw new ServerNotReadyException("this member stops");
-    }
-    return ((RaftServerAsynchronousProtocol) division)
-        .appendEntriesAsync(request)
-        .thenCompose(
-            reply ->
-                reply.getMatchIndex() <= division.getRaftLog().getFlushIndex()
-                    ? CompletableFuture.completedFuture(reply)
-                    : LogWorkers.drained(division.getId()).thenApply(written -> reply));
   }
 }

@@ -2,8 +2,11 @@ package io.metastore.raft.ratis;
 
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.task.TaskScope;
+import io.metastore.raft.incarnation.Admission;
 import io.metastore.raft.log.ReadLeases;
+import io.metastore.raft.transport.Handshake;
 import io.metastore.raft.transport.LocalPeer;
+import io.metastore.raft.transport.PeerAddress;
 import io.metastore.raft.transport.PeerLink;
 import io.metastore.raft.transport.PeerListener;
 import io.metastore.raft.transport.RequestKind;
@@ -15,18 +18,24 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -35,10 +44,12 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.server.impl.Candidacy;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
-import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,20 +62,27 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe.
  */
-final class PeerServer implements RaftServerRpc {
+final class PeerServer implements RaftServerRpc, Candidacy.Permit {
   private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
+
+  /** Interval at which connections to the other members are opened again. */
+  private static final Duration CONNECT_INTERVAL = Duration.ofMillis(250);
+
+  /** Interval at which a request for a vote checks that this member is still a candidate. */
+  private static final Duration CANDIDACY_INTERVAL = Duration.ofMillis(10);
 
   /**
    * Settings of a transport.
    *
    * @param listen address of the peer port; empty for none
-   * @param own this member's end of connections
+   * @param own this member's end of connections, without a handshake
    * @param heartbeatInterval between heartbeats to a follower
    * @param silenceMax after which a member that does not answer counts as lost
    */
   record Settings(
       Optional<InetSocketAddress> listen,
       LocalPeer own,
+      LocalMember member,
       Receivers receivers,
       ReadLeases leases,
       NodeMetrics metrics,
@@ -89,9 +107,15 @@ final class PeerServer implements RaftServerRpc {
   private final RaftServer server;
   private final Settings settings;
   private final LeaderReads reads;
+  private final TermLock lock;
+  private final RatisStanding standing;
+  private final Admission admission;
+  private final LocalPeer introduced;
+  private final Votes votes;
   private final PeerRequests requests;
   private final PeerLink link;
   private final TaskScope heartbeats;
+  private final TaskScope tasks;
   private final Map<RaftPeerId, String> addresses = new ConcurrentHashMap<>();
   // Null before the start, and without a peer port.
   private volatile @Nullable PeerListener listener;
@@ -101,10 +125,38 @@ final class PeerServer implements RaftServerRpc {
     this.server = server;
     this.settings = settings;
     this.reads = new LeaderReads(this::latestTerm, settings.leases());
-    this.requests = new PeerRequests(server, settings, reads);
+    LocalMember member = settings.member();
+    this.lock = new TermLock(settings.silenceMax());
+    this.standing = new RatisStanding(this, lock);
+    this.admission =
+        new Admission(
+            member.identity(),
+            member.incarnation(),
+            standing,
+            member.removals(),
+            new Admission.Network(settings.own(), member.seeds(), settings.silenceMax()));
+    this.introduced = settings.own().handshake(admission.introductions());
+    this.votes =
+        new Votes(member.identity().memberId(), member.incarnation(), member.removals(), lock);
+    this.requests = new PeerRequests(this, admission, lock, votes);
     String name = RatisIds.peer(settings.own().greeting().member()).toString();
-    this.link = new PeerLink(name + "/raft", settings.own(), settings.silenceMax());
+    this.link = new PeerLink(name + "/raft", introduced, settings.silenceMax());
     this.heartbeats = TaskScope.open(name + "/heartbeats");
+    this.tasks = TaskScope.open(name + "/peers", member.failed());
+  }
+
+  /** Returns the one division of the server; it exists before the server listens. */
+  RaftServer.Division division() throws IOException {
+    return server.getDivision(server.getGroupIds().iterator().next());
+  }
+
+  /** Returns the first exchange on the connections that this member opens. */
+  Handshake handshake() {
+    return admission.introductions();
+  }
+
+  PeerRequests requests() {
+    return requests;
   }
 
   Settings settings() {
@@ -141,8 +193,7 @@ final class PeerServer implements RaftServerRpc {
 
   /** Creates a connection to a member, for entries or heartbeats. */
   SerialConnection connection(RaftPeerId id, Duration answerTimeout) throws IOException {
-    return new SerialConnection(
-        reachable(id), settings.own(), settings.silenceMax(), answerTimeout);
+    return new SerialConnection(reachable(id), introduced, settings.silenceMax(), answerTimeout);
   }
 
   /** Closes a connection, if there is one. */
@@ -166,8 +217,10 @@ final class PeerServer implements RaftServerRpc {
     }
   }
 
-  private String reachable(RaftPeerId id) throws IOException {
-    return address(id).orElseThrow(() -> new IOException("member " + id + " has no address"));
+  private PeerAddress reachable(RaftPeerId id) throws IOException {
+    return address(id)
+        .map(address -> new PeerAddress(RatisIds.member(id), address))
+        .orElseThrow(() -> new IOException("member " + id + " has no address"));
   }
 
   @Override
@@ -183,10 +236,54 @@ final class PeerServer implements RaftServerRpc {
 
   @Override
   public void start() throws IOException {
+    LocalMember member = settings.member();
+    RaftConfiguration configuration = division().getRaftConf();
+    if (!others(configuration).isEmpty()) {
+      RaftPeerId self = server.getId();
+      for (String address :
+          new TreeSet<>(List.of(member.address(), address(self).orElse(member.address())))) {
+        SecondProcess.requireNoneAt(address, settings.own());
+      }
+    }
+    member.incarnation().begin(standing.standing().getBlank());
     if (settings.listen().isPresent()) {
       listener =
           PeerListener.open(
               server.getId() + "/peers", settings.listen().get(), settings.own(), requests::handle);
+      tasks.forkEvery("connections", CONNECT_INTERVAL, this::connect);
+    }
+    // A platform thread, because it waits for the monitor of Ratis' server.
+    tasks.forkPlatform("admission", admission::run);
+  }
+
+  private List<RaftPeerId> others(RaftConfiguration configuration) {
+    return Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
+        .flatMap(role -> configuration.getAllPeers(role).stream())
+        .map(RaftPeer::getId)
+        .filter(id -> !id.equals(server.getId()))
+        .toList();
+  }
+
+  /**
+   * Keeps a connection to each other member. So followers know each other's runs, and an election
+   * does not wait for connections.
+   */
+  private void connect() {
+    try {
+      for (RaftPeerId other : others(division().getRaftConf())) {
+        link.connect(reachable(other));
+      }
+    } catch (IOException e) {
+      LOG.debug("no connections to the other members", e);
+    }
+  }
+
+  @Override
+  public boolean mayCampaign() {
+    try {
+      return lock.isFree() && requests.isEligible(division());
+    } catch (IOException stopping) {
+      return false;
     }
   }
 
@@ -205,18 +302,17 @@ final class PeerServer implements RaftServerRpc {
 
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-    return ask(
-        RequestKind.VOTE, request.getServerRequest(), request, RequestVoteReplyProto.parser());
+    DivisionInfo info = division().getInfo();
+    // A request of a later term waits until the election has ended; see TermLock.
+    return votes.count(
+        request, ask(RequestKind.VOTE, request.getServerRequest(), request, info::isCandidate));
   }
 
   @Override
   public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
       throws IOException {
-    return ask(
-        RequestKind.ELECTION,
-        request.getServerRequest(),
-        request,
-        StartLeaderElectionReplyProto.parser());
+    return StartLeaderElectionReplyProto.parseFrom(
+        ask(RequestKind.ELECTION, request.getServerRequest(), request, () -> true));
   }
 
   @Override
@@ -233,19 +329,32 @@ final class PeerServer implements RaftServerRpc {
     return RaftPeerId.valueOf(request.getReplyId());
   }
 
-  private <R extends MessageLite> R ask(
-      RequestKind kind, RaftRpcRequestProto header, MessageLite request, Parser<R> replies)
+  /** Sends a request, and waits for its answer as long as that is wanted. */
+  private byte[] ask(
+      RequestKind kind, RaftRpcRequestProto header, MessageLite request, BooleanSupplier wanted)
       throws IOException {
+    CompletableFuture<byte[]> answer =
+        link.ask(reachable(target(header)), kind, request.toByteArray(), settings.silenceMax());
     try {
-      return replies.parseFrom(
-          link.ask(reachable(target(header)), kind, request.toByteArray(), settings.silenceMax())
-              .get());
+      while (wanted.getAsBoolean()) {
+        try {
+          return answer.get(CANDIDACY_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+          LOG.trace("no answer to {} yet", kind);
+        }
+      }
+      throw new IOException("the answer to " + kind + " is no longer needed");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException(kind + " interrupted");
     } catch (ExecutionException e) {
       throw new IOException(String.valueOf(e.getCause()), e.getCause());
     }
+  }
+
+  /** Ends the admission and opens no further connections, because the log is closed next. */
+  void endTasks() {
+    tasks.close();
   }
 
   @Override
@@ -256,6 +365,7 @@ final class PeerServer implements RaftServerRpc {
         port.close();
       }
     } finally {
+      endTasks();
       link.close();
       heartbeats.close();
     }

@@ -27,6 +27,7 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.impl.CaughtUpFollowers;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,9 +37,13 @@ public final class RatisMembership implements ClusterLog {
 
   private static final Duration CHANGE_MAX = Duration.ofSeconds(60);
 
+  /** Wait for the store to have the log up to a configuration. */
+  private record Applied(long index, CompletableFuture<Void> done) {}
+
   private final RatisServer ratis;
   private final ClientId clientId;
   private final AtomicLong calls = new AtomicLong();
+  private volatile @Nullable Applied applied;
 
   /** Creates the membership of a member. It works when the server runs. */
   public RatisMembership(RatisServer ratis) {
@@ -94,7 +99,16 @@ public final class RatisMembership implements ClusterLog {
 
   @Override
   public boolean isLeaderReady() {
-    return ratis.division().getInfo().isLeaderReady();
+    if (!ratis.division().getInfo().isLeaderReady()) {
+      return false;
+    }
+    long index = ratis.configuration().getLogEntryIndex();
+    Applied known = applied;
+    if (known == null || known.index() != index) {
+      known = new Applied(index, ratis.applied().await(index));
+      applied = known;
+    }
+    return known.done().isDone();
   }
 
   @Override

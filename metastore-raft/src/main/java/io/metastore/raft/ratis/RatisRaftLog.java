@@ -9,6 +9,7 @@ import io.metastore.raft.log.RaftLog;
 import io.metastore.raft.log.RaftLog.RetryableException;
 import io.metastore.raft.log.ReadIndex;
 import io.metastore.raft.log.ReadLeases;
+import io.metastore.raft.transport.PeerAddress;
 import io.metastore.raft.transport.PeerLink;
 import io.metastore.raft.transport.RequestKind;
 import java.time.Duration;
@@ -176,7 +177,7 @@ public final class RatisRaftLog implements RaftLog, AutoCloseable {
   /** Sends a request to the leader. Every failure is a {@link RetryableException}. */
   private CompletableFuture<byte[]> askLeader(
       PeerLink link, RaftPeerId leader, RequestKind kind, byte[] body) {
-    Optional<String> address = ratis.address(RatisIds.member(leader));
+    Optional<PeerAddress> address = ratis.target(RatisIds.member(leader));
     if (address.isEmpty()) {
       return CompletableFuture.failedFuture(
           new RetryableException("the leader has no address", null));
@@ -222,9 +223,9 @@ public final class RatisRaftLog implements RaftLog, AutoCloseable {
 
   private void abandonDeposed() {
     RaftPeerId leader = info().getLeaderId();
-    Optional<String> address =
-        Optional.ofNullable(leader).flatMap(id -> ratis.address(RatisIds.member(id)));
-    Predicate<String> deposed = target -> !address.equals(Optional.of(target));
+    Optional<PeerAddress> address =
+        Optional.ofNullable(leader).flatMap(id -> ratis.target(RatisIds.member(id)));
+    Predicate<PeerAddress> deposed = target -> !address.equals(Optional.of(target));
     leaderLink.abandon(deposed);
     readLink.abandon(deposed);
   }
@@ -335,7 +336,7 @@ public final class RatisRaftLog implements RaftLog, AutoCloseable {
     return leader != null
         && connections.since(RatisIds.member(leader), nanos)
         && ratis
-            .address(RatisIds.member(leader))
+            .target(RatisIds.member(leader))
             .filter(address -> !leaderLink.isFailedSince(address, nanos))
             .isPresent();
   }

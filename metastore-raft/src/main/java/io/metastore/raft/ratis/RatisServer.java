@@ -2,16 +2,25 @@ package io.metastore.raft.ratis;
 
 import io.metastore.core.consensus.Backlog;
 import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.directory.LogMark;
 import io.metastore.raft.disk.WatchedDisk;
+import io.metastore.raft.incarnation.Incarnation;
+import io.metastore.raft.incarnation.Removals;
 import io.metastore.raft.log.Followers;
+import io.metastore.raft.log.LogListener;
 import io.metastore.raft.log.ReadLeases;
 import io.metastore.raft.options.NodeOptions;
+import io.metastore.raft.options.StartException;
+import io.metastore.raft.ratis.file.LogFiles;
+import io.metastore.raft.transport.Handshake;
 import io.metastore.raft.transport.LocalPeer;
+import io.metastore.raft.transport.PeerAddress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,6 +68,8 @@ public final class RatisServer implements AutoCloseable {
   private final WatchedDisk logDisk;
   private final BooleanSupplier electable;
   private final ReadLeases leases;
+  private final boolean alone;
+  private final boolean hasCommitted;
   // Null until the start.
   private volatile @Nullable Running running;
 
@@ -88,6 +99,8 @@ public final class RatisServer implements AutoCloseable {
     this.localPeer = localPeer;
     this.logDisk = logDisk;
     this.electable = electable;
+    this.alone = alone;
+    this.hasCommitted = directory.logMark().index() != LogMark.NONE;
     this.leases =
         new ReadLeases(
             options.member().log().readLeases(), System::nanoTime, System::currentTimeMillis);
@@ -101,14 +114,16 @@ public final class RatisServer implements AutoCloseable {
    * @param address host and port of this member's peer port, for the other members
    * @param proposals appends an entry that another member has sent to this one as the leader
    * @param questions answers other members' questions outside the log
-   * @throws IOException if the log cannot be read or written
+   * @throws IOException if the log cannot be read or written, or the member runs already
+   * @throws StartException if the record of its incarnation is damaged
    */
   public void start(
       String address,
       RatisStateMachine stateMachine,
       Function<byte[], CompletableFuture<Void>> proposals,
       Function<byte[], CompletableFuture<byte[]>> questions)
-      throws IOException {
+      throws IOException, StartException {
+    LocalMember member = member(address, stateMachine.listener());
     RatisThreads.leaveProcessAlone();
     LogWorkers.watch();
     RatisMetrics.receive(groupName(), options.metrics(), logDisk);
@@ -131,6 +146,7 @@ public final class RatisServer implements AutoCloseable {
                     new PeerServer.Settings(
                         options.member().peerListen(),
                         localPeer,
+                        member,
                         new PeerServer.Receivers(
                             proposals,
                             new UnappliedEntries(
@@ -158,6 +174,44 @@ public final class RatisServer implements AutoCloseable {
     }
   }
 
+  private LocalMember member(String address, LogListener listener)
+      throws IOException, StartException {
+    Set<String> seeds = new HashSet<>();
+    options
+        .cluster()
+        .initialCluster()
+        .values()
+        .forEach(urls -> seeds.add(urls.getFirst().getAuthority()));
+    seeds.remove(address);
+    Removals removals =
+        new Removals() {
+          @Override
+          public boolean isRemoved(long member) {
+            // Each request asks, and nearly always about a member of the configuration.
+            return peer(member) == null && listener.isRemoved(member);
+          }
+
+          @Override
+          public void removed() {
+            listener.logEnded(true);
+          }
+        };
+    return new LocalMember(
+        identity,
+        Incarnation.open(
+            LogFiles.folder(logDirectory, identity.clusterId()), alone && !hasPeerPort()),
+        hasCommitted,
+        address,
+        seeds,
+        removals,
+        failure -> listener.threadEnded(Thread.currentThread(), failure));
+  }
+
+  private @Nullable RaftPeer peer(long member) {
+    return configuration()
+        .getPeer(RatisIds.peer(member), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER);
+  }
+
   private String groupName() {
     return peerId + "@" + groupId;
   }
@@ -180,7 +234,19 @@ public final class RatisServer implements AutoCloseable {
 
   /** Returns this member's end of connections to others. */
   public LocalPeer localPeer() {
-    return localPeer;
+    // Connections are opened only when the server runs.
+    return localPeer.handshake(
+        new Handshake() {
+          @Override
+          public byte[] question(long member) throws IOException {
+            return peers().handshake().question(member);
+          }
+
+          @Override
+          public void answered(long member, byte[] answer) throws IOException {
+            peers().handshake().answered(member, answer);
+          }
+        });
   }
 
   /** Returns the index up to which the store has the log. */
@@ -262,10 +328,12 @@ public final class RatisServer implements AutoCloseable {
 
   /** Returns the address that a member has now; empty if it is not in the configuration. */
   public Optional<String> address(long member) {
-    RaftPeerId id = RatisIds.peer(member);
-    return Optional.ofNullable(
-            configuration().getPeer(id, RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER))
-        .flatMap(peer -> peers().address(id));
+    return Optional.ofNullable(peer(member)).flatMap(peer -> peers().address(peer.getId()));
+  }
+
+  /** Returns the target of a connection to a member; empty if it is not in the configuration. */
+  public Optional<PeerAddress> target(long member) {
+    return address(member).map(address -> new PeerAddress(member, address));
   }
 
   /**
@@ -291,6 +359,7 @@ public final class RatisServer implements AutoCloseable {
     // This thread belongs to no scope, because it ends with this method.
     Thread waking = Thread.ofVirtual().start(() -> wakeLog(closed));
     try {
+      peers().endTasks();
       LogWorkers.endEviction(built.division().getRaftLog());
       built.division().close();
     } finally {

@@ -139,7 +139,7 @@ public final class RatisStateMachine extends BaseStateMachine {
       RoleInfoProto role, TermIndex firstInLog) {
     RaftPeerProto leader = role.getFollowerInfo().getLeaderInfo().getId();
     return listener
-        .fetchSnapshot(leader.getAddress())
+        .fetchSnapshot(RatisIds.member(RaftPeerId.valueOf(leader.getId())), leader.getAddress())
         .thenApply(state -> TermIndex.valueOf(state.appliedTerm(), state.appliedIndex()));
   }
 
@@ -217,6 +217,11 @@ public final class RatisStateMachine extends BaseStateMachine {
   public void notifyServerShutdown(RoleInfoProto role, boolean all) {
     // Ratis ends the group alone only if the other members reject this one in an election.
     listener.logEnded(!all);
+  }
+
+  /** Returns the receiver of the log's events. */
+  LogListener listener() {
+    return listener;
   }
 
   /** Called when an exception has ended one of Ratis' threads. */

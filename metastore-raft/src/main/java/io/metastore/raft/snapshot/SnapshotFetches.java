@@ -2,6 +2,7 @@ package io.metastore.raft.snapshot;
 
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.task.TaskScope;
+import io.metastore.raft.transport.PeerAddress;
 import java.io.IOException;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +42,7 @@ final class SnapshotFetches {
    *
    * @return completes with the state in the snapshot, or fails
    */
-  CompletableFuture<StoreState> start(SnapshotInstaller installer, String from) {
+  CompletableFuture<StoreState> start(SnapshotInstaller installer, PeerAddress from) {
     Fetch fetch = new Fetch();
     newest.set(fetch);
     try {
@@ -53,7 +54,7 @@ final class SnapshotFetches {
     return fetch.snapshot.thenApply(SnapshotInstaller.Installed::state);
   }
 
-  private void run(Fetch fetch, SnapshotInstaller installer, String from) throws IOException {
+  private void run(Fetch fetch, SnapshotInstaller installer, PeerAddress from) throws IOException {
     fetch.thread = Thread.currentThread();
     try {
       fetching.lockInterruptibly();
@@ -69,7 +70,7 @@ final class SnapshotFetches {
     }
   }
 
-  private static void fetch(Fetch fetch, SnapshotInstaller installer, String from)
+  private static void fetch(Fetch fetch, SnapshotInstaller installer, PeerAddress from)
       throws InterruptedException, IOException {
     if (fetch.snapshot.isDone()) {
       return;

@@ -15,6 +15,7 @@ import io.metastore.core.mvcc.StoreState;
 import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.options.DescriptorShares;
 import io.metastore.raft.peer.PeerClient;
+import io.metastore.raft.transport.PeerAddress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -52,12 +53,13 @@ public final class SnapshotInstaller {
   record Installed(StorageEngine engine, StoreState state, Path directory) {}
 
   /**
-   * Client for other members; see {@link PeerClient#ask(String, PeerRequest.Builder, Duration)}.
+   * Client for other members; see {@link PeerClient#ask(PeerAddress, PeerRequest.Builder,
+   * Duration)}.
    */
   @FunctionalInterface
   public interface Peers {
     CompletableFuture<PeerResponse> ask(
-        String address, PeerRequest.Builder request, Duration timeout);
+        PeerAddress address, PeerRequest.Builder request, Duration timeout);
   }
 
   private final Peers peers;
@@ -89,7 +91,7 @@ public final class SnapshotInstaller {
    *
    * @throws IOException if the member does not send it, or a file is damaged on the way
    */
-  Installed fetch(String from) throws IOException, InterruptedException {
+  Installed fetch(PeerAddress from) throws IOException, InterruptedException {
     metrics.snapshotInstalling(true);
     try {
       return install(from);
@@ -98,7 +100,7 @@ public final class SnapshotInstaller {
     }
   }
 
-  private Installed install(String from) throws IOException, InterruptedException {
+  private Installed install(PeerAddress from) throws IOException, InterruptedException {
     discard();
     Path snapshot = folders.incoming();
     StoreFolders.delete(snapshot);
@@ -139,7 +141,7 @@ public final class SnapshotInstaller {
     }
   }
 
-  private long receive(String from, Path into) throws IOException, InterruptedException {
+  private long receive(PeerAddress from, Path into) throws IOException, InterruptedException {
     PeerResponse begun =
         ask(
             from,
@@ -159,7 +161,7 @@ public final class SnapshotInstaller {
     }
   }
 
-  private void receive(String from, long snapshot, SnapshotFile file, Path into)
+  private void receive(PeerAddress from, long snapshot, SnapshotFile file, Path into)
       throws IOException, InterruptedException {
     Path target = into.resolve(file.getName()).normalize();
     if (!target.startsWith(into)) {
@@ -194,7 +196,7 @@ public final class SnapshotInstaller {
     }
   }
 
-  private PeerResponse ask(String from, PeerRequest.Builder request, Duration timeout)
+  private PeerResponse ask(PeerAddress from, PeerRequest.Builder request, Duration timeout)
       throws IOException, InterruptedException {
     try {
       return peers.ask(from, request, timeout).get(timeout.toMillis(), TimeUnit.MILLISECONDS);

@@ -9,6 +9,7 @@ import io.metastore.raft.apply.ApplyLoop;
 import io.metastore.raft.apply.Flusher;
 import io.metastore.raft.apply.ReplaceableEngine;
 import io.metastore.raft.directory.StoreFolders;
+import io.metastore.raft.transport.PeerAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,7 +71,7 @@ public final class StoreReplacement {
   }
 
   /** Fetches a snapshot from the member at an address. Returns the state in it. */
-  public CompletableFuture<StoreState> fetch(String address) {
+  public CompletableFuture<StoreState> fetch(PeerAddress address) {
     return fetches.start(installer, address);
   }
 
@@ -109,7 +110,7 @@ public final class StoreReplacement {
    * @return the state of the new store, which readers see
    * @throws ExecutionException if the node closes before that
    */
-  public StoreState rebuild(Supplier<Optional<String>> leader)
+  public StoreState rebuild(Supplier<Optional<PeerAddress>> leader)
       throws ExecutionException, InterruptedException {
     CompletableFuture<Boolean> received = rebuilding;
     CompletableFuture<StoreState> held = new CompletableFuture<>();
@@ -148,10 +149,11 @@ public final class StoreReplacement {
   }
 
   /** Fetches a snapshot that has all entries up to an index. Tries again until the node closes. */
-  private void fetch(Supplier<Optional<String>> leader, long index, CompletableFuture<?> closed)
+  private void fetch(
+      Supplier<Optional<PeerAddress>> leader, long index, CompletableFuture<?> closed)
       throws ExecutionException, InterruptedException {
     while (true) {
-      Optional<String> from = leader.get();
+      Optional<PeerAddress> from = leader.get();
       if (from.isPresent()) {
         CompletableFuture<StoreState> fetched = fetch(from.get());
         while (!fetched.isDone() && !closed.isDone()) {

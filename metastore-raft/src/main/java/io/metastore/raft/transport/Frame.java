@@ -1,6 +1,7 @@
 package io.metastore.raft.transport;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 
 /** One message on a connection. Immutable, but for its body. */
 final class Frame {
@@ -42,6 +43,18 @@ final class Frame {
   }
 
   byte[] body() {
+    return body;
+  }
+
+  /**
+   * Returns the body of an answer.
+   *
+   * @throws RequestFailedException if the other member says that the request failed
+   */
+  byte[] answer() throws RequestFailedException {
+    if (kind == FAILURE) {
+      throw new RequestFailedException(new String(body, StandardCharsets.UTF_8));
+    }
     return body;
   }
 

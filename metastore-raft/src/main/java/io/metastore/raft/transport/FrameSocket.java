@@ -60,22 +60,51 @@ final class FrameSocket implements AutoCloseable {
    * Connects a socket to a member.
    *
    * @param socket not connected yet; closing it ends this method, too
-   * @param address host and port
-   * @param timeout for the connection and for the greeting
+   * @param timeout for the connection, for the greeting, and for the handshake
+   * @throws ProtocolException if another member than the wanted one answers
    */
-  static FrameSocket connect(Socket socket, String address, LocalPeer own, Duration timeout)
+  static FrameSocket connect(Socket socket, PeerAddress to, LocalPeer own, Duration timeout)
       throws IOException {
     // Not by URI, which refuses host names with an underscore.
-    int colon = address.lastIndexOf(':');
-    String host = address.substring(0, colon);
-    int port = Integer.parseInt(address.substring(colon + 1));
+    int colon = to.address().lastIndexOf(':');
+    String host = to.address().substring(0, colon);
+    int port = Integer.parseInt(to.address().substring(colon + 1));
     try {
       socket.connect(new InetSocketAddress(host, port), Math.toIntExact(timeout.toMillis()));
-      return open(socket, host, own, timeout);
+      FrameSocket frames = open(socket, host, own, timeout);
+      frames.introduce(to, own, timeout);
+      return frames;
     } catch (IOException | RuntimeException e) {
       socket.close();
       throw e;
     }
+  }
+
+  private void introduce(PeerAddress to, LocalPeer own, Duration timeout) throws IOException {
+    try {
+      if (!to.accepts(peer)) {
+        throw new ProtocolException(
+            "member "
+                + Long.toHexString(peer.member())
+                + " answers at the address of member "
+                + Long.toHexString(to.member()));
+      }
+      if (own.handshake().isPresent()) {
+        Handshake handshake = own.handshake().get();
+        setReadTimeout(timeout);
+        write(Frame.request(RequestKind.QUESTION, 0, handshake.question(peer.member())));
+        handshake.answered(peer.member(), read().answer());
+        setReadTimeout(Duration.ZERO);
+      }
+    } catch (IOException e) {
+      own.refusals().add(socket, true, e);
+      throw e;
+    }
+  }
+
+  /** Logs that a request of the other end was refused, if the reason concerns an operator. */
+  void refused(LocalPeer own, IOException reason) {
+    own.refusals().add(socket, false, reason);
   }
 
   /** Greets on a connection that was accepted. */

@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Requests to other members over one connection for each address, which is made when it is first
@@ -15,15 +17,17 @@ import java.util.function.Predicate;
  * <p>Thread-safe; nothing blocks. Closing twice is harmless.
  */
 public final class PeerLink implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
+
   /** Pause after a failure before the next connection to the same address. */
   private static final Duration PAUSE = Duration.ofMillis(50);
 
   private final LocalPeer own;
   private final Duration connectTimeout;
   private final TaskScope scope;
-  private final Map<String, SharedConnection> connections = new ConcurrentHashMap<>();
+  private final Map<PeerAddress, SharedConnection> connections = new ConcurrentHashMap<>();
   // By address: when a request had no answer last.
-  private final Map<String, Long> failedNanos = new ConcurrentHashMap<>();
+  private final Map<PeerAddress, Long> failedNanos = new ConcurrentHashMap<>();
 
   /**
    * Creates a link without connections.
@@ -39,13 +43,12 @@ public final class PeerLink implements AutoCloseable {
   /**
    * Sends a request to a member.
    *
-   * @param address host and port of its peer port
    * @param timeout for the answer
    * @return the answer; fails with an {@link IOException} or a {@link
    *     java.util.concurrent.TimeoutException}. The request may have arrived all the same
    */
   public CompletableFuture<byte[]> ask(
-      String address, RequestKind kind, byte[] body, Duration timeout) {
+      PeerAddress address, RequestKind kind, byte[] body, Duration timeout) {
     SharedConnection connection;
     try {
       connection = connection(address);
@@ -63,7 +66,16 @@ public final class PeerLink implements AutoCloseable {
     return answer;
   }
 
-  private SharedConnection connection(String address) throws IOException {
+  /** Begins to connect to a member, unless there is a connection or this member stops. */
+  public void connect(PeerAddress address) {
+    try {
+      var unused = connection(address);
+    } catch (IOException e) {
+      LOG.debug("no connection to {}", address, e);
+    }
+  }
+
+  private SharedConnection connection(PeerAddress address) throws IOException {
     SharedConnection open = connections.get(address);
     if (open != null && !open.isEnded()) {
       return open;
@@ -84,7 +96,7 @@ public final class PeerLink implements AutoCloseable {
   }
 
   /** Returns true if a request to an address had no answer at some time since a moment. */
-  public boolean isFailedSince(String address, long nanos) {
+  public boolean isFailedSince(PeerAddress address, long nanos) {
     Long failed = failedNanos.get(address);
     return failed != null && failed - nanos >= 0;
   }
@@ -95,7 +107,7 @@ public final class PeerLink implements AutoCloseable {
   }
 
   /** Fails the requests that have no answer yet, to some addresses. */
-  public void abandon(Predicate<String> address) {
+  public void abandon(Predicate<PeerAddress> address) {
     connections.forEach(
         (at, connection) -> {
           if (address.test(at) && connection.isWaiting()) {

@@ -176,8 +176,11 @@ public final class PeerListener implements AutoCloseable {
   private void handle(RequestKind kind, Frame request, FrameSocket socket, FrameWriter answers) {
     CompletableFuture<byte[]> answer;
     try {
-      answer = handler.handle(kind, request.body());
-    } catch (IOException | RuntimeException e) {
+      answer = handler.handle(socket.peer(), kind, request.body());
+    } catch (IOException e) {
+      socket.refused(own, e);
+      answer = CompletableFuture.failedFuture(e);
+    } catch (RuntimeException e) {
       answer = CompletableFuture.failedFuture(e);
     }
     if (!kind.isAnswered()) {

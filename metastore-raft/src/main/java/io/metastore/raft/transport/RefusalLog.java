@@ -17,11 +17,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Log of connections that fail because two members do not fit together: one does not accept the
- * other's certificate, only one uses TLS, or they belong to different clusters. Without it, an
- * operator would only see that a member does not answer.
+ * other's certificate, only one uses TLS, they belong to different clusters, or an address leads to
+ * the wrong member. Without it, an operator would only see that a member does not answer.
  *
- * <p>Members connect again all the time. So there is at most one line per minute for each host and
- * direction. Thread-safe.
+ * <p>Members connect again all the time. So there is at most one line per minute for each host,
+ * direction and kind of reason. Thread-safe.
  */
 final class RefusalLog {
   private static final Logger LOG = LoggerFactory.getLogger(RefusalLog.class);
@@ -37,7 +37,7 @@ final class RefusalLog {
 
   private static final Pattern ALERT = Pattern.compile(".*Received fatal alert: (\\w+)");
 
-  private record Source(InetAddress host, boolean connecting) {}
+  private record Source(InetAddress host, boolean connecting, String reason) {}
 
   // When the last line about a host was written.
   private final Map<Source, Long> writtenNanos = new ConcurrentHashMap<>();
@@ -49,7 +49,8 @@ final class RefusalLog {
    */
   void add(Socket socket, boolean connecting, IOException failure) {
     reason(failure)
-        .filter(reason -> isDue(new Source(socket.getInetAddress(), connecting)))
+        .filter(
+            reason -> isDue(new Source(socket.getInetAddress(), connecting, kind(failure, reason))))
         .ifPresent(
             reason ->
                 LOG.atWarn()
@@ -59,6 +60,11 @@ final class RefusalLog {
                         connecting
                             ? "no connection to another member"
                             : "connection to the peer port refused"));
+  }
+
+  /** Returns the part of a reason by which lines are told apart. Texts of TLS are not bounded. */
+  private static String kind(IOException failure, String reason) {
+    return failure instanceof ProtocolException ? reason : "";
   }
 
   private boolean isDue(Source source) {

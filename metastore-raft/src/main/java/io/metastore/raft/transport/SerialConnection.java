@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.net.ProtocolException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SerialConnection implements AutoCloseable {
   private final Socket socket = new Socket();
-  private final String address;
+  private final PeerAddress address;
   private final LocalPeer own;
   private final Duration connectTimeout;
   private final Duration answerTimeout;
@@ -26,12 +25,11 @@ public final class SerialConnection implements AutoCloseable {
   /**
    * Creates a connection.
    *
-   * @param address host and port of the other member's peer port
    * @param connectTimeout for the connection
    * @param answerTimeout for each answer
    */
   public SerialConnection(
-      String address, LocalPeer own, Duration connectTimeout, Duration answerTimeout) {
+      PeerAddress address, LocalPeer own, Duration connectTimeout, Duration answerTimeout) {
     this.address = address;
     this.own = own;
     this.connectTimeout = connectTimeout;
@@ -99,10 +97,7 @@ public final class SerialConnection implements AutoCloseable {
       throw new ProtocolException(
           "answer to call " + answer.call() + " instead of " + call + " from " + address);
     }
-    if (answer.kind() == Frame.FAILURE) {
-      throw new RequestFailedException(new String(answer.body(), StandardCharsets.UTF_8));
-    }
-    return answer.body();
+    return answer.answer();
   }
 
   /** Sends a request that has no answer. */

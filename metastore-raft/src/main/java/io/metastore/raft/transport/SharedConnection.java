@@ -4,7 +4,6 @@ import io.metastore.core.task.TaskScope;
 import io.metastore.core.task.Timeouts;
 import java.io.IOException;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * more use.
  */
 final class SharedConnection implements AutoCloseable {
-  private final String address;
+  private final PeerAddress address;
   private final FrameWriter writer = new FrameWriter();
   private final Map<Long, CompletableFuture<byte[]>> calls = new ConcurrentHashMap<>();
   private final AtomicLong lastCall = new AtomicLong();
@@ -31,7 +30,7 @@ final class SharedConnection implements AutoCloseable {
   private volatile @Nullable FrameSocket socket;
   private volatile long heardNanos = System.nanoTime();
 
-  private SharedConnection(String address) {
+  private SharedConnection(PeerAddress address) {
     this.address = address;
   }
 
@@ -42,7 +41,7 @@ final class SharedConnection implements AutoCloseable {
    * @throws IllegalStateException if the scope is closed
    */
   static SharedConnection open(
-      String address, LocalPeer own, Duration connectTimeout, TaskScope scope) {
+      PeerAddress address, LocalPeer own, Duration connectTimeout, TaskScope scope) {
     SharedConnection connection = new SharedConnection(address);
     scope.fork("to " + address, () -> connection.run(own, connectTimeout, scope));
     return connection;
@@ -74,11 +73,10 @@ final class SharedConnection implements AutoCloseable {
         if (call == null) {
           continue;
         }
-        if (answer.kind() == Frame.FAILURE) {
-          call.completeExceptionally(
-              new RequestFailedException(new String(answer.body(), StandardCharsets.UTF_8)));
-        } else {
-          call.complete(answer.body());
+        try {
+          call.complete(answer.answer());
+        } catch (RequestFailedException e) {
+          call.completeExceptionally(e);
         }
       }
     } catch (IOException e) {

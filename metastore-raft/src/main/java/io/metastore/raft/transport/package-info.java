@@ -12,8 +12,9 @@
  * </pre>
  *
  * <p>A connection begins with a greeting in each direction: a magic number and the sender's cluster
- * and member id. Frames follow: length (4 bytes), kind (1), call (8), body. An answer has the call
- * number of its request.
+ * and member id. The side that connects checks that the wanted member answers, and asks the
+ * question of its {@link io.metastore.raft.transport.Handshake} first. Frames follow: length (4
+ * bytes), kind (1), call (8), body. An answer has the call number of its request.
  *
  * <p>Log entries are sent and answered on one thread each, without a hand-over in between, because
  * every acknowledged write waits for them. All other requests share a connection for each purpose

@@ -26,7 +26,7 @@ class ClusterProbeTest {
             "test",
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             LocalPeer.unsecured(new Greeting(7, 1)),
-            (kind, question) -> CompletableFuture.completedFuture(answer.toByteArray()))) {
+            (from, kind, question) -> CompletableFuture.completedFuture(answer.toByteArray()))) {
       return new ClusterProbe(LocalPeer.unsecured(Greeting.STRANGER))
           .ask("127.0.0.1:" + member.address().getPort(), TIMEOUT);
     }

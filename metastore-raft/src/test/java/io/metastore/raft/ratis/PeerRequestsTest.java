@@ -1,171 +1,82 @@
 package io.metastore.raft.ratis;
 
+import static io.metastore.raft.ratis.LoneFollower.candidacy;
+import static io.metastore.raft.ratis.LoneFollower.entries;
+import static io.metastore.raft.ratis.LoneFollower.entry;
+import static io.metastore.raft.ratis.LoneFollower.header;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.raft.Nodes;
-import io.metastore.raft.log.ReadLeases;
-import io.metastore.raft.transport.Greeting;
-import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.RequestKind;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.proto.RaftProtos.MetadataProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.protocol.RaftGroup;
-import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftGroupMemberId;
-import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.segmented.LogWorkers;
-import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.statemachine.StateMachine;
-import org.apache.ratis.statemachine.impl.BaseStateMachine;
-import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Acknowledgements of a follower with a slow disk, to a leader that repeats an entry. */
+/** A follower with a slow disk, and leaders whose requests come twice or late. */
 class PeerRequestsTest {
-  private static final RaftPeerId FOLLOWER = RatisIds.peer(1);
-  private static final RaftPeerId LEADER = RatisIds.peer(2);
-  private static final RaftGroupId GROUP = RatisIds.group(1);
-  private static final ReadLeases NO_LEASES = new ReadLeases(false, () -> 0, () -> 0);
-  private static final LeaderReads NO_READS =
-      new LeaderReads(member -> new CompletableFuture<>(), NO_LEASES);
-
   @TempDir private Path temp;
-
-  private final CompletableFuture<Void> flushed = new CompletableFuture<>();
-  private final List<Long> failures = new CopyOnWriteArrayList<>();
-  private final AtomicBoolean electable = new AtomicBoolean(true);
-  private final PeerServer.Settings settings =
-      new PeerServer.Settings(
-          Optional.empty(),
-          LocalPeer.unsecured(new Greeting(1, 1)),
-          new PeerServer.Receivers(
-              entry -> CompletableFuture.failedFuture(new IOException()),
-              new UnappliedEntries(0, this::applied),
-              question -> CompletableFuture.failedFuture(new IOException()),
-              electable::get),
-          NO_LEASES,
-          new NodeMetrics() {
-            @Override
-            public void peerReceiveFailed(long member) {
-              failures.add(member);
-            }
-          },
-          Duration.ofSeconds(1),
-          Duration.ofSeconds(1));
-  private final CompletableFuture<Long> awaited = new CompletableFuture<>();
-  private CompletableFuture<Void> applied = CompletableFuture.completedFuture(null);
-  private RaftServer server;
-
-  // Completed in the middle of the first request, on its thread.
-  private final CompletableFuture<Void> appending = new CompletableFuture<>();
-
-  private CompletableFuture<Void> applied(long index) {
-    awaited.complete(index);
-    return applied;
-  }
-
-  /** State machine whose flush is part of each write to the log, and ends when the test says so. */
-  private final class SlowDisk extends BaseStateMachine implements StateMachine.DataApi {
-    @Override
-    public DataApi data() {
-      return this;
-    }
-
-    @Override
-    public CompletableFuture<Void> flush(long index) {
-      return flushed;
-    }
-
-    @Override
-    public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
-      appending.complete(null);
-    }
-
-    /** Says that nothing is applied. */
-    @Override
-    public TermIndex getLastAppliedTermIndex() {
-      return TermIndex.INITIAL_VALUE;
-    }
-  }
+  private LoneFollower follower;
 
   @BeforeEach
-  void startFollower() throws Exception {
-    RatisThreads.leaveProcessAlone();
-    LogWorkers.watch();
-    server =
-        RaftServer.newBuilder()
-            .setServerId(FOLLOWER)
-            .setGroup(RaftGroup.valueOf(GROUP, peer(FOLLOWER), peer(LEADER)))
-            .setProperties(
-                RatisSettings.of(
-                    Nodes.options(temp, Nodes.provider("memory"), 1), temp, false, 1 << 20))
-            .setParameters(PeerRpc.parameters(settings))
-            .setOption(RaftStorage.StartupOption.FORMAT)
-            .setStateMachineRegistry(group -> new SlowDisk())
-            .build();
-    server.start();
-  }
-
-  private static RaftPeer peer(RaftPeerId id) {
-    return RaftPeer.newBuilder().setId(id).setAddress("127.0.0.1:1").build();
+  void start() throws Exception {
+    follower = new LoneFollower(temp, false, true);
   }
 
   @AfterEach
-  void stopFollower() throws IOException {
-    flushed.complete(null);
-    server.close();
+  void stop() throws IOException {
+    follower.close();
   }
 
-  private CompletableFuture<AppendEntriesReplyProto> send(int call) throws IOException {
-    return PeerRequests.append(server.getDivision(GROUP), request(call));
+  private static AppendEntriesRequestProto.Builder first() {
+    return entries(2, 1, entry(1, 0)).setLeaderCommit(0);
   }
 
-  private static AppendEntriesRequestProto request(int call) {
-    return AppendEntriesRequestProto.newBuilder()
-        .setServerRequest(
-            RaftRpcRequestProto.newBuilder()
-                .setRequestorId(LEADER.toByteString())
-                .setReplyId(FOLLOWER.toByteString())
-                .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(GROUP))
-                .setCallId(call))
-        .setLeaderTerm(1)
-        .addEntries(
-            LogEntryProto.newBuilder()
-                .setTerm(1)
-                .setIndex(0)
-                .setMetadataEntry(MetadataProto.getDefaultInstance()))
-        .build();
+  private CompletableFuture<Void> stallDisk() {
+    follower.flushed = new CompletableFuture<>();
+    return follower.flushed;
+  }
+
+  private void append(AppendEntriesRequestProto.Builder request) throws Exception {
+    assertEquals(AppendResult.SUCCESS, Nodes.get(follower.append(request)).getResult());
+  }
+
+  private long committed() throws IOException {
+    return follower.division().getRaftLog().getLastCommittedIndex();
+  }
+
+  private static void assertNotReady(CompletableFuture<?> reply) {
+    assertInstanceOf(
+        ServerNotReadyException.class,
+        assertThrows(ExecutionException.class, () -> Nodes.get(reply)).getCause());
   }
 
   @Test
   void aRepeatedEntryIsAcknowledgedWhenItIsOnDisk() throws Exception {
-    List<CompletableFuture<AppendEntriesReplyProto>> replies = List.of(send(1), send(2));
-    flushed.complete(null);
+    CompletableFuture<Void> disk = stallDisk();
+    List<CompletableFuture<AppendEntriesReplyProto>> replies =
+        List.of(follower.append(first()), follower.append(first()));
+    disk.complete(null);
     for (CompletableFuture<AppendEntriesReplyProto> reply : replies) {
       assertEquals(AppendResult.SUCCESS, Nodes.get(reply).getResult());
       assertEquals(0, Nodes.get(reply).getMatchIndex());
@@ -174,70 +85,169 @@ class PeerRequestsTest {
 
   @Test
   void aRepeatedEntryIsNotAcknowledgedIfItCouldNotBeWritten() throws Exception {
-    CompletableFuture<AppendEntriesReplyProto> first = send(1);
-    CompletableFuture<AppendEntriesReplyProto> second = send(2);
-    flushed.completeExceptionally(new IOException("the disk fails"));
+    CompletableFuture<Void> disk = stallDisk();
+    CompletableFuture<AppendEntriesReplyProto> first = follower.append(first());
+    CompletableFuture<AppendEntriesReplyProto> second = follower.append(first());
+    disk.completeExceptionally(new IOException("the disk fails"));
     assertThrows(ExecutionException.class, () -> Nodes.get(first));
     assertThrows(ExecutionException.class, () -> Nodes.get(second));
-    assertThrows(ExecutionException.class, () -> Nodes.get(send(3)));
+    assertThrows(ExecutionException.class, () -> Nodes.get(follower.append(first())));
+  }
+
+  @Test
+  void aRepeatedEntryIsNotAcknowledgedByTheFlushOfOneThatItReplaces() throws Exception {
+    append(entries(2, 1, entry(1, 0), entry(1, 1), entry(1, 2)));
+    CompletableFuture<Void> disk = new CompletableFuture<>();
+    follower.truncated = disk;
+    AppendEntriesRequestProto.Builder conflict =
+        entries(3, 2, entry(2, 1)).setPreviousLog(TermIndex.valueOf(1, 0).toProto());
+    CompletableFuture<AppendEntriesReplyProto> first = follower.append(conflict);
+    CompletableFuture<AppendEntriesReplyProto> second = follower.append(conflict);
+    // Its answer comes after that of the repeated entry, unless that waits for the disk.
+    append(entries(3, 2));
+    assertEquals(2, follower.division().getRaftLog().getFlushIndex());
+    disk.completeExceptionally(new IOException("the disk fails"));
+    assertThrows(ExecutionException.class, () -> Nodes.get(first));
+    assertThrows(ExecutionException.class, () -> Nodes.get(second));
   }
 
   @Test
   void entriesAreRefusedWhileEarlierOnesAreBeingAppended() throws Exception {
-    flushed.complete(null);
-    PeerRequests requests = new PeerRequests(server, settings, NO_READS);
-    byte[] entries = request(1).toByteArray();
-    CompletableFuture<byte[]> second =
-        appending.thenCompose(
-            now -> assertDoesNotThrow(() -> requests.handle(RequestKind.APPEND, entries)));
-    Nodes.get(requests.handle(RequestKind.APPEND, entries));
-    assertInstanceOf(
-        ServerNotReadyException.class,
-        assertThrows(ExecutionException.class, () -> Nodes.get(second)).getCause());
-    Nodes.get(requests.handle(RequestKind.APPEND, entries));
+    CompletableFuture<AppendEntriesReplyProto> second =
+        follower.appending.thenCompose(now -> assertDoesNotThrow(() -> follower.append(first())));
+    append(first());
+    assertNotReady(second);
+    append(first());
   }
 
   @Test
-  void aMemberWhoseDiskStallsRefusesTheLeadership() {
-    electable.set(false);
-    PeerRequests requests = new PeerRequests(server, settings, NO_READS);
-    assertThrows(
-        ServerNotReadyException.class, () -> requests.handle(RequestKind.ELECTION, new byte[0]));
+  void newEntriesAreRefusedUntilEarlierOnesAreOnDisk() throws Exception {
+    CompletableFuture<Void> disk = stallDisk();
+    CompletableFuture<AppendEntriesReplyProto> first = follower.append(first());
+    AppendEntriesRequestProto.Builder next =
+        entries(2, 1, entry(1, 1)).setPreviousLog(TermIndex.valueOf(1, 0).toProto());
+    CompletableFuture<AppendEntriesReplyProto> early = follower.append(next);
+    disk.complete(null);
+    assertNotReady(early);
+    assertEquals(AppendResult.SUCCESS, Nodes.get(first).getResult());
+    append(next);
+  }
+
+  @Test
+  void noEntryIsConfirmedAfterAVoteInALaterTerm() throws Exception {
+    CompletableFuture<Void> disk = stallDisk();
+    CompletableFuture<AppendEntriesReplyProto> reply = follower.append(first());
+    assertTrue(
+        follower
+            .vote(candidacy(3, 2).setCandidateLastEntry(TermIndex.valueOf(1, 0).toProto()))
+            .getServerReply()
+            .getSuccess());
+    disk.complete(null);
+    assertEquals(AppendResult.NOT_LEADER, Nodes.get(reply).getResult());
+    assertEquals(2, Nodes.get(reply).getTerm());
+  }
+
+  @Test
+  void aHeartbeatWithoutAPreviousEntryCommitsNothing() throws Exception {
+    append(entries(2, 1, entry(1, 0)));
+    append(entries(3, 2).setLeaderCommit(0));
+    assertEquals(-1, committed());
+    append(entries(3, 2, entry(2, 0)).setLeaderCommit(0));
+    assertEquals(TermIndex.valueOf(2, 0), follower.division().getRaftLog().getTermIndex(0));
+    assertEquals(0, committed());
+  }
+
+  @Test
+  void entriesFromTheBeginningCommitNoneAfterThem() throws Exception {
+    append(entries(2, 1, entry(1, 0), entry(1, 1)));
+    append(entries(3, 2, entry(1, 0)).setLeaderCommit(1));
+    assertEquals(0, committed());
+  }
+
+  @Test
+  void lateEntriesLeaveALaterConfiguration() throws Exception {
+    append(entries(2, 1, entry(1, 0), follower.configuration(1, 1, 1, 2, 3, 4)));
+    append(entries(2, 1, entry(1, 0)));
+    assertEquals(List.of(1L, 2L, 3L, 4L), follower.voters());
+  }
+
+  private InstallSnapshotResult notice(long leader, long term) throws Exception {
+    InstallSnapshotRequestProto.Builder notice =
+        InstallSnapshotRequestProto.newBuilder()
+            .setServerRequest(header(leader))
+            .setLeaderTerm(term)
+            .setNotification(
+                InstallSnapshotRequestProto.NotificationProto.newBuilder()
+                    .setFirstAvailableTermIndex(TermIndex.valueOf(1, 1).toProto()))
+            .setLastRaftConfigurationLogEntryProto(follower.configuration(1, 0, 1, 2, 3));
+    return InstallSnapshotReplyProto.parseFrom(
+            Nodes.get(follower.handle(leader, RequestKind.SNAPSHOT, notice)))
+        .getResult();
+  }
+
+  @Test
+  void aLateSnapshotNoticeLeavesTheConfiguration() throws Exception {
+    append(
+        entries(
+            3, 2, follower.configuration(1, 0, 1, 2, 3), follower.configuration(2, 1, 1, 3, 4)));
+    assertEquals(InstallSnapshotResult.NOT_LEADER, notice(2, 1));
+    assertEquals(List.of(1L, 3L, 4L), follower.voters());
+    assertEquals(InstallSnapshotResult.IN_PROGRESS, notice(3, 2));
+    assertEquals(List.of(1L, 3L, 4L), follower.voters());
+  }
+
+  private CompletableFuture<byte[]> takeOver() throws IOException {
+    return follower.handle(
+        2,
+        RequestKind.ELECTION,
+        StartLeaderElectionRequestProto.newBuilder()
+            .setServerRequest(header(2))
+            .setLeaderLastEntry(TermIndex.valueOf(1, 0).toProto()));
+  }
+
+  @Test
+  void aMemberWhoseDiskStallsRefusesTheLeadership() throws Exception {
+    append(first());
+    follower.electable = false;
+    assertThrows(ServerNotReadyException.class, this::takeOver);
+  }
+
+  @Test
+  void aMemberRefusesTheLeadershipUntilItsEntriesAreOnDisk() throws Exception {
+    var unused = stallDisk();
+    CompletableFuture<AppendEntriesReplyProto> reply = follower.append(first());
+    assertThrows(ServerNotReadyException.class, this::takeOver);
+    assertFalse(reply.isDone());
   }
 
   @Test
   void aStoppingMemberRefusesEntriesBeforeRatisDoes() throws Exception {
-    RaftServer.Division division = server.getDivision(GROUP);
-    flushed.complete(null);
-    server.close();
+    RaftServer.Division division = follower.division();
+    follower.close();
     // Ratis' own refusal names the state, and is logged as an error.
     IOException refusal =
-        assertThrows(IOException.class, () -> PeerRequests.append(division, request(1)));
+        assertThrows(
+            IOException.class, () -> new FollowerAppends().append(division, first().build()));
     assertEquals("this member stops", refusal.getMessage());
   }
 
   @Test
   void theLeaderHasNoAnswerWhileTooMuchIsNotApplied() throws Exception {
-    flushed.complete(null);
-    applied = new CompletableFuture<>();
-    PeerRequests requests = new PeerRequests(server, settings, NO_READS);
-    CompletableFuture<byte[]> answer =
-        requests.handle(RequestKind.APPEND, request(1).toByteArray());
-    assertEquals(0, Nodes.get(awaited));
+    follower.applied = new CompletableFuture<>();
+    CompletableFuture<AppendEntriesReplyProto> answer = follower.append(first());
+    assertEquals(0, Nodes.get(follower.awaited));
     assertFalse(answer.isDone());
-    applied.complete(null);
-    assertEquals(
-        AppendResult.SUCCESS, AppendEntriesReplyProto.parseFrom(Nodes.get(answer)).getResult());
+    follower.applied.complete(null);
+    assertEquals(AppendResult.SUCCESS, Nodes.get(answer).getResult());
   }
 
   @Test
   void entriesThatCannotBeTakenAreCounted() throws Exception {
-    PeerRequests requests = new PeerRequests(server, settings, NO_READS);
-    CompletableFuture<byte[]> answer =
-        requests.handle(RequestKind.APPEND, request(1).toByteArray());
-    assertEquals(List.of(), failures);
-    flushed.completeExceptionally(new IOException("the disk fails"));
+    CompletableFuture<Void> disk = stallDisk();
+    CompletableFuture<AppendEntriesReplyProto> answer = follower.append(first());
+    assertEquals(List.of(), follower.failures);
+    disk.completeExceptionally(new IOException("the disk fails"));
     assertThrows(ExecutionException.class, () -> Nodes.get(answer));
-    assertEquals(List.of(2L), failures);
+    assertEquals(List.of(2L), follower.failures);
   }
 }

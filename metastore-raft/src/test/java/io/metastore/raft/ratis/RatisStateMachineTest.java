@@ -62,7 +62,12 @@ class RatisStateMachineTest {
     public void snapshotDropped() {}
 
     @Override
-    public CompletableFuture<StoreState> fetchSnapshot(String leader) {
+    public boolean isRemoved(long member) {
+      return false;
+    }
+
+    @Override
+    public CompletableFuture<StoreState> fetchSnapshot(long leader, String address) {
       return new CompletableFuture<>();
     }
 

@@ -2,6 +2,7 @@ package io.metastore.raft.simulation;
 
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.options.RemovedException;
+import io.metastore.raft.transport.PeerAddress;
 import io.metastore.raft.transport.PeerLink;
 import io.metastore.raft.transport.RequestKind;
 import java.time.Duration;
@@ -157,8 +158,9 @@ public final class Hooks {
 
   /** {@link PeerLink#ask} */
   public static CompletableFuture<byte[]> ask(
-      PeerLink link, String address, RequestKind kind, byte[] body, Duration timeout) {
-    return orTimeout(member().ask(address, body), timeout.toNanos(), TimeUnit.NANOSECONDS);
+      PeerLink link, PeerAddress address, RequestKind kind, byte[] body, Duration timeout) {
+    return orTimeout(
+        member().ask(address.address(), body), timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   private static Member member() {

@@ -25,6 +25,7 @@ import io.metastore.raft.Nodes;
 import io.metastore.raft.apply.ReplaceableEngine;
 import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.disk.WatchedDisk;
+import io.metastore.raft.transport.PeerAddress;
 import io.metastore.testkit.storage.TestThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -51,7 +52,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Transfer of a snapshot from one member's store to another's, without running members. */
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class SnapshotTransferTest {
-  private static final String LEADER = "127.0.0.1:1";
+  private static final PeerAddress LEADER = new PeerAddress(1, "127.0.0.1:1");
   private static final byte[] KEY = {1};
   private static final int VALUE_BYTES = 3 * StoreSnapshots.PIECE_BYTES_MAX / 2;
 

@@ -68,7 +68,7 @@ final class MalformedPeerInputTest {
   private static void askAsMember(PeerLink link, InetSocketAddress port)
       throws InterruptedException, ExecutionException {
     byte[] question = {1, 2, 3};
-    String address = "127.0.0.1:" + port.getPort();
+    PeerAddress address = PeerAddress.anyMemberAt("127.0.0.1:" + port.getPort());
     assertArrayEquals(question, link.ask(address, RequestKind.QUESTION, question, LONG).get());
   }
 
@@ -82,7 +82,7 @@ final class MalformedPeerInputTest {
                 "test",
                 any,
                 LocalPeer.unsecured(SERVER),
-                (kind, body) -> CompletableFuture.completedFuture(body));
+                (from, kind, body) -> CompletableFuture.completedFuture(body));
         PeerLink link = new PeerLink("test", LocalPeer.unsecured(CLIENT), LONG);
         TaskScope senders = TaskScope.open("senders")) {
       askAsMember(link, listener.address());

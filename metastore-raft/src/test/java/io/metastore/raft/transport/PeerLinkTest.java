@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,9 +38,10 @@ class PeerLinkTest {
   private static final Greeting SERVER = new Greeting(7, 1);
   private static final Greeting CLIENT = new Greeting(7, 2);
 
-  private volatile RequestHandler handler = (kind, body) -> CompletableFuture.completedFuture(body);
+  private volatile RequestHandler handler =
+      (from, kind, body) -> CompletableFuture.completedFuture(body);
   private PeerListener listener;
-  private String address;
+  private PeerAddress address;
   private PeerLink link;
 
   /** Returns the end of a member with a greeting. */
@@ -52,7 +54,7 @@ class PeerLinkTest {
     link = new PeerLink("test", end(CLIENT), LONG);
     // Not an ephemeral port, which another connection could take before the listener is back.
     listener = listen(FreePorts.next());
-    address = "127.0.0.1:" + listener.address().getPort();
+    address = new PeerAddress(SERVER.member(), "127.0.0.1:" + listener.address().getPort());
   }
 
   private PeerListener listen(int port) throws IOException {
@@ -60,7 +62,7 @@ class PeerLinkTest {
         "test",
         new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
         end(SERVER),
-        (kind, body) -> handler.handle(kind, body));
+        (from, kind, body) -> handler.handle(from, kind, body));
   }
 
   @AfterEach
@@ -82,7 +84,7 @@ class PeerLinkTest {
     List<CompletableFuture<byte[]>> answers = new ArrayList<>();
     CompletableFuture<Void> both = new CompletableFuture<>();
     handler =
-        (kind, body) -> {
+        (from, kind, body) -> {
           CompletableFuture<byte[]> answer = new CompletableFuture<>();
           answers.add(answer);
           if (answers.size() == 2) {
@@ -109,11 +111,11 @@ class PeerLinkTest {
 
   @Test
   void aFailureIsToldAndTheConnectionStays() throws Exception {
-    handler = (kind, body) -> CompletableFuture.failedFuture(new IOException("no " + kind));
+    handler = (from, kind, body) -> CompletableFuture.failedFuture(new IOException("no " + kind));
     ExecutionException failure = assertThrows(ExecutionException.class, () -> ask().get());
     assertTrue(failure.toString().endsWith("java.io.IOException: no QUESTION"), failure::toString);
     assertFalse(link.isFailedSince(address, Long.MIN_VALUE / 2));
-    handler = (kind, body) -> CompletableFuture.completedFuture(body);
+    handler = (from, kind, body) -> CompletableFuture.completedFuture(body);
     assertArrayEquals(new byte[] {3}, ask(3).get());
   }
 
@@ -152,7 +154,7 @@ class PeerLinkTest {
   void abandonedRequestsFail() throws Exception {
     CompletableFuture<Void> arrived = new CompletableFuture<>();
     handler =
-        (kind, body) -> {
+        (from, kind, body) -> {
           arrived.complete(null);
           return new CompletableFuture<>();
         };
@@ -166,7 +168,7 @@ class PeerLinkTest {
 
   @Test
   void aClosedLinkFailsAllRequests() throws Exception {
-    handler = (kind, body) -> new CompletableFuture<>();
+    handler = (from, kind, body) -> new CompletableFuture<>();
     CompletableFuture<byte[]> waiting = ask();
     link.close();
     assertThrows(ExecutionException.class, waiting::get);
@@ -223,10 +225,25 @@ class PeerLinkTest {
       connection.tell(RequestKind.COMMIT, new byte[] {1});
       assertArrayEquals(new byte[] {2}, connection.ask(RequestKind.APPEND, new byte[] {2}));
       assertEquals(SERVER, connection.peer());
-      handler = (kind, body) -> CompletableFuture.failedFuture(new IOException("no"));
+      handler = (from, kind, body) -> CompletableFuture.failedFuture(new IOException("no"));
       assertThrows(
           RequestFailedException.class,
           () -> connection.ask(RequestKind.HEARTBEAT, new byte[] {3}));
     }
+  }
+
+  @Test
+  void anotherMemberAtTheAddressGetsNoRequest() {
+    AtomicInteger requests = new AtomicInteger();
+    handler =
+        (from, kind, body) ->
+            CompletableFuture.completedFuture(new byte[requests.incrementAndGet()]);
+    PeerAddress moved = new PeerAddress(3, address.address());
+    ExecutionException refusal =
+        assertThrows(
+            ExecutionException.class,
+            () -> link.ask(moved, RequestKind.TERM, new byte[0], LONG).get());
+    assertEquals("member 1 answers at the address of member 3", refusal.getCause().getMessage());
+    assertEquals(0, requests.get());
   }
 }

@@ -66,7 +66,7 @@ final class PeerTlsTest {
             "test",
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             LocalPeer.secured(new Greeting(7, 1), serving),
-            (kind, body) -> {
+            (from, kind, body) -> {
               SERVED.add(kind);
               return CompletableFuture.completedFuture(body);
             });
@@ -79,7 +79,7 @@ final class PeerTlsTest {
   }
 
   private static byte[] send(RequestKind kind, LocalPeer client) throws IOException {
-    String address = "127.0.0.1:" + listener.address().getPort();
+    PeerAddress address = PeerAddress.anyMemberAt("127.0.0.1:" + listener.address().getPort());
     try (SerialConnection connection = new SerialConnection(address, client, LONG, LONG)) {
       if (kind.isAnswered()) {
         return connection.ask(kind, new byte[] {1});

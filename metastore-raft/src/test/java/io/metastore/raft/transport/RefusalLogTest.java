@@ -32,7 +32,7 @@ final class RefusalLogTest {
       Thread.ofVirtual()
           .start(
               () -> accepted.complete(outcome(() -> FrameSocket.accept(port.accept(), accepting))));
-      String address = "127.0.0.1:" + port.getLocalPort();
+      PeerAddress address = PeerAddress.anyMemberAt("127.0.0.1:" + port.getLocalPort());
       String connected =
           outcome(() -> FrameSocket.connect(new Socket(), address, connecting, LONG));
       return accepted.join() + "; " + connected;

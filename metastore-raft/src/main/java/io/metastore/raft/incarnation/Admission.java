@@ -1,0 +1,232 @@
+package io.metastore.raft.incarnation;
+
+import io.metastore.core.message.IncarnationState;
+import io.metastore.core.message.Introduction;
+import io.metastore.core.message.LogStanding;
+import io.metastore.core.task.TaskScope;
+import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.directory.MemberIds;
+import io.metastore.raft.transport.LocalPeer;
+import io.metastore.raft.transport.PeerAddress;
+import io.metastore.raft.transport.RequestKind;
+import io.metastore.raft.transport.SerialConnection;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Task that asks the other members, in rounds, until {@link AdmissionRules} admit this incarnation.
+ * There is no deadline. A log line reports the wait after 3 s, and then at growing intervals.
+ *
+ * <p>Thread-safe; one task runs {@link #run}.
+ */
+public final class Admission {
+  private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
+
+  private static final Duration PAUSE = Duration.ofMillis(20);
+  private static final Duration PAUSE_MAX = Duration.ofMillis(500);
+  private static final Duration LINE_INTERVAL = Duration.ofSeconds(3);
+  private static final Duration LINE_INTERVAL_MAX = Duration.ofMinutes(5);
+
+  /**
+   * Time for which the only founder listens before it founds its cluster. The cluster may have
+   * grown since; the founder has no address of the others, but their leader calls every 50 ms.
+   */
+  private static final Duration LISTENING = Duration.ofMillis(200);
+
+  /** Time for which a request of a running cluster keeps this member from founding one. */
+  private static final Duration CONTACT_MAX = Duration.ofSeconds(2);
+
+  /**
+   * Connections of a member that asks.
+   *
+   * @param own its end of connections, without a handshake
+   * @param seeds addresses of the members in its options
+   * @param timeout for a connection, and then for an answer
+   */
+  public record Network(LocalPeer own, Set<String> seeds, Duration timeout) {}
+
+  private final DataDirectory.Identity identity;
+  private final Incarnation incarnation;
+  private final LocalLog log;
+  private final Network network;
+  private final AdmissionRules rules;
+  private final Introductions introductions;
+  // All addresses that this incarnation has heard of.
+  private final Set<String> addresses = ConcurrentHashMap.newKeySet();
+  private final Semaphore wake = new Semaphore(0);
+  private volatile long contactNanos = System.nanoTime() - CONTACT_MAX.toNanos();
+
+  /** Creates the task without starting it. */
+  public Admission(
+      DataDirectory.Identity identity,
+      Incarnation incarnation,
+      LocalLog log,
+      Removals removals,
+      Network network) {
+    this.identity = identity;
+    this.incarnation = incarnation;
+    this.log = log;
+    this.network = network;
+    this.rules = new AdmissionRules(identity.memberId(), identity.founders().keySet());
+    this.introductions =
+        new Introductions(identity.memberId(), incarnation, log, removals, this::heard);
+  }
+
+  /** Returns the introductions, which tell this task when there is something new. */
+  public Introductions introductions() {
+    return introductions;
+  }
+
+  private void heard(LogStanding other) {
+    learn(other);
+    wake.release();
+  }
+
+  private void learn(LogStanding standing) {
+    standing.getAddressesList().stream()
+        .filter(member -> member.getMember() != identity.memberId())
+        .forEach(member -> addresses.add(member.getAddress()));
+  }
+
+  /**
+   * Records a request of another member.
+   *
+   * @param ofLeader true if only a leader sends it
+   */
+  public void contacted(boolean ofLeader) {
+    if (!incarnation.isAdmitted() && (ofLeader || identity.founders().size() == 1)) {
+      contactNanos = System.nanoTime();
+    }
+  }
+
+  /** Admits each incarnation of this run, until interrupted. */
+  public void run() throws InterruptedException, IOException {
+    while (true) {
+      if (!incarnation.isAdmitted()) {
+        admit();
+      }
+      wake.acquire();
+    }
+  }
+
+  private void admit() throws InterruptedException, IOException {
+    // An incarnation that has ended may have led.
+    log.follow(0);
+    addresses.addAll(network.seeds());
+    if (identity.founders().size() == 1) {
+      TaskScope.pause(LISTENING.toNanos());
+    }
+    long begun = System.nanoTime();
+    Duration line = LINE_INTERVAL;
+    for (Duration pause = PAUSE; ; pause = twice(pause, PAUSE_MAX)) {
+      wake.drainPermits();
+      Map<String, String> outcomes = new ConcurrentHashMap<>();
+      round(outcomes);
+      if (incarnation.isAdmitted()) {
+        addresses.clear();
+        return;
+      }
+      long waited = System.nanoTime() - begun;
+      if (waited >= line.toNanos()) {
+        report(waited, outcomes);
+        line = Duration.ofNanos(waited).plus(twice(line, LINE_INTERVAL_MAX));
+      }
+      // Two members that wait wake each other.
+      TaskScope.pause(PAUSE.toNanos());
+      if (wake.tryAcquire(pause.minus(PAUSE).toNanos(), TimeUnit.NANOSECONDS)) {
+        TaskScope.pause(pause.dividedBy(4).toNanos());
+      }
+    }
+  }
+
+  private static Duration twice(Duration duration, Duration max) {
+    Duration doubled = duration.multipliedBy(2);
+    return doubled.compareTo(max) < 0 ? doubled : max;
+  }
+
+  /** Asks all members once, and admits this one if their answers allow it. */
+  private void round(Map<String, String> outcomes) throws InterruptedException, IOException {
+    long number = incarnation.state().getIncarnation();
+    LogStanding standing = log.standing();
+    learn(standing);
+    Map<Long, Introduction> answers = new ConcurrentHashMap<>();
+    try (TaskScope scope = TaskScope.open(identity.name() + "/admission")) {
+      for (String address : addresses) {
+        scope.fork(address, () -> outcomes.put(address, ask(address, answers)));
+      }
+      scope.join();
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("the other members were not asked", e.getCause());
+    }
+    Introduction own =
+        Introduction.newBuilder().setState(incarnation.state()).setLog(standing).build();
+    boolean used = System.nanoTime() - contactNanos < CONTACT_MAX.toNanos();
+    Optional<AdmissionRules.Admitted> terms = rules.decide(own, answers, used);
+    if (terms.isPresent()) {
+      log.follow(terms.get().term());
+      incarnation.admit(number, terms.get());
+      LOG.atLevel(terms.get().term() == 0 ? Level.DEBUG : Level.INFO)
+          .addKeyValue("name", identity.name())
+          .addKeyValue("term", terms.get().term())
+          .addKeyValue("last-index", terms.get().floor().getIndex())
+          .log("the other members have answered, this one takes part in the cluster");
+    }
+  }
+
+  /** Asks the member at an address, and adds its answer. Returns the outcome in words. */
+  private String ask(String address, Map<Long, Introduction> answers) {
+    try (SerialConnection connection =
+        new SerialConnection(
+            PeerAddress.anyMemberAt(address),
+            network.own(),
+            network.timeout(),
+            network.timeout())) {
+      long member = connection.peer().member();
+      if (member == identity.memberId()) {
+        return "this member";
+      }
+      Optional<Introduction> introduced =
+          introductions.read(
+              member, connection.ask(RequestKind.QUESTION, introductions.question(member)));
+      Introduction answer =
+          introduced.isPresent() ? introduced.get() : ofEarlierRelease(connection);
+      answers.put(member, answer);
+      learn(answer.getLog());
+      return MemberIds.hex(member)
+          + (answer.getState().getAdmitted()
+              ? " in term " + answer.getLog().getTerm()
+              : " waits as well");
+    } catch (IOException e) {
+      return String.valueOf(e.getMessage());
+    }
+  }
+
+  private Introduction ofEarlierRelease(SerialConnection connection) throws IOException {
+    return Introduction.newBuilder()
+        .setState(IncarnationState.newBuilder().setAdmitted(true))
+        .setLog(log.standingOf(connection))
+        .build();
+  }
+
+  private void report(long waitedNanos, Map<String, String> outcomes) {
+    LOG.atInfo()
+        .addKeyValue("name", identity.name())
+        .addKeyValue("waited-s", TimeUnit.NANOSECONDS.toSeconds(waitedNanos))
+        .addKeyValue("answers", new TreeMap<>(outcomes))
+        .log(
+            "still waiting for a quorum of the other members, because this one has a new data"
+                + " directory; if a majority has lost its data, start a member that has kept it with"
+                + " --force-new-cluster");
+  }
+}

@@ -1,0 +1,157 @@
+package io.metastore.raft.incarnation;
+
+import io.metastore.core.message.IncarnationState;
+import io.metastore.core.message.Introduction;
+import io.metastore.core.message.KnownRun;
+import io.metastore.core.message.LastEntry;
+import io.metastore.core.message.LogStanding;
+import io.metastore.core.message.MemberIncarnation;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decision whether a new incarnation may take part in Raft, from answers that the other members
+ * gave after it began. Immutable.
+ *
+ * <p><b>Founding.</b> If a majority of the founders has blank logs and nobody has a used one, the
+ * cluster is new, and nothing was promised.
+ *
+ * <p><b>Rejoining.</b> Otherwise an earlier incarnation may have voted and confirmed entries. Each
+ * such promise went to a candidate or a leader. The answers cover all of them if they come from all
+ * other voters, or from a majority with the leader of the latest term. The member then acts as if
+ * it had voted in their latest term, and had their longest log:
+ *
+ * <pre>
+ *   n1  term 7, last entry (7, 90)     n2 follows term 7. It never votes in a term up to 7, nor
+ *   n2  new directory                  for a log that ends before (7, 90), and it is no candidate
+ *   n3  term 6, last entry (6, 80)     until it has that entry. So n3 cannot be elected.
+ * </pre>
+ *
+ * @param self id of this member
+ * @param founders ids of the founders; empty if this member joined a running cluster
+ */
+record AdmissionRules(long self, Set<Long> founders) {
+  /**
+   * Terms of an admission.
+   *
+   * @param term last term in which the member must not vote; 0 for a founder
+   * @param floor the member votes for no log that ends before it
+   */
+  record Admitted(long term, LastEntry floor, List<MemberIncarnation> founders) {}
+
+  /**
+   * Decides.
+   *
+   * @param answers by member, without this one
+   * @param used true if there are signs of a used log besides the answers
+   * @return empty if the member must wait
+   */
+  Optional<Admitted> decide(Introduction own, Map<Long, Introduction> answers, boolean used) {
+    MemberIncarnation me = States.incarnation(self, own.getState().getIncarnation());
+    for (Introduction answer : answers.values()) {
+      if (answer.getState().getFoundersList().contains(me)) {
+        return Optional.of(founder(answer.getState().getFoundersList()));
+      }
+    }
+    return (used ? Optional.<Admitted>empty() : found(own, answers)).or(() -> rejoin(own, answers));
+  }
+
+  private static Admitted founder(List<MemberIncarnation> incarnations) {
+    return new Admitted(0, LastEntry.getDefaultInstance(), incarnations);
+  }
+
+  private Optional<Admitted> found(Introduction own, Map<Long, Introduction> answers) {
+    Map<Long, Introduction> all = new HashMap<>(answers);
+    all.put(self, own);
+    if (!founders.contains(self) || !all.values().stream().allMatch(a -> a.getLog().getBlank())) {
+      return Optional.empty();
+    }
+    // The blank log of a second incarnation proves nothing: the first may have used its log.
+    List<Long> first =
+        founders.stream().filter(id -> all.containsKey(id) && !isReplaced(id, all)).toList();
+    if (!all.keySet().containsAll(founders)
+        && !(first.contains(self) && isMajority(first.size(), founders.size()))) {
+      return Optional.empty();
+    }
+    List<MemberIncarnation> incarnations = new ArrayList<>();
+    all.forEach(
+        (id, answer) -> {
+          if (first.contains(id) && answer.getState().getIncarnation() != 0) {
+            incarnations.add(States.incarnation(id, answer.getState().getIncarnation()));
+          }
+        });
+    return Optional.of(founder(incarnations));
+  }
+
+  private static boolean isReplaced(long member, Map<Long, Introduction> all) {
+    return all.values().stream()
+        .flatMap(answer -> States.known(answer.getState(), member).stream())
+        .anyMatch(KnownRun::getReplaced);
+  }
+
+  /** Tries the members of each founding, because a leftover of another one may answer too. */
+  private Optional<Admitted> rejoin(Introduction own, Map<Long, Introduction> answers) {
+    for (Introduction anchor : answers.values()) {
+      Map<Long, Introduction> related = new HashMap<>(answers);
+      related.values().removeIf(a -> States.areFoundedApart(anchor.getState(), a.getState()));
+      if (anchor.getState().getAdmitted() && covers(own, related)) {
+        return Optional.of(promises(related));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean covers(Introduction own, Map<Long, Introduction> answers) {
+    LogStanding newest =
+        answers.values().stream()
+            .filter(answer -> answer.getState().getAdmitted())
+            .map(Introduction::getLog)
+            .filter(log -> log.getVotersCount() > 0)
+            .max(Comparator.comparing(LogStanding::getLast, States.LOG_ORDER))
+            .orElse(own.getLog());
+    long term = promises(answers).term();
+    boolean leader =
+        answers.values().stream()
+            .filter(answer -> answer.getState().getAdmitted())
+            .anyMatch(answer -> answer.getLog().getLeads() && answer.getLog().getTerm() == term);
+    return covers(newest.getVotersList(), answers, leader)
+        && (newest.getPreviousVotersCount() == 0
+            || covers(newest.getPreviousVotersList(), answers, leader));
+  }
+
+  private boolean covers(List<Long> voters, Map<Long, Introduction> answers, boolean leader) {
+    long intact =
+        voters.stream()
+            .map(answers::get)
+            .filter(answer -> answer != null && answer.getState().getAdmitted())
+            .count();
+    boolean all = voters.stream().allMatch(voter -> voter == self || answers.containsKey(voter));
+    // If the others are a majority, an entry may have been committed that no intact member has.
+    return (all && intact > 0 && !isMajority(voters.size() - intact, voters.size()))
+        || (leader && isMajority(intact, voters.size()));
+  }
+
+  private static Admitted promises(Map<Long, Introduction> answers) {
+    long term = 0;
+    LastEntry floor = LastEntry.getDefaultInstance();
+    List<MemberIncarnation> incarnations = List.of();
+    for (Introduction answer : answers.values()) {
+      IncarnationState state = answer.getState();
+      if (state.getAdmitted()) {
+        term = Math.max(term, Math.max(answer.getLog().getTerm(), state.getSpentTerm()));
+        floor = States.later(floor, States.later(answer.getLog().getLast(), state.getFloor()));
+        incarnations = States.union(incarnations, state.getFoundersList());
+      }
+    }
+    return new Admitted(term, floor, incarnations);
+  }
+
+  private static boolean isMajority(long members, int voters) {
+    return 2 * members > voters;
+  }
+}

@@ -1,0 +1,254 @@
+package io.metastore.raft.incarnation;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.metastore.core.message.IncarnationState;
+import io.metastore.core.message.KnownRun;
+import io.metastore.core.message.LastEntry;
+import io.metastore.raft.options.StartException;
+import io.metastore.raft.ratis.file.SealedFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Durable record of this member's incarnation: its runs, its admission to Raft, and the runs of
+ * other members that it has met. The file is in the folder of the log, so that it is lost and
+ * copied together with the log.
+ *
+ * <p>Thread-safe. A change is on the disk before it can be read; reading never waits.
+ */
+public final class Incarnation {
+  private static final String FILE = "incarnation";
+
+  /** A copy is recognised if it is not older than this many starts. */
+  private static final int RUNS_MAX = 64;
+
+  /** Far more than the members of a cluster. Those that started first are forgotten first. */
+  private static final int KNOWN_MAX = 128;
+
+  /** Random bits below the time in a number, so that two copies of a directory differ. */
+  private static final int RANDOM_BITS = 20;
+
+  // Null for a member that never has others.
+  private final @Nullable Path file;
+  private final IncarnationState stored;
+  private final ReentrantLock writing = new ReentrantLock();
+  // Written under the lock. Not admitted until this run has begun.
+  private volatile IncarnationState state = IncarnationState.getDefaultInstance();
+
+  private Incarnation(@Nullable Path file, IncarnationState stored) {
+    this.file = file;
+    this.stored = stored;
+  }
+
+  /**
+   * Reads the record of a log, if it has one.
+   *
+   * @param log folder of the member's log
+   * @param alone true if the member has no peers and no peer port, and so needs no record
+   * @throws StartException if the record is damaged
+   */
+  public static Incarnation open(Path log, boolean alone) throws IOException, StartException {
+    Path file = log.resolve(FILE);
+    if (!Files.exists(file)) {
+      return new Incarnation(alone ? null : file, IncarnationState.getDefaultInstance());
+    }
+    Optional<byte[]> content = SealedFile.read(file);
+    try {
+      if (content.isPresent()) {
+        return new Incarnation(file, IncarnationState.parseFrom(content.get()));
+      }
+    } catch (InvalidProtocolBufferException e) {
+      throw new IOException("cannot read " + file, e);
+    }
+    throw StartException.damaged(file + " is damaged");
+  }
+
+  /**
+   * Records a start of the member.
+   *
+   * @param blank true if the log was never used. A used log without a record is of a release
+   *     without records, and has kept its promises
+   */
+  public void begin(boolean blank) throws IOException {
+    if (stored.getRunsCount() > 0) {
+      change(none -> withRun(stored, next(stored.getRunsList().getLast())));
+    } else {
+      long first = next(0);
+      change(
+          none ->
+              IncarnationState.newBuilder()
+                  .setIncarnation(first)
+                  .addRuns(first)
+                  .setRunsSince(blank ? first : 0)
+                  .setAdmitted(!blank || file == null)
+                  .build());
+    }
+  }
+
+  private static IncarnationState withRun(IncarnationState before, long run) {
+    List<Long> runs = new ArrayList<>(before.getRunsList());
+    runs.add(run);
+    IncarnationState.Builder after = before.toBuilder().clearRuns();
+    if (runs.size() > RUNS_MAX) {
+      runs.removeFirst();
+      after.setRunsSince(runs.getFirst());
+    }
+    return after.addAllRuns(runs).build();
+  }
+
+  /** Returns the number of a run that begins now. It is above another one, whatever the clock. */
+  private static long next(long above) {
+    long time = Math.max(System.currentTimeMillis(), (above >>> RANDOM_BITS) + 1);
+    return time << RANDOM_BITS | ThreadLocalRandom.current().nextLong(1L << RANDOM_BITS);
+  }
+
+  IncarnationState state() {
+    return state;
+  }
+
+  /** Returns true if this member may take part in Raft. */
+  public boolean isAdmitted() {
+    return state.getAdmitted();
+  }
+
+  /** Returns the incarnation of another member; 0 if it has not introduced itself. */
+  public long of(long member) {
+    return States.known(state, member).map(KnownRun::getIncarnation).orElse(0L);
+  }
+
+  /** Returns true if an earlier incarnation may have voted in a term. */
+  public boolean hasSpent(long term) {
+    return term <= state.getSpentTerm();
+  }
+
+  /** Returns the last entry that an earlier incarnation may have confirmed. */
+  public LastEntry floor() {
+    return state.getFloor();
+  }
+
+  /** Returns true if a log may lack entries that an earlier incarnation has confirmed. */
+  public boolean isBelowFloor(LastEntry last) {
+    return States.LOG_ORDER.compare(last, floor()) < 0;
+  }
+
+  /** Records the run of another member of the same founding, unless it is an older copy. */
+  void meet(long member, IncarnationState other) throws IOException {
+    // Nearly always nothing is new, and then a stalled disk must not hold up the connection.
+    if (!met(state, member, other).equals(state)) {
+      change(now -> met(now, member, other));
+    }
+  }
+
+  private static IncarnationState met(IncarnationState own, long member, IncarnationState other) {
+    Optional<KnownRun> before = States.known(own, member);
+    if (other.getRunsCount() == 0 || before.filter(r -> States.hasMissed(other, r)).isPresent()) {
+      return own;
+    }
+    KnownRun run =
+        KnownRun.newBuilder()
+            .setMember(member)
+            .setIncarnation(other.getIncarnation())
+            .setRun(
+                Math.max(other.getRunsList().getLast(), before.map(KnownRun::getRun).orElse(0L)))
+            .setReplaced(
+                before
+                    .filter(r -> r.getReplaced() || r.getIncarnation() != other.getIncarnation())
+                    .isPresent())
+            .build();
+    List<KnownRun> known = new ArrayList<>(own.getKnownList());
+    known.removeIf(earlier -> earlier.getMember() == member);
+    if (known.size() >= KNOWN_MAX) {
+      known.removeFirst();
+    }
+    known.add(run);
+    known.sort(Comparator.comparingLong(KnownRun::getRun).thenComparingLong(KnownRun::getMember));
+    IncarnationState.Builder after = own.toBuilder().clearKnown().addAllKnown(known);
+    if (own.getAdmitted()) {
+      after.clearFounders();
+      after.addAllFounders(States.union(own.getFoundersList(), other.getFoundersList()));
+    }
+    return after.build();
+  }
+
+  /**
+   * Ends an incarnation, because its directory has forgotten something, and begins the next one.
+   *
+   * @param above a run of this member that another one has met
+   */
+  void renounce(long incarnation, long above) throws IOException {
+    change(
+        now -> {
+          if (now.getIncarnation() != incarnation) {
+            return now;
+          }
+          long first = next(Math.max(above, now.getRunsList().getLast()));
+          return now.toBuilder()
+              .setIncarnation(first)
+              .clearRuns()
+              .addRuns(first)
+              .setRunsSince(first)
+              .setAdmitted(false)
+              .build();
+        });
+  }
+
+  /** Admits an incarnation, unless it has ended meanwhile. */
+  void admit(long incarnation, AdmissionRules.Admitted terms) throws IOException {
+    change(
+        now ->
+            now.getIncarnation() != incarnation
+                ? now
+                : now.toBuilder()
+                    .setAdmitted(true)
+                    .setSpentTerm(Math.max(now.getSpentTerm(), terms.term()))
+                    .setFloor(States.later(now.getFloor(), terms.floor()))
+                    .clearFounders()
+                    .addAllFounders(States.union(now.getFoundersList(), terms.founders()))
+                    .build());
+  }
+
+  private void change(UnaryOperator<IncarnationState> change) throws IOException {
+    writing.lock();
+    try {
+      IncarnationState after = change.apply(state);
+      if (file != null && !after.equals(state)) {
+        write(file, after.toByteArray());
+      }
+      state = after;
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  /**
+   * Writes on another thread, which ends with this method. The thread of a connection may be
+   * interrupted, which would look like a failure of the disk.
+   */
+  private static void write(Path file, byte[] content) throws IOException {
+    Runnable write =
+        () -> {
+          try {
+            SealedFile.write(file, content);
+          } catch (IOException e) {
+            throw new CompletionException(e);
+          }
+        };
+    try {
+      // A platform thread: a disk may stall.
+      CompletableFuture.runAsync(write, Thread.ofPlatform().daemon().name(FILE)::start).join();
+    } catch (CompletionException e) {
+      throw new IOException("cannot write " + file, e.getCause());
+    }
+  }
+}

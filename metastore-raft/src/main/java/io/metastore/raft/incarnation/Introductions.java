@@ -1,0 +1,162 @@
+package io.metastore.raft.incarnation;
+
+import io.metastore.api.error.ErrorCode;
+import io.metastore.core.message.ConfirmedEntries;
+import io.metastore.core.message.IncarnationState;
+import io.metastore.core.message.Introduction;
+import io.metastore.core.message.KnownRun;
+import io.metastore.core.message.LogStanding;
+import io.metastore.core.message.PeerRequest;
+import io.metastore.core.message.PeerResponse;
+import io.metastore.raft.directory.MemberIds;
+import io.metastore.raft.transport.Handshake;
+import java.io.IOException;
+import java.net.ProtocolException;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * First exchange on each connection between members. Both ends send their record and the state of
+ * their log, and both draw the same conclusions:
+ *
+ * <ul>
+ *   <li>Members of different foundings refuse each other.
+ *   <li>A member that does not know one of its own runs, or lacks entries that it has confirmed,
+ *       has an older copy of its directory. It begins a new incarnation.
+ *   <li>Otherwise each records the run of the other.
+ * </ul>
+ *
+ * <p>Thread-safe. A method blocks while it writes the record.
+ */
+public final class Introductions implements Handshake {
+  private static final Logger LOG = LoggerFactory.getLogger(Introductions.class);
+
+  private final long self;
+  private final Incarnation incarnation;
+  private final LocalLog log;
+  private final Removals removals;
+  private final Consumer<LogStanding> heard;
+
+  /**
+   * Creates the introductions of a member.
+   *
+   * @param heard receives the state of each other member's log while this one is not admitted
+   */
+  Introductions(
+      long self,
+      Incarnation incarnation,
+      LocalLog log,
+      Removals removals,
+      Consumer<LogStanding> heard) {
+    this.self = self;
+    this.incarnation = incarnation;
+    this.log = log;
+    this.removals = removals;
+    this.heard = heard;
+  }
+
+  private Introduction own(long member) throws IOException {
+    Introduction.Builder own =
+        Introduction.newBuilder()
+            .setState(incarnation.state())
+            .setLog(log.standing())
+            .setRemoved(removals.isRemoved(member));
+    log.confirmedBy(member).ifPresent(own::setConfirmed);
+    return own.build();
+  }
+
+  @Override
+  public byte[] question(long member) throws IOException {
+    return PeerRequest.newBuilder().setIntroduction(own(member)).build().toByteArray();
+  }
+
+  /** Returns the answer to a member that has connected to this one. */
+  public byte[] answer(long member, Introduction theirs) throws IOException {
+    // A member of another founding gets an answer too, from which it learns that.
+    if (!States.areFoundedApart(incarnation.state(), theirs.getState())) {
+      receive(member, theirs);
+      if (!incarnation.isAdmitted()) {
+        heard.accept(theirs.getLog());
+      }
+    }
+    return PeerResponse.newBuilder().setIntroduction(own(member)).build().toByteArray();
+  }
+
+  @Override
+  public void answered(long member, byte[] answer) throws IOException {
+    boolean admitted = incarnation.isAdmitted();
+    var unused = read(member, answer);
+    if (admitted && !incarnation.isAdmitted()) {
+      heard.accept(LogStanding.getDefaultInstance());
+      throw new IOException("this member has an older copy of its directory");
+    }
+  }
+
+  /**
+   * Receives the answer of a member.
+   *
+   * @return empty if it is of a release without introductions
+   * @throws ProtocolException if it belongs to another founding
+   */
+  Optional<Introduction> read(long member, byte[] answer) throws IOException {
+    PeerResponse response = PeerResponse.parseFrom(answer);
+    if (response.getError().equals(ErrorCode.NOT_CAPABLE.name())) {
+      return Optional.empty();
+    }
+    if (!response.hasIntroduction()) {
+      throw new IOException("no introduction: " + response.getError());
+    }
+    Introduction theirs = response.getIntroduction();
+    if (States.areFoundedApart(incarnation.state(), theirs.getState())) {
+      throw new ProtocolException(
+          "member "
+              + MemberIds.hex(member)
+              + " has the same cluster id, but its cluster was founded or restored at another time;"
+              + " empty the data directories of the cluster that you do not want");
+    }
+    receive(member, theirs);
+    return Optional.of(theirs);
+  }
+
+  private void receive(long member, Introduction theirs) throws IOException {
+    if (member == self || removals.isRemoved(member)) {
+      return;
+    }
+    if (theirs.getRemoved()) {
+      removals.removed();
+    }
+    IncarnationState own = incarnation.state();
+    Optional<KnownRun> run = States.known(theirs.getState(), self);
+    long above = run.map(KnownRun::getRun).orElse(0L);
+    if (run.filter(known -> States.hasMissed(own, known)).isPresent()) {
+      renounce(own, above, member, "it does not know a start of this member");
+    } else if (theirs.hasConfirmed() && lacks(own, theirs.getConfirmed())) {
+      renounce(own, above, member, "it lacks entries that this member has confirmed");
+    }
+    incarnation.meet(member, theirs.getState());
+  }
+
+  private boolean lacks(IncarnationState own, ConfirmedEntries confirmed) throws IOException {
+    LogStanding now = log.standing();
+    // The leader of a later term may have replaced the entries.
+    return confirmed.getIncarnation() == own.getIncarnation()
+        && now.getTerm() <= confirmed.getTerm()
+        && (now.getLast().getTerm() == 0 || now.getLast().getIndex() < confirmed.getIndex());
+  }
+
+  private void renounce(IncarnationState own, long above, long witness, String because)
+      throws IOException {
+    incarnation.renounce(own.getIncarnation(), above);
+    if (own.getAdmitted()) {
+      LOG.atWarn()
+          .addKeyValue("member-id", MemberIds.hex(self))
+          .addKeyValue("witness", MemberIds.hex(witness))
+          .addKeyValue("because", because)
+          .log(
+              "the data directory is an older copy, or another process uses a copy of it; this"
+                  + " member rejoins like one that has lost its data");
+    }
+  }
+}

@@ -1,0 +1,22 @@
+package io.metastore.raft.incarnation;
+
+import io.metastore.core.message.ConfirmedEntries;
+import io.metastore.core.message.LogStanding;
+import io.metastore.raft.transport.SerialConnection;
+import java.io.IOException;
+import java.util.Optional;
+
+/** Port to this member's Raft log. Thread-safe. */
+public interface LocalLog {
+  /** Returns the state of the log. The term is read after the last entry. */
+  LogStanding standing() throws IOException;
+
+  /** Returns what a member has confirmed to this one as its leader; empty if there is nothing. */
+  Optional<ConfirmedEntries> confirmedBy(long member);
+
+  /** Makes this member a follower in at least a term, durably. Blocks. */
+  void follow(long term) throws IOException;
+
+  /** Asks a member of a release without introductions for the state of its log. Blocks. */
+  LogStanding standingOf(SerialConnection member) throws IOException;
+}

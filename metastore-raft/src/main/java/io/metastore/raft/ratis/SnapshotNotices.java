@@ -1,0 +1,104 @@
+package io.metastore.raft.ratis;
+
+import io.metastore.raft.transport.RequestKind;
+import io.metastore.raft.transport.SerialConnection;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.protocol.TermIndex;
+
+/**
+ * Notices of the leader to one follower that it needs a snapshot, which it fetches by itself. For
+ * the thread of the follower's {@link EntrySender}.
+ */
+final class SnapshotNotices {
+  private final LogAppender sender;
+  private final PeerServer peers;
+  private final long term;
+
+  SnapshotNotices(LogAppender sender, PeerServer peers, long term) {
+    this.sender = sender;
+    this.peers = peers;
+    this.term = term;
+  }
+
+  /** Returns the first entry of the leader's log, if the follower needs a snapshot. */
+  Optional<TermIndex> due() {
+    FollowerInfo follower = sender.getFollower();
+    long next = follower.getNextIndex();
+    // The follower's store ends where the log begins. Ratis would send notices for ever, because
+    // it has no entry before the next one.
+    boolean continues =
+        follower.hasAttemptedToInstallSnapshot()
+            && next == follower.getSnapshotIndex() + 1
+            && next == sender.getRaftLog().getStartIndex();
+    return continues
+        ? Optional.empty()
+        : Optional.ofNullable(sender.shouldNotifyToInstallSnapshot());
+  }
+
+  /** Sends a notice, and returns its answer. */
+  InstallSnapshotReplyProto send(TermIndex firstInLog, SerialConnection connection)
+      throws IOException, InterruptedException {
+    byte[] request;
+    try {
+      // On another thread, because it needs the monitor of Ratis' server, whose owner may be
+      // waiting for this thread to end.
+      request = CompletableFuture.supplyAsync(() -> notice(firstInLog).toByteArray()).get();
+    } catch (ExecutionException e) {
+      throw new IOException("no notice of a snapshot", e);
+    }
+    sender.getFollower().updateLastRpcSendTime(false);
+    byte[] answer = connection.ask(RequestKind.SNAPSHOT, request);
+    sender.getFollower().updateLastRpcResponseTime();
+    return InstallSnapshotReplyProto.parseFrom(answer);
+  }
+
+  /** Records an answer. Returns false if the follower has a later leader. */
+  boolean record(InstallSnapshotReplyProto reply) throws IOException {
+    FollowerInfo follower = sender.getFollower();
+    switch (reply.getResult()) {
+      case ALREADY_INSTALLED, SNAPSHOT_INSTALLED -> {
+        long installed = reply.getSnapshotIndex();
+        follower.setSnapshotIndex(installed);
+        follower.setAttemptedToInstallSnapshot();
+        sender.getLeaderState().onFollowerCommitIndex(follower, installed);
+        follower.updateNextIndex(installed + 1);
+      }
+      case SUCCESS, SNAPSHOT_UNAVAILABLE -> follower.setAttemptedToInstallSnapshot();
+      case NOT_LEADER -> {
+        return false;
+      }
+      case IN_PROGRESS, SNAPSHOT_EXPIRED -> {}
+      case CONF_MISMATCH, UNRECOGNIZED ->
+          throw new IOException("unexpected answer " + reply.getResult() + " to " + sender);
+    }
+    return true;
+  }
+
+  /**
+   * Returns a notice with the members' present addresses. The log's configuration has those that
+   * they had when they were added, and the follower would ask for the snapshot there.
+   */
+  private InstallSnapshotRequestProto notice(TermIndex firstInLog) {
+    InstallSnapshotRequestProto.Builder notice =
+        sender.newInstallSnapshotNotificationRequest(firstInLog).toBuilder()
+            // Ratis sets the member's present term, which may be that of its successor.
+            .setLeaderTerm(term);
+    if (notice.hasLastRaftConfigurationLogEntryProto()) {
+      notice
+          .getLastRaftConfigurationLogEntryProtoBuilder()
+          .getConfigurationEntryBuilder()
+          .getPeersBuilderList()
+          .forEach(
+              peer -> peers.address(RaftPeerId.valueOf(peer.getId())).ifPresent(peer::setAddress));
+    }
+    return notice.build();
+  }
+}

@@ -1,0 +1,176 @@
+package io.metastore.raft.incarnation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.core.message.ConfirmedEntries;
+import io.metastore.core.message.LastEntry;
+import io.metastore.core.message.LogStanding;
+import io.metastore.core.message.PeerRequest;
+import io.metastore.core.message.PeerResponse;
+import io.metastore.raft.options.StartException;
+import io.metastore.raft.transport.SerialConnection;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Members with real records, which introduce themselves without a network. */
+class IntroductionsTest {
+  @TempDir private Path temp;
+
+  /** A run of a member whose log ends at entry 10 of term 3. */
+  private final class Run implements LocalLog, Removals {
+    final long id;
+    final Incarnation incarnation;
+    final Introductions introductions;
+    Optional<ConfirmedEntries> confirmed = Optional.empty();
+
+    Run(long id) throws IOException, StartException {
+      this.id = id;
+      incarnation = Incarnation.open(Files.createDirectories(file(id).getParent()), false);
+      incarnation.begin(false);
+      introductions = new Introductions(id, incarnation, this, this, log -> {});
+    }
+
+    long number() {
+      return incarnation.state().getIncarnation();
+    }
+
+    void connect(Run other) throws IOException {
+      PeerRequest question = PeerRequest.parseFrom(introductions.question(other.id));
+      introductions.answered(other.id, other.introductions.answer(id, question.getIntroduction()));
+    }
+
+    byte[] vote() {
+      return new Ballot(id, incarnation).witness();
+    }
+
+    @Override
+    public LogStanding standing() {
+      return LogStanding.newBuilder()
+          .setTerm(3)
+          .setLast(LastEntry.newBuilder().setTerm(3).setIndex(10))
+          .build();
+    }
+
+    @Override
+    public Optional<ConfirmedEntries> confirmedBy(long member) {
+      return confirmed;
+    }
+
+    @Override
+    public void follow(long term) {}
+
+    @Override
+    public LogStanding standingOf(SerialConnection member) {
+      return standing();
+    }
+
+    @Override
+    public boolean isRemoved(long member) {
+      return false;
+    }
+
+    @Override
+    public void removed() {}
+  }
+
+  private Path file(long id) {
+    return temp.resolve("n" + id).resolve("incarnation");
+  }
+
+  @Test
+  void aMemberStaysAdmittedOverAnyNumberOfRestarts() throws Exception {
+    Run witness = new Run(2);
+    new Run(1).connect(witness);
+    for (int i = 0; i < 70; i++) {
+      var unused = new Run(1);
+    }
+    Run again = new Run(1);
+    again.connect(witness);
+    assertTrue(again.incarnation.isAdmitted());
+  }
+
+  @Test
+  void aCopyThatHasMissedARunBeginsANewIncarnationWhoeverConnects() throws Exception {
+    long before = new Run(1).number();
+    byte[] copy = Files.readAllBytes(file(1));
+    new Run(1).connect(new Run(2));
+
+    Files.write(file(1), copy);
+    Run connecting = new Run(1);
+    assertThrows(IOException.class, () -> connecting.connect(new Run(2)));
+    assertFalse(new Run(1).incarnation.isAdmitted());
+
+    Files.write(file(1), copy);
+    Run accepting = new Run(1);
+    new Run(2).connect(accepting);
+    assertFalse(accepting.incarnation.isAdmitted());
+    assertNotEquals(before, accepting.number());
+  }
+
+  @Test
+  void aCopyWithoutARecordIsOlderThanAnyRunWithOne() throws Exception {
+    new Run(1).connect(new Run(2));
+    Files.delete(file(1));
+    Run old = new Run(1);
+    new Run(2).connect(old);
+    assertFalse(old.incarnation.isAdmitted());
+  }
+
+  @Test
+  void aLogWithoutAConfirmedEntryBeginsANewIncarnation() throws Exception {
+    Run follower = new Run(1);
+    Run leader = new Run(2);
+    ConfirmedEntries.Builder eleven =
+        ConfirmedEntries.newBuilder().setIncarnation(follower.number()).setTerm(3).setIndex(11);
+    for (ConfirmedEntries.Builder harmless :
+        List.of(
+            eleven.clone().setIndex(10),
+            eleven.clone().setTerm(2),
+            eleven.clone().setIncarnation(1))) {
+      leader.confirmed = Optional.of(harmless.build());
+      leader.connect(follower);
+      assertTrue(follower.incarnation.isAdmitted(), harmless::toString);
+    }
+    leader.confirmed = Optional.of(eleven.build());
+    leader.connect(follower);
+    assertFalse(follower.incarnation.isAdmitted());
+  }
+
+  @Test
+  void aMemberOfAReleaseWithoutIntroductionsIsAccepted() throws Exception {
+    byte[] answer = PeerResponse.newBuilder().setError("NOT_CAPABLE").build().toByteArray();
+    assertEquals(Optional.empty(), new Run(1).introductions.read(2, answer));
+  }
+
+  @Test
+  void aDamagedRecordIsRefused() throws Exception {
+    var unused = new Run(1);
+    Files.write(file(1), new byte[] {1, 2, 3});
+    assertThrows(StartException.class, () -> new Run(1));
+  }
+
+  @Test
+  void theVoteOfAReplacedIncarnationDoesNotCountBesideThatOfAWitness() throws Exception {
+    Ballot ballot = new Ballot(1, new Run(1).incarnation);
+    byte[] forgotten = new Run(2).vote();
+    Files.delete(file(2));
+    Run second = new Run(2);
+    Run witness = new Run(3);
+    second.connect(witness);
+
+    assertTrue(ballot.count(5, 2, forgotten));
+    assertFalse(ballot.count(5, 3, witness.vote()));
+    assertTrue(ballot.count(6, 3, witness.vote()));
+    assertFalse(ballot.count(6, 2, forgotten));
+    assertTrue(ballot.count(6, 2, second.vote()));
+  }
+}

@@ -1,0 +1,299 @@
+package io.metastore.raft.ratis;
+
+import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.raft.Nodes;
+import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.incarnation.Incarnation;
+import io.metastore.raft.incarnation.Removals;
+import io.metastore.raft.log.ReadLeases;
+import io.metastore.raft.transport.Greeting;
+import io.metastore.raft.transport.LocalPeer;
+import io.metastore.raft.transport.RequestKind;
+import io.metastore.testkit.network.FreePorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.MetadataProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.segmented.LogWorkers;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
+import org.apache.ratis.util.ProtoUtils;
+import org.apache.ratis.util.TimeDuration;
+import org.jspecify.annotations.Nullable;
+
+/** Member 1 of three with Ratis and our adapter. A test plays the others, and holds its threads. */
+final class LoneFollower implements AutoCloseable {
+  static final long SELF = 1;
+  private static final long CLUSTER = 1;
+  private static final RaftGroupId GROUP = RatisIds.group(CLUSTER);
+
+  /** Each write to the log ends with this future. */
+  volatile CompletableFuture<Void> flushed = CompletableFuture.completedFuture(null);
+
+  /** Each truncation of the log ends with this future. */
+  volatile CompletableFuture<Void> truncated = CompletableFuture.completedFuture(null);
+
+  /** Each wait for applied entries ends with this future. */
+  volatile CompletableFuture<Void> applied = CompletableFuture.completedFuture(null);
+
+  volatile boolean electable = true;
+  final CompletableFuture<Long> awaited = new CompletableFuture<>();
+
+  /** Completed in the middle of the first request of a leader, on its thread. */
+  final CompletableFuture<Void> appending = new CompletableFuture<>();
+
+  /** Completed when the thread of an election runs; it goes on when the second one is. */
+  final CompletableFuture<Void> campaigns = new CompletableFuture<>();
+
+  final CompletableFuture<Void> electionGoesOn = new CompletableFuture<>();
+  final List<Long> failures = new CopyOnWriteArrayList<>();
+  final Set<Long> removed = ConcurrentHashMap.newKeySet();
+
+  private final String nobody = "127.0.0.1:" + FreePorts.next();
+  private final RaftServer server;
+
+  /** State machine whose flush is part of each write to the log. */
+  private final class Hooks extends BaseStateMachine implements StateMachine.DataApi {
+    @Override
+    public DataApi data() {
+      return this;
+    }
+
+    @Override
+    public CompletableFuture<Void> flush(long index) {
+      return flushed;
+    }
+
+    @Override
+    public CompletableFuture<Void> truncate(long index) {
+      return truncated;
+    }
+
+    @Override
+    public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
+        RoleInfoProto role, TermIndex first) {
+      return new CompletableFuture<>();
+    }
+
+    @Override
+    public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
+      appending.complete(null);
+    }
+
+    /** An election asks for it while the log is empty. */
+    @Override
+    public @Nullable SnapshotInfo getLatestSnapshot() {
+      if (Thread.currentThread().getName().matches(".*LeaderElection\\d+")) {
+        campaigns.complete(null);
+        electionGoesOn.join();
+      }
+      return null;
+    }
+
+    /** Says that nothing is applied. */
+    @Override
+    public TermIndex getLastAppliedTermIndex() {
+      return TermIndex.INITIAL_VALUE;
+    }
+  }
+
+  /**
+   * Starts the member.
+   *
+   * @param impatient true to become a candidate at once; otherwise it never does
+   * @param admitted false for a member that waits for the others
+   */
+  LoneFollower(Path folder, boolean impatient, boolean admitted) throws Exception {
+    RatisThreads.leaveProcessAlone();
+    LogWorkers.watch();
+    RaftProperties properties =
+        RatisSettings.of(
+            Nodes.options(folder, Nodes.provider("memory"), 1), folder, impatient, 1 << 20);
+    RaftServerConfigKeys.Rpc.setTimeoutMin(properties, TimeDuration.valueOf(1, TimeUnit.HOURS));
+    RaftServerConfigKeys.Rpc.setTimeoutMax(properties, TimeDuration.valueOf(2, TimeUnit.HOURS));
+    server =
+        RaftServer.newBuilder()
+            .setServerId(RatisIds.peer(SELF))
+            .setGroup(RaftGroup.valueOf(GROUP, peers(1, 2, 3)))
+            .setProperties(properties)
+            .setParameters(PeerRpc.parameters(settings(Incarnation.open(folder, admitted))))
+            .setOption(RaftStorage.StartupOption.FORMAT)
+            .setStateMachineRegistry(group -> new Hooks())
+            .build();
+    server.start();
+  }
+
+  private PeerServer.Settings settings(Incarnation incarnation) {
+    Removals removals =
+        new Removals() {
+          @Override
+          public boolean isRemoved(long member) {
+            return removed.contains(member);
+          }
+
+          @Override
+          public void removed() {
+            removed.add(SELF);
+          }
+        };
+    Map<Long, String> founders = Map.of(1L, nobody, 2L, nobody, 3L, nobody);
+    return new PeerServer.Settings(
+        Optional.empty(),
+        LocalPeer.unsecured(greeting(SELF)),
+        new LocalMember(
+            new DataDirectory.Identity(CLUSTER, SELF, "n1", "memory", founders, false),
+            incarnation,
+            false,
+            nobody,
+            Set.of(),
+            removals,
+            failure -> {}),
+        new PeerServer.Receivers(
+            entry -> CompletableFuture.completedFuture(null),
+            new UnappliedEntries(0, this::applied),
+            CompletableFuture::completedFuture,
+            () -> electable),
+        new ReadLeases(false, () -> 0, () -> 0),
+        new NodeMetrics() {
+          @Override
+          public void peerReceiveFailed(long member) {
+            failures.add(member);
+          }
+        },
+        Duration.ofSeconds(1),
+        Nodes.TIMEOUT);
+  }
+
+  private CompletableFuture<Void> applied(long index) {
+    awaited.complete(index);
+    return applied;
+  }
+
+  private List<RaftPeer> peers(long... members) {
+    return Arrays.stream(members).mapToObj(id -> RatisIds.reachable(id, nobody, false)).toList();
+  }
+
+  static Greeting greeting(long member) {
+    return new Greeting(CLUSTER, member);
+  }
+
+  RaftServer.Division division() throws IOException {
+    return server.getDivision(GROUP);
+  }
+
+  /** Returns the ids of the voters in the member's configuration. */
+  List<Long> voters() throws IOException {
+    return division().getRaftConf().getCurrentPeers().stream()
+        .map(peer -> RatisIds.member(peer.getId()))
+        .sorted()
+        .toList();
+  }
+
+  static RaftRpcRequestProto.Builder header(long from) {
+    return RaftRpcRequestProto.newBuilder()
+        .setRequestorId(RatisIds.peer(from).toByteString())
+        .setReplyId(RatisIds.peer(SELF).toByteString())
+        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(GROUP));
+  }
+
+  static LogEntryProto entry(long term, long index) {
+    return LogEntryProto.newBuilder()
+        .setTerm(term)
+        .setIndex(index)
+        .setMetadataEntry(MetadataProto.getDefaultInstance())
+        .build();
+  }
+
+  LogEntryProto configuration(long term, long index, long... voters) {
+    RaftConfigurationProto.Builder configuration = RaftConfigurationProto.newBuilder();
+    peers(voters).forEach(peer -> configuration.addPeers(peer.getRaftPeerProto()));
+    return entry(term, index).toBuilder().setConfigurationEntry(configuration).build();
+  }
+
+  /** Returns entries of a leader, which commit nothing and have no previous entry. */
+  static AppendEntriesRequestProto.Builder entries(long leader, long term, LogEntryProto... all) {
+    return AppendEntriesRequestProto.newBuilder()
+        .setServerRequest(header(leader))
+        .setLeaderTerm(term)
+        .setLeaderCommit(-1)
+        .addAllEntries(List.of(all));
+  }
+
+  static RequestVoteRequestProto.Builder candidacy(long candidate, long term) {
+    return RequestVoteRequestProto.newBuilder()
+        .setServerRequest(header(candidate))
+        .setCandidateTerm(term);
+  }
+
+  CompletableFuture<byte[]> handle(Greeting from, RequestKind kind, byte[] body)
+      throws IOException {
+    return ((PeerServer) server.getServerRpc()).requests().handle(from, kind, body);
+  }
+
+  CompletableFuture<byte[]> handle(long from, RequestKind kind, MessageLite.Builder request)
+      throws IOException {
+    return handle(greeting(from), kind, request.build().toByteArray());
+  }
+
+  CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto.Builder request)
+      throws IOException {
+    return handle(sender(request.getServerRequest()), RequestKind.APPEND, request)
+        .thenCompose(
+            answer -> {
+              try {
+                return CompletableFuture.completedFuture(AppendEntriesReplyProto.parseFrom(answer));
+              } catch (InvalidProtocolBufferException e) {
+                return CompletableFuture.failedFuture(e);
+              }
+            });
+  }
+
+  RequestVoteReplyProto vote(RequestVoteRequestProto.Builder request) throws Exception {
+    return RequestVoteReplyProto.parseFrom(
+        Nodes.get(handle(sender(request.getServerRequest()), RequestKind.VOTE, request)));
+  }
+
+  private static long sender(RaftRpcRequestProto header) {
+    return RatisIds.member(RaftPeerId.valueOf(header.getRequestorId()));
+  }
+
+  @Override
+  public void close() throws IOException {
+    flushed.complete(null);
+    truncated.complete(null);
+    electionGoesOn.complete(null);
+    ((PeerServer) server.getServerRpc()).endTasks();
+    LogWorkers.wake(RatisIds.peer(SELF));
+    server.close();
+  }
+}

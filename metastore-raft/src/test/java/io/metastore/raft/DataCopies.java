@@ -42,6 +42,13 @@ final class DataCopies {
     }
   }
 
+  /** Returns the record of a node's incarnation. */
+  static Path incarnation(Path dataDirectory) throws IOException {
+    try (Stream<Path> files = Files.walk(dataDirectory.resolve("log"))) {
+      return files.filter(file -> file.endsWith("incarnation")).findFirst().orElseThrow();
+    }
+  }
+
   /** Returns the newest open segment of a node's log. */
   static Path newestSegment(Path dataDirectory) throws IOException {
     try (Stream<Path> files = Files.walk(dataDirectory.resolve("log"))) {

@@ -53,6 +53,22 @@ final class HeldMember implements AutoCloseable {
     return held;
   }
 
+  /** Makes each request of a member that reaches a point fail, instead of holding it. */
+  static HeldMember failingAt(String point, Node member) {
+    HeldMember held = new HeldMember(point);
+    RaftPeerId id = RatisIds.peer(member.consensus().memberId());
+    CodeInjectionForTesting.put(
+        point,
+        (at, by, what) -> {
+          if (id.equals(at)) {
+            held.held.incrementAndGet();
+            throw new IllegalStateException("refused by the test");
+          }
+          return true;
+        });
+    return held;
+  }
+
   private void hold() {
     held.incrementAndGet();
     try {

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -120,6 +121,12 @@ class NewVoterTest {
     put(cluster.node("n1"), "before", "v");
     cluster.stop(NEW);
     FOUNDERS.forEach(cluster::stop);
+    // With the present record of its runs, or the others would find the directory rolled back.
+    Path record = cluster.data(NEW).relativize(DataCopies.incarnation(cluster.data(NEW)));
+    Files.copy(
+        cluster.data(NEW).resolve(record),
+        unaware().resolve(record),
+        StandardCopyOption.REPLACE_EXISTING);
     StoreFolders.delete(cluster.data(NEW));
     DataCopies.copy(unaware(), cluster.data(NEW));
     RaftServer.Division member = division(cluster.join(NEW));

@@ -38,7 +38,7 @@ class RemovedMemberTest {
       Node other = cluster.node(cluster.other(leads));
       CompletableFuture<Void> end = leader.terminated();
       CompletableFuture<MemberRemoveResponse> removal;
-      try (HeldMember slow = HeldMember.at(HeldMember.ASKED_TO_STAND, other, () -> true)) {
+      try (HeldMember slow = HeldMember.failingAt(HeldMember.ASKED_TO_STAND, other)) {
         removal = remove(other, leader);
         TestCluster.until("leadership is offered again", () -> slow.times() > 1 || end.isDone());
         // On a busy machine the other may take over by itself.

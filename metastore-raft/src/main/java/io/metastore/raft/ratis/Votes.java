@@ -86,6 +86,11 @@ final class Votes {
     if (!reply.getServerReply().getReplyId().equals(request.getServerRequest().getReplyId())) {
       throw new IOException("another member has answered");
     }
+    if (reply.getShouldShutdown()) {
+      // Ratis would close its log at once, while the other parts of the member still use it.
+      removals.removed();
+      throw new IOException("this member was removed");
+    }
     if (reply.getServerReply().getSuccess() && !request.getPreVote() && !counts(request, answer)) {
       throw new IOException("a voter has lost its data during the election");
     }

@@ -13,14 +13,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Linearizable reads at members that do not know of the last write yet. */
 class StaleReadTest {
   @TempDir private Path temp;
 
-  @Test
-  void aReplacedLeaderAnswersNoReadFromItsOldData() throws Exception {
-    try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReplacedLeaderAnswersNoReadFromItsOldData(boolean readLeases) throws Exception {
+    try (TestCluster cluster =
+        readLeases
+            ? TestCluster.startWithReadLeases(temp, "memory", 3)
+            : TestCluster.start(temp, "memory", 3)) {
       for (int round = 0; round < 2; round++) {
         String leader = cluster.leader();
         Node replaced = cluster.node(leader);
@@ -63,7 +69,7 @@ class StaleReadTest {
 
   @Test
   void aReadLeaseEndsBeforeAWriteIsAcknowledged() throws Exception {
-    try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
+    try (TestCluster cluster = TestCluster.startWithReadLeases(temp, "memory", 3)) {
       for (int round = 0; round < 60; round++) {
         String name = cluster.leader();
         RaftNode leader = (RaftNode) cluster.node(name);
@@ -81,7 +87,7 @@ class StaleReadTest {
 
   @Test
   void aWriteWaitsForTheReadLeaseOfAFollowerThatIsCutOff() throws Exception {
-    try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
+    try (TestCluster cluster = TestCluster.startWithReadLeases(temp, "memory", 3)) {
       for (int round = 0; round < 3; round++) {
         String name = cluster.leader();
         RaftNode leader = (RaftNode) cluster.node(name);

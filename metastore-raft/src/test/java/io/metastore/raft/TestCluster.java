@@ -11,6 +11,7 @@ import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.MaintenanceOptions;
 import io.metastore.raft.options.MemberOptions;
 import io.metastore.raft.options.NodeOptions;
+import io.metastore.raft.options.RaftLogOptions;
 import io.metastore.raft.options.TuningOptions;
 import io.metastore.raft.testing.TestHooks;
 import io.metastore.testkit.network.FreePorts;
@@ -57,6 +58,7 @@ public final class TestCluster implements AutoCloseable {
   private final Duration heartbeat;
   private final Duration election;
   private MaintenanceOptions maintenance = MaintenanceOptions.none();
+  private RaftLogOptions log = RaftLogOptions.DEFAULT;
 
   TestCluster(Path directory, String engine) {
     this(directory, engine, HEARTBEAT, ELECTION);
@@ -72,6 +74,14 @@ public final class TestCluster implements AutoCloseable {
   /** Starts a new cluster and waits until each member is ready. */
   public static TestCluster start(Path directory, String engine, int members) throws Exception {
     return start(new TestCluster(directory, engine), members);
+  }
+
+  /** Starts a new cluster whose members hold and grant read leases. */
+  static TestCluster startWithReadLeases(Path directory, String engine, int members)
+      throws Exception {
+    TestCluster cluster = new TestCluster(directory, engine);
+    cluster.log = new RaftLogOptions(Optional.empty(), true, true);
+    return start(cluster, members);
   }
 
   /** Starts a new cluster with a long election timeout, for a test that an election would spoil. */
@@ -220,12 +230,15 @@ public final class TestCluster implements AutoCloseable {
 
   private NodeOptions options(String name, StorageEngineProvider provider, ClusterOptions cluster) {
     return new NodeOptions(
-        MemberOptions.of(
+        new MemberOptions(
             name,
             data(name),
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), peerUrl(name).getPort()),
+            Optional.of(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), peerUrl(name).getPort())),
             List.of(peerUrl(name)),
-            List.of(URI.create("http://client-of-" + name + ":2379"))),
+            List.of(URI.create("http://client-of-" + name + ":2379")),
+            Optional.empty(),
+            log),
         new EngineOptions(provider, Map.of()),
         cluster,
         TuningOptions.DEFAULTS.withElections(heartbeat, election),

@@ -37,7 +37,7 @@ final class RaftLogSettings {
           Setting.BOOLEAN,
           Boolean.toString(RaftLogOptions.DEFAULT.readLeases()),
           Parsers.bool(),
-          "Let a member answer linearizable reads for up to 20 ms without asking the others. Turn it off"
+          "Let a member answer linearizable reads for up to 20 ms without asking the others. Unsafe"
               + " where a machine can be frozen together with its clocks.");
 
   static final List<Setting<?>> ALL = List.of(WAL_DIR, UNSAFE_NO_FSYNC, READ_LEASES);

@@ -237,6 +237,8 @@ final class ProcessCluster implements AutoCloseable {
     }
     List<String> arguments = new ArrayList<>();
     arguments.add("--name=" + name);
+    // Members with and without read leases, so that the faults meet both ways to read.
+    arguments.add("--read-leases=" + !name.endsWith("3"));
     arguments.add("--initial-advertise-peer-urls=" + peerUrl(name));
     arguments.add("--initial-cluster=" + String.join(",", all));
     arguments.addAll(flags);

@@ -434,9 +434,9 @@ final class ServerConfigTest {
   }
 
   @Test
-  void readLeasesAreOnUnlessTurnedOff() throws Exception {
-    assertTrue(config(Map.of()).engine().log().readLeases());
-    assertFalse(config(Map.of(), "read-leases=false").engine().log().readLeases());
+  void readLeasesAreOffUnlessTurnedOn() throws Exception {
+    assertFalse(config(Map.of()).engine().log().readLeases());
+    assertTrue(config(Map.of(), "read-leases=true").engine().log().readLeases());
   }
 
   @Test
@@ -444,7 +444,7 @@ final class ServerConfigTest {
     assertEquals(RaftLogOptions.DEFAULT, config(Map.of()).engine().log());
     ServerConfig config = config(Map.of("ETCD_UNSAFE_NO_FSYNC", "true"), "wal-dir=/w");
     assertEquals(
-        new RaftLogOptions(Optional.of(Path.of("/w")), false, true), config.engine().log());
+        new RaftLogOptions(Optional.of(Path.of("/w")), false, false), config.engine().log());
     assertEquals(
         List.of("ETCD_UNSAFE_NO_FSYNC=true: " + RaftLogSettings.UNSAFE),
         config.remarks().warnings());

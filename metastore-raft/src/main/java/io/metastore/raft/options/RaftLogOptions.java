@@ -10,9 +10,12 @@ import java.util.Optional;
  *     place that the log has already
  * @param synced false to acknowledge writes before they are on the disk. A crash of the machine
  *     then loses them
- * @param readLeases false if linearizable reads must not rely on the rates of clocks
+ * @param readLeases true if linearizable reads may rely on the rates of clocks
  */
 public record RaftLogOptions(Optional<Path> directory, boolean synced, boolean readLeases) {
-  /** Log in the data directory, with every write on the disk before it is acknowledged. */
-  public static final RaftLogOptions DEFAULT = new RaftLogOptions(Optional.empty(), true, true);
+  /**
+   * Log in the data directory, with every write on the disk before it is acknowledged, and without
+   * read leases.
+   */
+  public static final RaftLogOptions DEFAULT = new RaftLogOptions(Optional.empty(), true, false);
 }

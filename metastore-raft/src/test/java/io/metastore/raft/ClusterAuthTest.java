@@ -5,17 +5,21 @@ import static io.metastore.raft.Nodes.get;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.auth.Identity;
+import io.metastore.core.member.ClusterStore;
 import io.metastore.core.message.AuthCommand;
 import io.metastore.core.message.AuthEnableRequest;
 import io.metastore.core.message.AuthUserAddRequest;
 import io.metastore.core.message.AuthUserGrantRoleRequest;
+import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.message.PutRequest;
+import io.metastore.testkit.network.FreePorts;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -73,6 +77,50 @@ final class ClusterAuthTest {
         assertEquals(ROOT, Nodes.read(() -> node.auth().identify(token)));
         assertEquals(ErrorCode.USER_EMPTY, refusal(put(node, Identity.ANONYMOUS)));
       }
+    }
+  }
+
+  @Test
+  void aChangeOfTheMembersIsCheckedWhereItIsApplied() throws Exception {
+    try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
+      cluster.awaitPublished();
+      enable(cluster.node("n1"));
+      change(
+          cluster.node("n1"),
+          AuthCommand.newBuilder().setUserAdd(AuthUserAddRequest.newBuilder().setName("alice")));
+      MemberAddRequest add =
+          MemberAddRequest.newBuilder()
+              .addPeerURLs(cluster.reserve("n4").toString())
+              .setIsLearner(true)
+              .build();
+      for (Node node : cluster.nodes()) {
+        ClusterStore members = node.cluster();
+        assertEquals(
+            ErrorCode.USER_EMPTY, refusal(members.as(Identity.ANONYMOUS).memberAdd(add, TIMEOUT)));
+        assertEquals(
+            ErrorCode.PERMISSION_DENIED,
+            refusal(members.as(Identity.of("alice")).memberAdd(add, TIMEOUT)));
+      }
+      ClusterStore follower = cluster.node(cluster.follower()).cluster();
+      assertEquals(4, get(follower.as(ROOT).memberAdd(add, TIMEOUT)).getMembersCount());
+    }
+  }
+
+  @Test
+  void theReplayAfterACrashIssuesNoTokenAgain() throws Exception {
+    Path data = temp.resolve("data");
+    Path crashed = temp.resolve("crashed");
+    int port = FreePorts.next();
+    String token;
+    try (Node node = Nodes.startReady(Nodes.options(data, Nodes.provider("memory"), port))) {
+      enable(node);
+      token = token(node);
+      DataCopies.copy(data, crashed);
+    }
+    try (Node node = Nodes.startReady(Nodes.options(crashed, Nodes.provider("memory"), port))) {
+      assertTrue(node.auth().state().enabled());
+      assertEquals(ErrorCode.INVALID_AUTH_TOKEN, refusal(node.auth().identify(token)));
+      assertEquals(ROOT, get(node.auth().identify(token(node))));
     }
   }
 }

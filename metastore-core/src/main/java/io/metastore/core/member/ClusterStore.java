@@ -1,5 +1,6 @@
 package io.metastore.core.member;
 
+import io.metastore.core.auth.Identity;
 import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.message.MemberAddResponse;
 import io.metastore.core.message.MemberListRequest;
@@ -22,6 +23,15 @@ import java.util.concurrent.CompletableFuture;
  * io.metastore.api.error.MetastoreException}. After a timeout a change may still happen.
  */
 public interface ClusterStore {
+  /**
+   * Returns the façade for one caller. Its changes of the members are refused unless the caller is
+   * an administrator at their place in the log. The default is for a store that checks no
+   * permissions.
+   */
+  default ClusterStore as(Identity caller) {
+    return this;
+  }
+
   /** Adds a member that has not started yet. It gets its name when it starts. */
   CompletableFuture<MemberAddResponse> memberAdd(MemberAddRequest request, Duration timeout);
 

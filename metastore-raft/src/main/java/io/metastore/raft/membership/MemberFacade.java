@@ -2,6 +2,7 @@ package io.metastore.raft.membership;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.core.auth.Identity;
 import io.metastore.core.consensus.Consensus;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.consensus.NodeMetrics;
@@ -25,9 +26,7 @@ import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.message.ResponseHeader;
-import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.peer.PeerClient;
-import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -90,75 +89,32 @@ final class MemberFacade implements ClusterStore, AutoCloseable {
   }
 
   @Override
+  public ClusterStore as(Identity caller) {
+    return new MemberRequests(this, caller);
+  }
+
+  @Override
   public CompletableFuture<MemberAddResponse> memberAdd(
       MemberAddRequest request, Duration timeout) {
-    List<URI> urls;
-    try {
-      urls = MemberChecks.urls(request.getPeerURLsList());
-    } catch (MetastoreException e) {
-      return CompletableFuture.failedFuture(e);
-    }
-    long id = MemberIds.addedMemberId(urls, System.currentTimeMillis() / 1000);
-    Member added =
-        Member.newBuilder()
-            .setID(id)
-            .addAllPeerURLs(request.getPeerURLsList())
-            .setIsLearner(request.getIsLearner())
-            .build();
-    return change(MemberCommand.newBuilder().setAdd(added), timeout)
-        .thenApply(
-            members ->
-                MemberAddResponse.newBuilder()
-                    .setHeader(header())
-                    .setMember(added)
-                    .addAllMembers(members)
-                    .build());
+    return as(Identity.TRUSTED).memberAdd(request, timeout);
   }
 
   @Override
   public CompletableFuture<MemberRemoveResponse> memberRemove(
       MemberRemoveRequest request, Duration timeout) {
-    return change(MemberCommand.newBuilder().setRemove(request.getID()), timeout)
-        .thenApply(
-            members ->
-                MemberRemoveResponse.newBuilder()
-                    .setHeader(header())
-                    .addAllMembers(members)
-                    .build());
+    return as(Identity.TRUSTED).memberRemove(request, timeout);
   }
 
   @Override
   public CompletableFuture<MemberUpdateResponse> memberUpdate(
       MemberUpdateRequest request, Duration timeout) {
-    try {
-      MemberChecks.urls(request.getPeerURLsList());
-    } catch (MetastoreException e) {
-      return CompletableFuture.failedFuture(e);
-    }
-    Member update =
-        Member.newBuilder()
-            .setID(request.getID())
-            .addAllPeerURLs(request.getPeerURLsList())
-            .build();
-    return change(MemberCommand.newBuilder().setUpdate(update), timeout)
-        .thenApply(
-            members ->
-                MemberUpdateResponse.newBuilder()
-                    .setHeader(header())
-                    .addAllMembers(members)
-                    .build());
+    return as(Identity.TRUSTED).memberUpdate(request, timeout);
   }
 
   @Override
   public CompletableFuture<MemberPromoteResponse> memberPromote(
       MemberPromoteRequest request, Duration timeout) {
-    return change(MemberCommand.newBuilder().setPromote(request.getID()), timeout)
-        .thenApply(
-            members ->
-                MemberPromoteResponse.newBuilder()
-                    .setHeader(header())
-                    .addAllMembers(members)
-                    .build());
+    return as(Identity.TRUSTED).memberPromote(request, timeout);
   }
 
   @Override
@@ -198,8 +154,9 @@ final class MemberFacade implements ClusterStore, AutoCloseable {
     return table.get();
   }
 
+  /** Has the leader execute a change. Returns the members after it. */
   @SuppressWarnings("UndefinedEquals") // Futures are compared by identity.
-  private CompletableFuture<List<Member>> change(MemberCommand.Builder command, Duration timeout) {
+  CompletableFuture<List<Member>> change(MemberCommand.Builder command, Duration timeout) {
     CompletableFuture<List<Member>> answer =
         byLeader(
             command.setLearnersMax(checks.learnersMax()).build(),
@@ -289,9 +246,7 @@ final class MemberFacade implements ClusterStore, AutoCloseable {
               checks.check(known(), change);
               return change.hasRemove() && change.getRemove() == consensus.status().memberId()
                   ? leaveToNextLeader(deadline)
-                  : consensus
-                      .log()
-                      .propose(Proposal.newBuilder().setMember(change).build(), timeout);
+                  : consensus.log().propose(proposal(change), timeout);
             })
         .thenCompose(
             reply ->
@@ -308,6 +263,15 @@ final class MemberFacade implements ClusterStore, AutoCloseable {
                                 ((MemberListResponse.Builder) done.response()).getMembersList());
                   }
                 });
+  }
+
+  /** Returns the proposal of a change, with the client whose permission every member checks. */
+  private static Proposal proposal(MemberCommand change) {
+    return Proposal.newBuilder()
+        .setFromClient(change.hasClient())
+        .setUser(change.getClient().getUser())
+        .setMember(change.toBuilder().clearClient())
+        .build();
   }
 
   /**
@@ -357,7 +321,7 @@ final class MemberFacade implements ClusterStore, AutoCloseable {
   }
 
   /** Returns a header without a revision, as in etcd. */
-  private ResponseHeader header() {
+  ResponseHeader header() {
     ConsensusStatus status = consensus.status();
     return ResponseHeader.newBuilder()
         .setClusterId(status.clusterId())

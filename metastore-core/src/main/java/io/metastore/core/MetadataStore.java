@@ -79,7 +79,7 @@ public interface MetadataStore {
 
   /**
    * Opens a stream for watches. It ends with {@link io.metastore.api.error.ErrorCode#STOPPED} when
-   * the node stops.
+   * the node stops. A watch is cancelled as soon as the caller may not read its keys.
    */
   ServedWatchStream watch(WatchReceiver receiver);
 

@@ -67,6 +67,7 @@ import java.util.function.Supplier;
  */
 public final class ReplicatedStore implements MetadataStore {
   private final Parts parts;
+  private final Identity identity;
   private final WritePath writes;
   private final ReadPath reads;
   private final LeaseFacade leases;
@@ -79,6 +80,7 @@ public final class ReplicatedStore implements MetadataStore {
   private ReplicatedStore(Parts parts, Identity identity) {
     Caller caller = new Caller(identity, parts.views());
     this.parts = parts;
+    this.identity = identity;
     this.writes =
         new WritePath(
             parts.consensus(),
@@ -296,7 +298,9 @@ public final class ReplicatedStore implements MetadataStore {
 
   @Override
   public ServedWatchStream watch(WatchReceiver receiver) {
-    return parts.watches().stream(receiver);
+    ServedWatchStream stream = parts.watches().stream(receiver);
+    stream.restrictTo(identity);
+    return stream;
   }
 
   @Override

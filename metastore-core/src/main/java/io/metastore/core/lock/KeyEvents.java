@@ -45,8 +45,9 @@ final class KeyEvents implements WatchReceiver {
   }
 
   /**
-   * Returns the next response with events. If the history that a watch needs was compacted, this is
-   * its cancellation, which has no events: the caller must read the keys again.
+   * Returns the next response with events. If the history that a watch needs was compacted, or the
+   * caller has lost the permission, this is its cancellation, which has no events: the caller must
+   * read the keys again.
    */
   CompletableFuture<WatchResponse> next() {
     CompletableFuture<WatchResponse> next = new CompletableFuture<>();

@@ -1,6 +1,7 @@
 package io.metastore.core.watch;
 
 import io.metastore.api.error.ErrorCode;
+import io.metastore.core.auth.Identity;
 import io.metastore.core.message.Event;
 import io.metastore.core.message.WatchRequest;
 import java.util.List;
@@ -48,7 +49,10 @@ final class BufferedStream implements ServedWatchStream {
     this.requests = new StreamRequests(hub, this, watches, outbox);
   }
 
-  // Requests.
+  @Override
+  public void restrictTo(Identity caller) {
+    locked(() -> requests.restrictTo(caller));
+  }
 
   @Override
   public void request(WatchRequest request, String refusal) {
@@ -226,9 +230,13 @@ final class BufferedStream implements ServedWatchStream {
 
   @Override
   public void ready() {
+    locked(this::schedule);
+  }
+
+  private void locked(Runnable work) {
     lock.lock();
     try {
-      schedule();
+      work.run();
     } finally {
       lock.unlock();
     }
@@ -272,7 +280,7 @@ final class BufferedStream implements ServedWatchStream {
         receiver.readyForRequest();
       }
       if (receiver.isReady()) {
-        Outgoing out = outbox.poll();
+        Outgoing out = requests.nextPermitted();
         if (out != null) {
           sent++;
           return out;
@@ -369,14 +377,7 @@ final class BufferedStream implements ServedWatchStream {
 
   @Override
   public void close() {
-    lock.lock();
-    try {
-      if (!closed) {
-        discard();
-      }
-    } finally {
-      lock.unlock();
-    }
+    locked(this::discard);
   }
 
   private boolean isEnded() {
@@ -384,6 +385,9 @@ final class BufferedStream implements ServedWatchStream {
   }
 
   private void discard() {
+    if (closed) {
+      return;
+    }
     closed = true;
     outbox.clear();
     List<Watcher> gone = watches.cancelAll();

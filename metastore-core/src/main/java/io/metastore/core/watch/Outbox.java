@@ -63,6 +63,11 @@ final class Outbox {
     drop(out -> out instanceof Outgoing.Events events && events.watch().equals(watch));
   }
 
+  /** Drops the notices of progress. */
+  void dropProgress() {
+    drop(out -> out instanceof Outgoing.Progress);
+  }
+
   /**
    * Drops everything except responses to requests. Notices of progress are dropped too, because
    * they say that the dropped events were sent.

@@ -1,5 +1,6 @@
 package io.metastore.core.watch;
 
+import io.metastore.core.auth.Identity;
 import io.metastore.core.message.WatchRequest;
 
 /** Stream of watches for a client whose permissions may be limited. */
@@ -8,6 +9,13 @@ public interface ServedWatchStream extends WatchStream {
   default void request(WatchRequest request) {
     request(request, "");
   }
+
+  /**
+   * Names the caller for whom the stream works from now on. Nothing is sent to a watcher whose keys
+   * this caller may not read at that time; the watcher is cancelled instead. The default is for a
+   * store that checks no permissions.
+   */
+  default void restrictTo(Identity caller) {}
 
   /**
    * Handles a request whose caller may lack the permission for it.

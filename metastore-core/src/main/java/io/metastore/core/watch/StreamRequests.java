@@ -1,9 +1,11 @@
 package io.metastore.core.watch;
 
 import io.metastore.api.error.ErrorCode;
+import io.metastore.core.auth.Identity;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchResponse;
 import io.metastore.core.mvcc.StoreState;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handler of a client's requests on its stream, with etcd's responses (behaviours 38 to 44 of the
@@ -20,12 +22,25 @@ final class StreamRequests {
   private final BufferedStream stream;
   private final StreamWatches watches;
   private final Outbox outbox;
+  private final StreamPermissions permissions;
 
   StreamRequests(WatchHub hub, BufferedStream stream, StreamWatches watches, Outbox outbox) {
     this.hub = hub;
     this.stream = stream;
     this.watches = watches;
     this.outbox = outbox;
+    this.permissions = new StreamPermissions(hub);
+  }
+
+  /** Names the caller whose permissions limit the watchers. */
+  void restrictTo(Identity caller) {
+    permissions.restrictTo(caller);
+  }
+
+  /** Returns the next response that the caller may receive; null if there is none. */
+  @Nullable Outgoing nextPermitted() {
+    permissions.enforce(watches, this);
+    return outbox.poll();
   }
 
   /**
@@ -52,6 +67,7 @@ final class StreamRequests {
     long id = watches.takeId(request.getWatchId());
     Watcher watch = Watcher.of(stream, id, request, store.revision());
     watches.add(watch);
+    permissions.added(watch);
     answer(store.revision(), WatchResponse.newBuilder().setWatchId(id).setCreated(true));
     if (watch.next < store.compactedRevision()) {
       cancelCompacted(watch, store.compactedRevision());
@@ -79,9 +95,19 @@ final class StreamRequests {
   /** Cancels a watcher. As in etcd, an unknown id is ignored. */
   void cancel(long id) {
     Watcher watch = watches.find(id);
-    if (watch == null) {
-      return;
+    if (watch != null) {
+      cancel(watch, "");
     }
+  }
+
+  /** Cancels a watcher whose keys the caller may not read. */
+  void cancelDenied(Watcher watch, String reason) {
+    // They would say that the dropped events were sent.
+    outbox.dropProgress();
+    cancel(watch, reason);
+  }
+
+  private void cancel(Watcher watch, String reason) {
     watches.remove(watch);
     if (watch.state != Watcher.State.CANCELED) {
       watch.state = Watcher.State.CANCELED;
@@ -89,7 +115,12 @@ final class StreamRequests {
       hub.post(new HubMessage.WatcherEnded(watch));
     }
     outbox.dropEventsOf(watch);
-    answer(hub.state().revision(), WatchResponse.newBuilder().setWatchId(id).setCanceled(true));
+    answer(
+        hub.state().revision(),
+        WatchResponse.newBuilder()
+            .setWatchId(watch.id())
+            .setCanceled(true)
+            .setCancelReason(reason));
   }
 
   /** Ends a watcher that needs compacted revisions. It keeps its id until the client cancels it. */

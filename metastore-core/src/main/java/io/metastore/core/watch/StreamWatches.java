@@ -51,6 +51,13 @@ final class StreamWatches {
     memory.remove(watch);
   }
 
+  /** Returns the watchers that the client has not cancelled. */
+  List<Watcher> running() {
+    List<Watcher> all = new ArrayList<>(table.size());
+    table.forEach(all::add);
+    return all;
+  }
+
   /** Parks a watcher until the stream is ready. */
   void park(Watcher watch) {
     watch.state = Watcher.State.PARKED;

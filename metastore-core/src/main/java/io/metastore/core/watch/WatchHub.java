@@ -3,6 +3,7 @@ package io.metastore.core.watch;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.core.apply.PublicationListener;
 import io.metastore.core.apply.PublishedViews;
+import io.metastore.core.auth.AuthState;
 import io.metastore.core.consensus.Backlog;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.mvcc.Change;
@@ -197,6 +198,11 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
 
   StoreState state() {
     return views.state();
+  }
+
+  /** Returns users and roles, at least as new as every event that the hub has received. */
+  AuthState auth() {
+    return views.auth();
   }
 
   LongFunction<ResponseHeader> headers() {

@@ -1,5 +1,6 @@
 package io.metastore.core.watch;
 
+import com.google.protobuf.ByteString;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchCreateRequest.FilterType;
 import io.metastore.core.mvcc.KeyEvent;
@@ -92,6 +93,17 @@ final class Watcher extends Subscriber {
   static boolean isEmptyRange(WatchCreateRequest request) {
     byte[] to = to(request);
     return to != null && !isOpen(to) && Arrays.compareUnsigned(from(request), to) >= 0;
+  }
+
+  /** Returns a request for the keys of this watcher. */
+  WatchCreateRequest keys() {
+    WatchCreateRequest.Builder keys =
+        WatchCreateRequest.newBuilder().setKey(ByteString.copyFrom(from()));
+    byte[] to = to();
+    if (to != null) {
+      keys.setRangeEnd(ByteString.copyFrom(isOpen(to) ? SMALLEST : to));
+    }
+    return keys.build();
   }
 
   BufferedStream stream() {

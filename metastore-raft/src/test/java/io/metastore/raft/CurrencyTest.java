@@ -150,4 +150,16 @@ final class CurrencyTest {
       assertEquals(ROOT, Nodes.read(() -> back.auth().identify(fresh)));
     }
   }
+
+  @Test
+  void theLagOfAMemberGrowsWhileItIsCutOffAndEndsWithTheNextBarrier() throws Exception {
+    try (TestCluster cluster = ready()) {
+      RaftNode cutOff = (RaftNode) cluster.node(cluster.follower());
+      Currency currency = cutOff.parts().currency;
+      cluster.isolate(cutOff);
+      TestCluster.until("a lag", () -> currency.lagNanos() > 0);
+      cluster.heal();
+      TestCluster.until("no lag", () -> currency.lagNanos() == 0);
+    }
+  }
 }

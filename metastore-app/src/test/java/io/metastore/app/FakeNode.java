@@ -25,6 +25,7 @@ public final class FakeNode implements Node {
   private final AtomicInteger closes = new AtomicInteger();
   private volatile long leader = 0x2002;
   private volatile boolean learner;
+  private volatile CompletableFuture<Void> current = CompletableFuture.completedFuture(null);
   private volatile Optional<String> diskTrouble = Optional.empty();
 
   @Override
@@ -45,6 +46,21 @@ public final class FakeNode implements Node {
   /** Makes the member a learner. */
   public void becomeLearner() {
     learner = true;
+  }
+
+  /** Makes the store current, and the member ready, only when a future completes. */
+  public void catchUpBy(CompletableFuture<Void> caughtUp) {
+    current = caughtUp;
+  }
+
+  @Override
+  public CompletableFuture<Void> whenCurrent(Duration timeout) {
+    return current.copy();
+  }
+
+  @Override
+  public CompletableFuture<Void> ready() {
+    return current.copy();
   }
 
   /** Makes a disk of the member stall. */

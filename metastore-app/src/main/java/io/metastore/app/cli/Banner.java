@@ -8,7 +8,7 @@ import java.net.URI;
 import java.util.List;
 
 /**
- * Text that a server prints to standard output when it is ready: its addresses and a first command.
+ * Text that a server prints to standard output when it listens: its addresses and a first command.
  */
 final class Banner {
   private Banner() {}

@@ -96,7 +96,9 @@ final class BidiMethod<Q extends MessageLite, R extends MessageLite>
         lock.unlock();
       }
       var unused =
-          action.execute(method, message, call, headers, deadline).whenComplete(this::answer);
+          action
+              .execute(method, method.admit(deadline), message, call, headers, deadline)
+              .whenComplete(this::answer);
     }
 
     private void answer(@Nullable R response, @Nullable Throwable failure) {

@@ -9,13 +9,17 @@ import io.metastore.core.auth.AuthStore;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.auth.Permissions;
 import io.metastore.core.auth.Tokens;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
  * Identification of callers by the token in the metadata of a call or by the client's certificate,
- * and the store with the permissions of each caller. While authentication is disabled, this costs
- * one volatile read per call, and tokens are ignored.
+ * and the store with the permissions of each caller. While authentication is disabled, this costs a
+ * few volatile reads per call, and tokens are ignored.
+ *
+ * <p>A request is identified and authorised only after {@link #admit}: a store that is not current
+ * may show that authentication is disabled, or a permission that was revoked.
  *
  * <p>Thread-safe.
  */
@@ -35,6 +39,7 @@ final class Callers {
   private final Tokens tokens;
   private final MetadataStore store;
   private final MetadataStore anonymousStore;
+  private final EtcdServices.Currency currency;
   private final boolean authenticating;
 
   /**
@@ -42,9 +47,10 @@ final class Callers {
    *
    * @param logins users and their tokens
    * @param store the store without restriction of permissions
+   * @param currency says when clients may be authorised against the store
    */
-  Callers(Logins logins, MetadataStore store) {
-    this(logins.auth(), logins.tokens(), store, store.as(Identity.ANONYMOUS), true);
+  Callers(Logins logins, MetadataStore store, EtcdServices.Currency currency) {
+    this(logins.auth(), logins.tokens(), store, store.as(Identity.ANONYMOUS), currency, true);
   }
 
   private Callers(
@@ -52,7 +58,9 @@ final class Callers {
       Tokens tokens,
       MetadataStore store,
       MetadataStore anonymousStore,
+      EtcdServices.Currency currency,
       boolean authenticating) {
+    this.currency = currency;
     this.auth = auth;
     this.tokens = tokens;
     this.store = store;
@@ -62,11 +70,22 @@ final class Callers {
 
   /** Returns callers that are never authenticated: expired and invalid tokens are ignored. */
   Callers unauthenticated() {
-    return new Callers(auth, tokens, store, anonymousStore, false);
+    return new Callers(auth, tokens, store, anonymousStore, currency, false);
   }
 
-  /** Returns true if calls must be authenticated with {@link #identify}. */
-  boolean authenticationRequired() {
+  /** Returns callers that do not wait for a current store, for a method that reveals none of it. */
+  Callers admittedAtOnce() {
+    return new Callers(
+        auth, tokens, store, anonymousStore, EtcdServices.Currency.ALWAYS, authenticating);
+  }
+
+  /** Waits until a request may be authorised. The future is usually complete already. */
+  CompletableFuture<Void> admit(Duration timeout) {
+    return currency.await(timeout);
+  }
+
+  /** Returns true if calls must be authenticated. */
+  private boolean authenticationRequired() {
     return authenticating && auth.state().enabled();
   }
 
@@ -77,20 +96,36 @@ final class Callers {
 
   /**
    * Identifies the caller by the token of the call or, without one, by the certificate of its
-   * client. The future fails if the token is invalid.
+   * client. The future fails if the token is invalid. While authentication is disabled, the caller
+   * is anonymous.
    *
    * @param connection attributes of the call's connection; empty for a call without one
    */
   CompletableFuture<Identity> identify(Attributes connection, Metadata headers) {
+    if (!authenticationRequired()) {
+      return ANONYMOUS;
+    }
     String token = headers.get(TOKEN);
     if (token == null) {
       token = headers.get(AUTHORIZATION);
     }
     if (token == null) {
-      String user = connection.get(CertificateUser.KEY);
-      return user == null ? ANONYMOUS : CompletableFuture.completedFuture(Identity.of(user));
+      return certified(connection);
     }
     return tokens.identify(token.startsWith(BEARER) ? token.substring(BEARER.length()) : token);
+  }
+
+  /**
+   * Identifies the caller of a stream, which may outlast the enabling of authentication. So a
+   * certificate counts even while it is disabled.
+   */
+  CompletableFuture<Identity> identifyForStream(Attributes connection, Metadata headers) {
+    return authenticationRequired() ? identify(connection, headers) : certified(connection);
+  }
+
+  private static CompletableFuture<Identity> certified(Attributes connection) {
+    String user = connection.get(CertificateUser.KEY);
+    return user == null ? ANONYMOUS : CompletableFuture.completedFuture(Identity.of(user));
   }
 
   /** Returns the permissions of a caller. */
@@ -105,5 +140,22 @@ final class Callers {
       check.accept(permissions(caller));
       return action.start(caller, request, timeout);
     };
+  }
+
+  /**
+   * Returns an action that checks the caller's permissions first, against everything that was
+   * committed when the request arrived. It needs a majority.
+   */
+  <Q, R> UnaryMethod.Action<Q, R> requiringLinearizably(
+      Consumer<Permissions> check, UnaryMethod.Action<Q, R> action) {
+    return requiring(
+        check,
+        (caller, request, timeout) ->
+            auth.currentState()
+                .thenCompose(
+                    state -> {
+                      check.accept(Permissions.of(state, caller));
+                      return action.start(caller, request, timeout);
+                    }));
   }
 }

@@ -4,6 +4,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
 import io.grpc.protobuf.services.HealthStatusManager;
+import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.app.auth.Logins;
 import io.metastore.app.grpc.stub.ClusterGrpc;
@@ -23,6 +24,8 @@ import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.DefragmentResponse;
 import io.metastore.core.message.LeaseKeepAliveRequest;
 import io.metastore.core.message.LeaseKeepAliveResponse;
+import io.metastore.core.message.MoveLeaderRequest;
+import io.metastore.core.message.MoveLeaderResponse;
 import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.SnapshotResponse;
 import java.time.Duration;
@@ -35,7 +38,8 @@ import java.util.function.BooleanSupplier;
  * gRPC services of a server. Thread-safe.
  *
  * <p>The store authorises calls on keys and leases. Every other method declares the role that it
- * requires here (behaviour 73 of the contract). CallNeedsTest has the table of all methods.
+ * requires here (behaviour 73 of the contract). CallNeedsTest has the table of all methods. All
+ * methods but Status and the health service wait until the stores are current.
  */
 public final class EtcdServices implements AutoCloseable {
   private final Stores stores;
@@ -56,8 +60,25 @@ public final class EtcdServices implements AutoCloseable {
    * @param store keys and leases, without restriction of permissions
    * @param cluster members
    * @param logins users, their passwords and tokens
+   * @param currency says when clients may be authorised against them
    */
-  public record Stores(MetadataStore store, ClusterStore cluster, Logins logins) {}
+  public record Stores(
+      MetadataStore store, ClusterStore cluster, Logins logins, Currency currency) {
+    /** Creates stores that are always current. */
+    public Stores(MetadataStore store, ClusterStore cluster, Logins logins) {
+      this(store, cluster, logins, Currency.ALWAYS);
+    }
+  }
+
+  /** Wait for stores that are new enough to authorise clients. */
+  @FunctionalInterface
+  public interface Currency {
+    /** Wait that is over at once. */
+    Currency ALWAYS = timeout -> CompletableFuture.completedFuture(null);
+
+    /** Starts to wait; must not block. Cancelling the future ends the wait. */
+    CompletableFuture<Void> await(Duration timeout);
+  }
 
   /**
    * Creates the services of a node.
@@ -82,7 +103,7 @@ public final class EtcdServices implements AutoCloseable {
     this.stores = stores;
     this.methods =
         new Methods(
-            new Callers(stores.logins(), stores.store()),
+            new Callers(stores.logins(), stores.store(), stores.currency()),
             learner,
             leaderKnown,
             ReceiveLimit.of(requestBytesMax),
@@ -202,19 +223,19 @@ public final class EtcdServices implements AutoCloseable {
     methods.add(
         service,
         ClusterGrpc.getMemberAddMethod(),
-        admin((caller, request, timeout) -> cluster.memberAdd(request, timeout)));
+        change((caller, request, timeout) -> cluster.as(caller).memberAdd(request, timeout)));
     methods.add(
         service,
         ClusterGrpc.getMemberRemoveMethod(),
-        admin((caller, request, timeout) -> cluster.memberRemove(request, timeout)));
+        change((caller, request, timeout) -> cluster.as(caller).memberRemove(request, timeout)));
     methods.add(
         service,
         ClusterGrpc.getMemberUpdateMethod(),
-        admin((caller, request, timeout) -> cluster.memberUpdate(request, timeout)));
+        change((caller, request, timeout) -> cluster.as(caller).memberUpdate(request, timeout)));
     methods.add(
         service,
         ClusterGrpc.getMemberPromoteMethod(),
-        admin((caller, request, timeout) -> cluster.memberPromote(request, timeout)));
+        change((caller, request, timeout) -> cluster.as(caller).memberPromote(request, timeout)));
     methods.add(
         service,
         ClusterGrpc.getMemberListMethod(),
@@ -227,10 +248,12 @@ public final class EtcdServices implements AutoCloseable {
         ServerServiceDefinition.builder(MaintenanceGrpc.SERVICE_NAME);
     MetadataStore store = stores.store();
     Callers callers = methods.callers();
-    methods.add(
-        service,
-        MaintenanceGrpc.getStatusMethod(),
-        user((caller, request, timeout) -> CompletableFuture.completedFuture(store.status())));
+    methods
+        .admittedAtOnce()
+        .add(
+            service,
+            MaintenanceGrpc.getStatusMethod(),
+            user((caller, request, timeout) -> CompletableFuture.completedFuture(store.status())));
     methods.add(
         service,
         MaintenanceGrpc.getAlarmMethod(),
@@ -250,10 +273,7 @@ public final class EtcdServices implements AutoCloseable {
         service,
         MaintenanceGrpc.getHashKVMethod(),
         admin((caller, request, timeout) -> store.hashKv(request, timeout)));
-    methods.add(
-        service,
-        MaintenanceGrpc.getMoveLeaderMethod(),
-        admin((caller, request, timeout) -> stores.cluster().moveLeader(request, timeout)));
+    methods.add(service, MaintenanceGrpc.getMoveLeaderMethod(), moveLeader());
     methods.add(
         service,
         MaintenanceGrpc.getDowngradeMethod(),
@@ -292,7 +312,14 @@ public final class EtcdServices implements AutoCloseable {
     return new ServerStreamMethod.Source<>() {
       @Override
       public CompletableFuture<SnapshotResponse> next() {
-        return opened.next();
+        // The snapshot may be newer than the users and roles of the first check.
+        return opened
+            .next()
+            .thenApply(
+                piece -> {
+                  methods.callers().permissions(caller).requireAdmin();
+                  return piece;
+                });
       }
 
       @Override
@@ -304,6 +331,24 @@ public final class EtcdServices implements AutoCloseable {
 
   private <Q, R> UnaryMethod.Action<Q, R> admin(UnaryMethod.Action<Q, R> action) {
     return methods.callers().requiring(Permissions::requireAdmin, action);
+  }
+
+  /**
+   * Returns an action for a change of the cluster. The leader acts on some of them before an entry
+   * is applied, or without one, so a member that lags must not let them pass.
+   */
+  private <Q, R> UnaryMethod.Action<Q, R> change(UnaryMethod.Action<Q, R> action) {
+    return methods.callers().requiringLinearizably(Permissions::requireAdmin, action);
+  }
+
+  private UnaryMethod.Action<MoveLeaderRequest, MoveLeaderResponse> moveLeader() {
+    UnaryMethod.Action<MoveLeaderRequest, MoveLeaderResponse> move =
+        change((caller, request, timeout) -> stores.cluster().moveLeader(request, timeout));
+    return admin(
+        (caller, request, timeout) ->
+            methods.leaderKnown().getAsBoolean()
+                ? move.start(caller, request, timeout)
+                : CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NOT_LEADER)));
   }
 
   private <Q, R> UnaryMethod.Action<Q, R> user(UnaryMethod.Action<Q, R> action) {

@@ -43,6 +43,12 @@ record Methods(
         callers.unauthenticated(), learner, leaderKnown, limit, unsent, requestTimeout, metrics);
   }
 
+  /** Returns a factory of methods that answer while the store is not current. */
+  Methods admittedAtOnce() {
+    return new Methods(
+        callers.admittedAtOnce(), learner, leaderKnown, limit, unsent, requestTimeout, metrics);
+  }
+
   /** Returns the common part of a method. To be called once for each method. */
   ServedMethod served(MethodDescriptor<?, ?> method) {
     return new ServedMethod(

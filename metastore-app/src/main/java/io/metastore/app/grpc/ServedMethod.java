@@ -12,6 +12,7 @@ import io.metastore.app.metrics.CallMetrics;
 import io.metastore.core.message.RangeRequest;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -91,6 +92,11 @@ record ServedMethod(
     }
     long left = Math.max(0, deadline.timeRemaining(TimeUnit.NANOSECONDS));
     return left < requestTimeout.toNanos() ? Duration.ofNanos(left) : requestTimeout;
+  }
+
+  /** Waits until a request may be authorised; see {@link Callers#admit}. */
+  CompletableFuture<Void> admit(@Nullable Deadline deadline) {
+    return callers.admit(timeout(deadline));
   }
 
   /** Counts the end of a call and sends its status. */

@@ -1,6 +1,7 @@
 package io.metastore.app.grpc;
 
 import com.google.protobuf.MessageLite;
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -120,25 +121,24 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
         end(ServedMethod.NO_REQUEST);
         return;
       }
-      if (!method.callers().authenticationRequired()) {
-        open(Identity.ANONYMOUS, message);
-        return;
-      }
       var unused =
           method
-              .callers()
-              .identify(call.getAttributes(), headers)
+              .admit(Context.current().getDeadline())
+              .thenCompose(
+                  admitted -> method.callers().identifyForStream(call.getAttributes(), headers))
+              .thenAccept(caller -> open(caller, message))
               .whenComplete(
-                  (caller, failure) -> {
-                    if (caller == null) {
+                  (opened, failure) -> {
+                    if (failure != null) {
                       end(Statuses.of(failure, method.name()));
-                    } else {
-                      open(caller, message);
                     }
                   });
     }
 
     private void open(Identity caller, Q message) {
+      if (call.isCancelled()) {
+        return; // the client left while the call waited
+      }
       Source<R> opened = opener.apply(caller, message);
       boolean late;
       lock.lock();

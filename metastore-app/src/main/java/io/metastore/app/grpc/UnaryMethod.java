@@ -11,6 +11,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.core.auth.Identity;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -36,21 +37,31 @@ final class UnaryMethod<Q extends MessageLite, R extends MessageLite>
       return (caller, request, timeout) -> action.start(callers.store(caller), request, timeout);
     }
 
-    /** Starts the work for the client that sent the request. Every failure is in the future. */
+    /**
+     * Starts the work for the client that sent the request. Every failure is in the future.
+     *
+     * @param admission result of {@link ServedMethod#admit}
+     */
     default CompletableFuture<R> execute(
         ServedMethod method,
+        CompletableFuture<Void> admission,
         Q request,
         ServerCall<?, ?> call,
         Metadata headers,
         @Nullable Deadline deadline) {
+      if (admission.state() != Future.State.SUCCESS) {
+        // The work may need the client's address, which is in the context.
+        return admission.thenComposeAsync(
+            admitted -> execute(method, admission, request, call, headers, deadline),
+            Context.current().fixedContextExecutor(Runnable::run));
+      }
       try {
         Duration timeout = method.timeout(deadline);
-        Callers callers = method.callers();
-        return callers.authenticationRequired()
-            ? callers
-                .identify(call.getAttributes(), headers)
-                .thenCompose(caller -> start(caller, request, timeout))
-            : start(Identity.ANONYMOUS, request, timeout);
+        CompletableFuture<Identity> known =
+            method.callers().identify(call.getAttributes(), headers);
+        return known.state() == Future.State.SUCCESS
+            ? start(known.resultNow(), request, timeout)
+            : known.thenCompose(caller -> start(caller, request, timeout));
       } catch (RuntimeException e) {
         return CompletableFuture.failedFuture(e);
       }
@@ -91,6 +102,7 @@ final class UnaryMethod<Q extends MessageLite, R extends MessageLite>
     private final ServerCall<Q, R> call;
     private final Metadata headers;
     private @Nullable Q request;
+    private @Nullable CompletableFuture<Void> admission;
     private boolean ended;
     // Size of a large reply that the client has not received yet, or ENDED.
     private final AtomicInteger unsentBytes = new AtomicInteger();
@@ -127,9 +139,11 @@ final class UnaryMethod<Q extends MessageLite, R extends MessageLite>
       }
       request = null; // the store may keep the call longer than the message
       ended = true;
+      Deadline deadline = Context.current().getDeadline();
+      admission = method.admit(deadline);
       var unused =
           action
-              .execute(method, message, call, headers, Context.current().getDeadline())
+              .execute(method, admission, message, call, headers, deadline)
               .whenComplete(this::reply);
     }
 
@@ -163,6 +177,9 @@ final class UnaryMethod<Q extends MessageLite, R extends MessageLite>
     @Override
     public void onCancel() {
       forgetReply();
+      if (admission != null) {
+        admission.cancel(false); // frees a request that still waits
+      }
       if (!ended) {
         ended = true;
         method.cancelled();

@@ -12,6 +12,7 @@ import io.metastore.core.MetadataStore;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
+import io.metastore.core.task.Failures;
 import io.metastore.core.watch.ServedWatchStream;
 import io.metastore.core.watch.WatchReceiver;
 import io.metastore.core.watch.WatchStream;
@@ -99,17 +100,40 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
         stream.end(ErrorCode.REQUEST_TOO_LARGE);
         return;
       }
-      if (message.hasCreateRequest() && method.callers().authenticationRequired()) {
-        // The stream requests the next message only after this one has its response.
-        var unused =
-            method
-                .callers()
-                .identify(connection, headers)
-                .handle((caller, failure) -> denial(message, caller, failure))
-                .thenAccept(denial -> stream.request(message, denial));
-      } else {
+      if (!message.hasCreateRequest()) {
         stream.request(message);
+        return;
       }
+      // The stream requests the next message only after this one has its response.
+      var unused =
+          method
+              .admit(null)
+              .whenComplete(
+                  (admitted, failure) -> {
+                    if (failure == null) {
+                      create(message);
+                    } else {
+                      // Not a denial: the client may try again, here or on another member.
+                      stream.end(
+                          Failures.cause(failure) instanceof MetastoreException refused
+                              ? refused.code()
+                              : ErrorCode.STOPPED);
+                    }
+                  });
+    }
+
+    private void create(WatchRequest message) {
+      var unused =
+          method
+              .callers()
+              .identifyForStream(connection, headers)
+              .whenComplete(
+                  (caller, failure) -> {
+                    if (caller != null) {
+                      stream.restrictTo(caller);
+                    }
+                    stream.request(message, denial(message, caller, failure));
+                  });
     }
 
     /**

@@ -229,7 +229,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
   private static EtcdServices services(
       Node node, Logins logins, Limits limits, CallMetrics metrics) {
     return new EtcdServices(
-        new EtcdServices.Stores(node.store(), node.cluster(), logins),
+        new EtcdServices.Stores(node.store(), node.cluster(), logins, node::whenCurrent),
         () -> node.consensus().learner(),
         () -> node.consensus().hasLeader(),
         limits.electionTimeout(),

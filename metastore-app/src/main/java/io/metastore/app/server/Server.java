@@ -32,7 +32,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Node with its front end. Thread-safe. Several servers can run in one JVM.
  *
- * <p>The node starts before the ports open. To stop, the server reports itself as not serving,
+ * <p>The node starts before the ports open. Health, metrics and status answer from then on; other
+ * calls wait until the node's store is current. To stop, the server reports itself as not serving,
  * refuses new calls and waits for the running ones. Then the node stops and fails the remaining
  * calls, and the ports close.
  */
@@ -161,7 +162,16 @@ public final class Server implements AutoCloseable {
     return snapshots;
   }
 
+  /** Logs that the ports are open, and later that the member is ready. */
   private void started(ServerConfig config) {
+    CompletableFuture<Void> ready = node.ready();
+    if (!ready.isDone()) {
+      log(config, "listening for clients, waiting for the cluster");
+    }
+    var unused = ready.thenRun(() -> log(config, "ready to serve client requests"));
+  }
+
+  private void log(ServerConfig config, String event) {
     LOG.atInfo()
         .addKeyValue("name", name)
         .addKeyValue("client-urls", config.member().clientUrls())
@@ -169,7 +179,7 @@ public final class Server implements AutoCloseable {
         .addKeyValue("peer-urls", config.member().peerUrls())
         .addKeyValue("data-dir", config.member().dataDirectory())
         .addKeyValue("storage", config.engine().name())
-        .log("ready to serve client requests");
+        .log(event);
   }
 
   private static NodeOptions options(

@@ -16,6 +16,7 @@ import io.grpc.stub.MetadataUtils;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.app.config.ServerConfig;
 import io.metastore.app.grpc.stub.AuthGrpc;
+import io.metastore.app.grpc.stub.ElectionGrpc;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.grpc.stub.WatchGrpc;
 import io.metastore.app.plugin.StorageEngines;
@@ -30,6 +31,8 @@ import io.metastore.core.message.AuthUserAddRequest;
 import io.metastore.core.message.AuthUserChangePasswordRequest;
 import io.metastore.core.message.AuthUserGrantRoleRequest;
 import io.metastore.core.message.AuthenticateRequest;
+import io.metastore.core.message.LeaderRequest;
+import io.metastore.core.message.LeaderResponse;
 import io.metastore.core.message.Permission;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.RangeRequest;
@@ -43,9 +46,11 @@ import io.metastore.raft.options.StartException;
 import io.metastore.testkit.network.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -133,6 +138,10 @@ final class AuthOverNodeTest {
    * token.
    */
   private String enable() {
+    return enable(1);
+  }
+
+  private String enable(long storeRevision) {
     AuthGrpc.AuthBlockingStub auth = auth();
     var unused = auth.userAdd(user("root", "secret"));
     unused = auth.userAdd(user("alice", "pa"));
@@ -148,7 +157,7 @@ final class AuthOverNodeTest {
                         .setPermType(Permission.Type.READWRITE)
                         .setKey(ByteString.copyFromUtf8("k")))
                 .build());
-    assertEquals(1, permitted.getHeader().getRevision());
+    assertEquals(storeRevision, permitted.getHeader().getRevision());
     var enabled = auth.authEnable(AuthEnableRequest.getDefaultInstance());
     assertNotEquals(0, enabled.getHeader().getClusterId());
     assertFalse(added.getHeader().getMemberId() == 0);
@@ -251,8 +260,31 @@ final class AuthOverNodeTest {
   }
 
   @Test
-  @DisplayName("55, 56: a watch without permission is cancelled at its creation, and only then")
-  void watchesNeedPermissionWhenTheyAreCreated() throws Exception {
+  @DisplayName("56: enabling authentication ends the watches and observations of anonymous clients")
+  void anonymousStreamsEndWhenAuthenticationIsEnabled() throws Exception {
+    start("memory");
+    assertTrue(KVGrpc.newBlockingStub(channel()).put(put("election/1")).hasHeader());
+    Iterator<LeaderResponse> leaders =
+        ElectionGrpc.newBlockingStub(channel())
+            .withDeadlineAfter(1, TimeUnit.MINUTES)
+            .observe(
+                LeaderRequest.newBuilder().setName(ByteString.copyFromUtf8("election")).build());
+    assertTrue(leaders.next().hasKv());
+    try (WatchClient client = WatchClient.open(WatchGrpc.newStub(channel()))) {
+      client.send(watch("election/1"));
+      assertFalse(client.next().getCanceled());
+      assertTrue(kv(enable(2)).put(put("election/1")).hasHeader());
+      assertEquals(
+          "rpc error: code = InvalidArgument desc = etcdserver: user name is empty",
+          client.next().getCancelReason());
+    }
+    StatusRuntimeException ended = assertThrows(StatusRuntimeException.class, leaders::next);
+    assertEquals(ErrorCode.USER_EMPTY.text(), ended.getStatus().getDescription());
+  }
+
+  @Test
+  @DisplayName("55, 56: a watch without permission is cancelled, at its creation or later")
+  void watchesNeedPermissionAsLongAsTheyRun() throws Exception {
     start("memory");
     String root = enable();
     String alice = login("alice", "pa");
@@ -265,7 +297,20 @@ final class AuthOverNodeTest {
           "rpc error: code = PermissionDenied desc = etcdserver: permission denied",
           denied.getCancelReason());
       client.send(watch("k"));
-      assertFalse(client.next().getCanceled(), "the stream goes on");
+      WatchResponse created = client.next();
+      assertFalse(created.getCanceled(), "the stream goes on");
+      // Neither another change of the users nor the end of its token concerns the watch.
+      var changed =
+          with(auth(), TOKEN, root)
+              .userChangePassword(
+                  AuthUserChangePasswordRequest.newBuilder()
+                      .setName("alice")
+                      .setPassword("new")
+                      .build());
+      assertTrue(changed.hasHeader());
+      var put = kv(root).put(put("k"));
+      assertEquals(
+          put.getHeader().getRevision(), client.next().getEvents(0).getKv().getModRevision());
       var revoked =
           with(auth(), TOKEN, root)
               .roleRevokePermission(
@@ -274,9 +319,12 @@ final class AuthOverNodeTest {
                       .setKey(ByteString.copyFromUtf8("k"))
                       .build());
       assertTrue(revoked.hasHeader());
-      var put = kv(root).put(put("k"));
-      assertEquals(
-          put.getHeader().getRevision(), client.next().getEvents(0).getKv().getModRevision());
+      assertTrue(kv(root).put(put("k")).hasHeader());
+      WatchResponse ended = client.next();
+      assertEquals(List.of(), ended.getEventsList());
+      assertTrue(ended.getCanceled());
+      assertEquals(created.getWatchId(), ended.getWatchId());
+      assertEquals(denied.getCancelReason(), ended.getCancelReason());
       client.send(watch("k"));
       assertTrue(client.next().getCanceled());
     }

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe; only {@link #run} blocks.
  */
+@SuppressWarnings("UndefinedEquals") // Futures are compared by identity.
 final class Currency implements AutoCloseable {
   /** Largest number of calls that wait for the store. */
   static final int WAITING_MAX = 1 << 14;

@@ -74,7 +74,7 @@ public final class EtcdServices implements AutoCloseable {
   @FunctionalInterface
   public interface Currency {
     /** Wait that is over at once. */
-    Currency ALWAYS = timeout -> CompletableFuture.completedFuture(null);
+    Currency ALWAYS = timeout -> CompletableFuture.allOf();
 
     /** Starts to wait; must not block. Cancelling the future ends the wait. */
     CompletableFuture<Void> await(Duration timeout);

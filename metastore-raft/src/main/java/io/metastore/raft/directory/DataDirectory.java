@@ -15,6 +15,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.UnaryOperator;
 
 /**
  * Directory with all files of a node. While it is open no other node can open it, in this process
@@ -22,7 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  *
  * <pre>
  *   fixtures/  certificates that the member has made for itself, before it opens the directory
- *   identity   cluster, member, name and engine; written once
+ *   identity   cluster, member, name and engine, and the format of the directory
  *   lock       locked by the running node
  *   token      token of an embedded cluster of one member; written before the first start
  *   log/       the Raft log; created before the identity. May be a link ({@link LogPlace})
@@ -75,11 +77,15 @@ public final class DataDirectory implements AutoCloseable {
   // True if the directory had no owner before.
   private final boolean fresh;
   private volatile boolean abandoned;
+  private final ReentrantLock rewriting = new ReentrantLock();
+  // Content of the identity file. Once the directory is open, it is written under that lock.
+  private volatile IdentityFile stored;
 
   private DataDirectory(
       Path path, Identity identity, boolean created, DirectoryLock lock, LogMark logMark) {
     this.path = path;
     this.identity = identity;
+    this.stored = IdentityFile.of(identity);
     this.fresh = !holdsMember(path);
     this.logMark = logMark;
     this.created = created;
@@ -144,7 +150,9 @@ public final class DataDirectory implements AutoCloseable {
   public static Optional<Identity> owner(Path path) throws StartException {
     Path file = path.resolve(IDENTITY_FILE);
     try {
-      return Files.exists(file) ? Optional.of(IdentityFile.read(file)) : Optional.empty();
+      return Files.exists(file)
+          ? Optional.of(IdentityFile.read(file).identity())
+          : Optional.empty();
     } catch (IOException e) {
       throw unusable(path, "cannot be read", e);
     }
@@ -184,13 +192,14 @@ public final class DataDirectory implements AutoCloseable {
   private void identify(Identity expected, LogPlace place) throws IOException, StartException {
     Path file = path.resolve(IDENTITY_FILE);
     if (Files.exists(file)) {
-      check(IdentityFile.read(file), expected);
+      stored = IdentityFile.read(file);
+      check(stored.identity(), expected);
       place.check();
     } else {
       // The log is created first: if there is an identity but no log, the log was lost.
       place.create(expected.memberId());
       NewLog.create(LogFiles.folder(log(), expected.clusterId()));
-      IdentityFile.write(file, expected);
+      stored.write(file);
     }
   }
 
@@ -285,7 +294,38 @@ public final class DataDirectory implements AutoCloseable {
    * must exist. Until the directory is opened again, {@link #identity} returns the old identity.
    */
   public void moveTo(Identity moved) throws IOException {
-    IdentityFile.write(path.resolve(IDENTITY_FILE), moved);
+    rewrite(old -> new IdentityFile(moved, old.format(), old.release()));
+  }
+
+  /** Returns the format of the directory. Releases that do not know it refuse the directory. */
+  public int format() {
+    return stored.format();
+  }
+
+  /**
+   * Raises the format of the directory, durably. Does nothing if it is that high already.
+   *
+   * @param release first release that reads the format; older ones name it in their refusal
+   * @throws IllegalArgumentException if this release does not read the format
+   */
+  public void raiseFormat(int format, String release) throws IOException {
+    if (format > IdentityFile.FORMAT_MAX) {
+      throw new IllegalArgumentException("format " + format + " > " + IdentityFile.FORMAT_MAX);
+    }
+    rewrite(old -> format > old.format() ? new IdentityFile(old.identity(), format, release) : old);
+  }
+
+  private void rewrite(UnaryOperator<IdentityFile> change) throws IOException {
+    rewriting.lock();
+    try {
+      IdentityFile changed = change.apply(stored);
+      if (!changed.equals(stored)) {
+        changed.write(path.resolve(IDENTITY_FILE));
+        stored = changed;
+      }
+    } finally {
+      rewriting.unlock();
+    }
   }
 
   /** Returns the path of the directory. */

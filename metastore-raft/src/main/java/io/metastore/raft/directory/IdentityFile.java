@@ -14,38 +14,60 @@ import java.util.Properties;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** File with the identity of a data directory's owner. Stateless. */
-final class IdentityFile {
-  private static final String FORMAT = "2";
+/**
+ * Content of the file with the identity of a data directory's owner, and the directory's format.
+ *
+ * @param format format of the directory
+ * @param release first release that reads the format; empty for {@link #INITIAL_FORMAT}
+ */
+record IdentityFile(Identity identity, int format, String release) {
+  /** Format of a directory until its member raises it. */
+  static final int INITIAL_FORMAT = 2;
 
-  private IdentityFile() {}
+  /** Highest format that this release reads. */
+  static final int FORMAT_MAX = 3;
+
+  /** Returns the content for a new directory. */
+  static IdentityFile of(Identity identity) {
+    return new IdentityFile(identity, INITIAL_FORMAT, "");
+  }
 
   /**
    * Reads the file.
    *
-   * @throws StartException if the file is damaged or has the format of another release
+   * @throws StartException if the file is damaged or has the format of a newer release
    */
-  static Identity read(Path file) throws IOException, StartException {
+  static IdentityFile read(Path file) throws IOException, StartException {
     Optional<byte[]> content = SealedFile.read(file);
     if (content.isEmpty()) {
-      throw StartException.damaged(file + " is damaged or of another release");
+      throw StartException.damaged(file + " is damaged");
     }
     Properties properties = new Properties();
     try (Reader reader = new StringReader(new String(content.get(), StandardCharsets.UTF_8))) {
       properties.load(reader);
     }
-    String format = properties.getProperty("format");
-    if (!FORMAT.equals(format)) {
+    int format = Integer.parseInt(properties.getProperty("format"));
+    String release = properties.getProperty("release", "");
+    if (format > FORMAT_MAX) {
       throw new StartException(
-          file + " has format " + format + ", this release reads format " + FORMAT);
+          "%s has format %d of a newer release, and this one reads formats up to %d: start %s"
+              .formatted(
+                  file,
+                  format,
+                  FORMAT_MAX,
+                  release.isEmpty()
+                      ? "the release that wrote it"
+                      : "MetaStore " + release + " or later"));
     }
-    return new Identity(
-        Long.parseUnsignedLong(properties.getProperty("cluster-id"), 16),
-        Long.parseUnsignedLong(properties.getProperty("member-id"), 16),
-        properties.getProperty("name"),
-        properties.getProperty("storage"),
-        founders(properties.getProperty("founders")),
-        Boolean.parseBoolean(properties.getProperty("learner")));
+    Identity identity =
+        new Identity(
+            Long.parseUnsignedLong(properties.getProperty("cluster-id"), 16),
+            Long.parseUnsignedLong(properties.getProperty("member-id"), 16),
+            properties.getProperty("name"),
+            properties.getProperty("storage"),
+            founders(properties.getProperty("founders")),
+            Boolean.parseBoolean(properties.getProperty("learner")));
+    return new IdentityFile(identity, format, release);
   }
 
   private static Map<Long, String> founders(String text) {
@@ -58,11 +80,11 @@ final class IdentityFile {
   }
 
   /** Writes the file durably. After a crash it is either complete or missing. */
-  static void write(Path file, Identity identity) throws IOException {
+  void write(Path file) throws IOException {
     String text =
         "format=%s%ncluster-id=%s%nmember-id=%s%nname=%s%nstorage=%s%nfounders=%s%nlearner=%s%n"
             .formatted(
-                FORMAT,
+                format,
                 MemberIds.hex(identity.clusterId()),
                 MemberIds.hex(identity.memberId()),
                 escaped(identity.name()),
@@ -72,6 +94,9 @@ final class IdentityFile {
                     .sorted()
                     .collect(Collectors.joining(",")),
                 identity.learner());
+    if (!release.isEmpty()) {
+      text += "release=%s%n".formatted(escaped(release));
+    }
     SealedFile.write(file, text.getBytes(StandardCharsets.UTF_8));
   }
 

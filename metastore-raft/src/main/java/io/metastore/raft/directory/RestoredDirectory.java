@@ -93,7 +93,7 @@ public final class RestoredDirectory implements AutoCloseable {
       throw DataDirectory.refused(
           path,
           "belongs to member "
-              + IdentityFile.read(path.resolve(DataDirectory.IDENTITY_FILE)).name()
+              + IdentityFile.read(path.resolve(DataDirectory.IDENTITY_FILE)).identity().name()
               + ": a restore never replaces data, so name an empty or new directory");
     }
     if (isUnfinished(path)) {
@@ -150,7 +150,7 @@ public final class RestoredDirectory implements AutoCloseable {
         parent.force(true);
       }
     }
-    IdentityFile.write(path.resolve(DataDirectory.IDENTITY_FILE), identity);
+    IdentityFile.of(identity).write(path.resolve(DataDirectory.IDENTITY_FILE));
     complete = true;
     Files.delete(path.resolve(MARKER));
   }

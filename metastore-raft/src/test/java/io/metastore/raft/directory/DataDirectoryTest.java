@@ -234,12 +234,35 @@ final class DataDirectoryTest {
   }
 
   @Test
-  void aLaterFormatIsRefused() throws Exception {
+  void aNewerFormatIsRefusedWithTheReleaseThatReadsIt() throws Exception {
     openAndClose(OWN);
     try (OutputStream out = new AtomicFileOutputStream(path.resolve("identity").toFile())) {
-      out.write("format=3\n".getBytes(StandardCharsets.UTF_8));
+      out.write("format=4\nrelease=7.1.0\n".getBytes(StandardCharsets.UTF_8));
     }
-    assertContains(refused(OWN), "format 3", "format 2");
+    assertEquals(
+        path.resolve("identity")
+            + " has format 4 of a newer release, and this one reads formats up to 3:"
+            + " start MetaStore 7.1.0 or later",
+        refused(OWN));
+  }
+
+  @Test
+  void aRaisedFormatIsKeptAndNeverLowered() throws Exception {
+    try (DataDirectory directory = DataDirectory.open(path, OWN)) {
+      assertEquals(2, directory.format());
+      directory.raiseFormat(3, "1.2.3");
+      directory.raiseFormat(3, "4.5.6");
+      directory.raiseFormat(2, "0.0.1");
+      assertThrows(IllegalArgumentException.class, () -> directory.raiseFormat(4, "7.1.0"));
+      assertEquals(3, directory.format());
+    }
+    DataDirectory.Identity moved =
+        new DataDirectory.Identity(77, OWN.memberId(), OWN.name(), OWN.storage(), Map.of(), false);
+    try (DataDirectory directory = DataDirectory.open(path, OWN)) {
+      assertEquals(3, directory.format());
+      directory.moveTo(moved);
+    }
+    assertEquals(new IdentityFile(moved, 3, "1.2.3"), IdentityFile.read(path.resolve("identity")));
   }
 
   @Test

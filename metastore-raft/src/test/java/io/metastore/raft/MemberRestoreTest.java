@@ -23,6 +23,7 @@ import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.raft.backup.MemberRestore;
+import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.StartException;
 import java.io.IOException;
@@ -31,9 +32,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -175,6 +178,42 @@ class MemberRestoreTest {
       assertEquals(ahead.revision(), ahead.compactedRevision());
       assertNotEquals(
           cluster.start("n1").consensus().clusterId(), cluster.start("n2").consensus().clusterId());
+    }
+  }
+
+  /** Backup with the contents of another one, from a later position in the log. */
+  private record Later(BackupSource earlier, long entries, long terms) implements BackupSource {
+    @Override
+    public BackupHeader header() {
+      BackupHeader header = earlier.header();
+      return header.toBuilder()
+          .setAppliedIndex(header.getAppliedIndex() + entries)
+          .setAppliedTerm(header.getAppliedTerm() + terms)
+          .build();
+    }
+
+    @Override
+    public void copyTo(BackupSink sink) throws IOException {
+      earlier.copyTo(sink);
+    }
+  }
+
+  @Test
+  void membersFromEqualContentsAtDifferentPositionsAreStrangers() throws Exception {
+    BackupSource backup = backup("memory");
+    try (TestCluster cluster = new TestCluster(temp.resolve("restored"), "memory")) {
+      List<String> names = List.of("n1", "n2", "n3");
+      for (String name : names) {
+        cluster.reserve(name);
+      }
+      restore(cluster, "n1", "memory").run(backup, 0);
+      restore(cluster, "n2", "memory").run(new Later(backup, 30, 0), 0);
+      restore(cluster, "n3", "memory").run(new Later(backup, 0, 3), 0);
+      Set<Long> clusterIds = new HashSet<>();
+      for (String name : names) {
+        clusterIds.add(DataDirectory.owner(cluster.data(name)).orElseThrow().clusterId());
+      }
+      assertEquals(names.size(), clusterIds.size());
     }
   }
 

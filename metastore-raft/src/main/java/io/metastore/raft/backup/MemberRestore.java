@@ -139,7 +139,11 @@ public record MemberRestore(
     }
     DataDirectory.Identity identity =
         new DataDirectory.Identity(
-            MemberIds.restoredClusterId(founder.founders().keySet(), hash.value()),
+            MemberIds.restoredClusterId(
+                founder.founders().keySet(),
+                hash.value(),
+                state.appliedIndex(),
+                state.appliedTerm()),
             founder.memberId(),
             founder.name(),
             founder.storage(),

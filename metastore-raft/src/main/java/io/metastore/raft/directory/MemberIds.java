@@ -51,6 +51,26 @@ public final class MemberIds {
                 .array()));
   }
 
+  /**
+   * Returns the id of a cluster whose log begins after a position in the log of another one. It
+   * depends on the position too: Raft takes a founder with a later position for one that has more
+   * of the same log, although the contents may be equal and the logs have nothing in common.
+   *
+   * @param contents hash of the contents with which the founders begin
+   * @param index log index of the last entry in these contents
+   * @param term term of that entry
+   */
+  public static long restoredClusterId(
+      Collection<Long> memberIds, long contents, long index, long term) {
+    return firstLong(
+        sha1(
+            ByteBuffer.allocate(3 * Long.BYTES)
+                .putLong(restoredClusterId(memberIds, contents))
+                .putLong(index)
+                .putLong(term)
+                .array()));
+  }
+
   /** Formats an id like etcdctl and the logs. */
   public static String hex(long id) {
     return Long.toHexString(id);

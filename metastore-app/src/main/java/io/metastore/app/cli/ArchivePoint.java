@@ -3,12 +3,14 @@ package io.metastore.app.cli;
 import io.metastore.core.archive.ArchiveSeries;
 import io.metastore.core.archive.ArchiveSeries.Coverage;
 import io.metastore.core.archive.RestorePoint;
+import io.metastore.core.backup.BackupException;
 import io.metastore.core.message.LogPosition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
 import picocli.CommandLine.ITypeConverter;
@@ -39,20 +41,52 @@ final class ArchivePoint {
    * Returns the newest series of an archive that has a point.
    *
    * @throws ParameterException if there is none; the message says what there is
+   * @throws BackupException if the point is the end, and another series may have a later one
    */
   static ArchiveSeries series(CommandSpec spec, Path archive, RestorePoint point)
       throws IOException {
     StringJoiner known = new StringJoiner("; ");
     known.setEmptyValue("there is no complete snapshot in it");
-    for (ArchiveSeries series : ArchiveSeries.in(archive).reversed()) {
+    List<ArchiveSeries> found = ArchiveSeries.in(archive);
+    for (ArchiveSeries series : found.reversed()) {
       Optional<Coverage> coverage = series.coverage();
       if (coverage.filter(all -> all.contains(point)).isPresent()) {
+        if (point.equals(RestorePoint.NEWEST)) {
+          requireLast(series, found);
+        }
         return series;
       }
       coverage.ifPresent(all -> known.add(text(all)));
     }
     throw new ParameterException(
         spec.commandLine(), archive + " does not have that point: " + known);
+  }
+
+  /**
+   * Refuses a series that may not have the end of the archive. A later one may lack its snapshot.
+   * An earlier one of the same cluster is ahead if a clock was wrong, or the only member has lost
+   * its data.
+   */
+  private static void requireLast(ArchiveSeries series, List<ArchiveSeries> all)
+      throws IOException {
+    long revision = series.newestRevision();
+    for (ArchiveSeries other : all) {
+      boolean later = other.name().compareTo(series.name()) > 0;
+      if (other.equals(series) || (!later && other.clusterId() != series.clusterId())) {
+        continue;
+      }
+      long reached = other.newestRevision();
+      if (reached > revision || (later && reached != 0 && reached != revision)) {
+        throw new BackupException(
+            "%s reaches revision %d%s, and %s revision %d: give the directory of the series to restore"
+                .formatted(
+                    other.folder(),
+                    reached,
+                    later ? " without a snapshot" : "",
+                    series.folder(),
+                    revision));
+      }
+    }
   }
 
   /** Describes what can be restored, with times that can be given back. */

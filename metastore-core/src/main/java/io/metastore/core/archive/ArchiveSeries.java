@@ -88,6 +88,29 @@ public record ArchiveSeries(Path folder, String name, long clusterId) {
     return complete(files());
   }
 
+  /** Returns what each intact manifest says. */
+  List<LogPosition> promises() throws IOException {
+    return manifests(files().manifests());
+  }
+
+  /**
+   * Returns the highest revision that the manifests and files name, whether or not it can be
+   * restored; 0 if they name none.
+   */
+  public long newestRevision() throws IOException {
+    Optional<LogPosition> covered = coverage().map(Coverage::to);
+    return (covered.isPresent() ? covered : complete()).map(LogPosition::getRevision).orElse(0L);
+  }
+
+  /** Describes a gap in the log after an entry, at which the store has a revision. */
+  String lacksLog(long index, long revision) {
+    return folder
+        + " lacks the log after entry "
+        + index
+        + ": it can be restored up to revision "
+        + revision;
+  }
+
   private static Optional<LogPosition> complete(SeriesFiles files) throws IOException {
     return manifests(files.manifests()).stream().max(LATER);
   }

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,11 +52,17 @@ public final class ArchivedStore implements AutoCloseable {
    *
    * @param point must be within the series' {@linkplain ArchiveSeries#coverage() coverage}
    * @param engine must be empty. If this fails, its contents are of no use
-   * @throws BackupException if a file that is needed is damaged or missing
+   * @throws BackupException if a file that is needed is damaged or missing. The message says up to
+   *     which revision the series can be restored
    */
   public static ArchivedStore open(ArchiveSeries series, RestorePoint point, StorageEngine engine)
       throws IOException {
+    // Before the files are listed, because a running member adds files, and then promises them.
+    List<LogPosition> promises = series.promises();
     SeriesFiles files = series.files();
+    if (promises.isEmpty()) {
+      LOG.warn("{} has no intact manifest: the end of its log may be missing", series.folder());
+    }
     BackupFile base = base(series, files, point);
     BackupHeader header = base.header();
     try (StoreWriter writer = new StoreWriter(engine, header)) {
@@ -65,7 +72,7 @@ public final class ArchivedStore implements AutoCloseable {
     engine.commit(AppliedEntries.restoring(header.getAppliedOriginsList()));
     StateMachine store = StateMachine.openUpTo(engine, point.revision());
     try {
-      new Replay(store, point).run(files, series);
+      new Replay(store, point, promises).run(files, series);
       if (store.state().isPartial()) {
         throw new BackupException(
             "at that point the cluster had only a part of another one, from which it was migrated;"
@@ -104,48 +111,50 @@ public final class ArchivedStore implements AutoCloseable {
   private static final class Replay implements LogPiece.Entries {
     private final StateMachine store;
     private final RestorePoint point;
+    private final List<LogPosition> promises;
     private final List<Commit> batch = new ArrayList<>();
     private long batchBytes;
     // Index of the last entry in the store or in the batch.
     private long last;
     private boolean arrived;
 
-    Replay(StateMachine store, RestorePoint point) {
+    Replay(StateMachine store, RestorePoint point, List<LogPosition> promises) {
       this.store = store;
       this.point = point;
+      this.promises = promises;
       this.last = store.state().appliedIndex();
     }
 
     void run(SeriesFiles files, ArchiveSeries series) throws IOException {
       // The snapshot is within a part of the log, so the hash before the next part is not known.
       LogPosition at = LogPosition.newBuilder().setIndex(last).build();
+      SeriesFiles unread = files;
+      String damage = "";
       flush();
-      for (Optional<SeriesFiles.Piece> next = files.after(at.getIndex());
+      for (Optional<SeriesFiles.Piece> next = unread.after(at.getIndex());
           next.isPresent() && !arrived;
-          next = files.after(at.getIndex())) {
+          next = unread.after(at.getIndex())) {
+        unread = unread.without(next.get());
         LogPiece piece;
         try {
           piece = LogPiece.read(next.get().path(), this);
         } catch (BackupException e) {
-          if (point.equals(RestorePoint.NEWEST) && !isPromised(series, at.getIndex() + 1)) {
-            // Written just before a crash. The manifest does not promise it.
-            break;
-          }
-          throw e;
+          // Another member may have written the same entries. Those before the damage were checked.
+          damage = e.getMessage() + "; ";
+          flush();
+          continue;
         }
+        damage = "";
         requireContinuation(at, piece, next.get());
         at = piece.end();
         flush();
         // No later entry had been applied at that time.
         arrived |= at.getTimeMillis() >= point.timeMillis();
       }
-      flush();
-      requireArrival(files, at.getIndex(), series);
-    }
-
-    /** Returns true if the manifests say that the series has an entry. */
-    private static boolean isPromised(ArchiveSeries series, long index) throws IOException {
-      return series.complete().filter(complete -> complete.getIndex() >= index).isPresent();
+      if (!arrived && endsTooEarly(files, at.getIndex())) {
+        throw new BackupException(
+            damage + series.lacksLog(at.getIndex(), store.state().revision()));
+      }
     }
 
     private static void requireContinuation(LogPosition at, LogPiece piece, SeriesFiles.Piece file)
@@ -160,19 +169,22 @@ public final class ArchivedStore implements AutoCloseable {
       }
     }
 
-    private void requireArrival(SeriesFiles files, long index, ArchiveSeries series)
-        throws BackupException {
-      boolean gap = files.pieces().stream().anyMatch(piece -> piece.first() > index + 1);
-      long revision = store.state().revision();
-      if (!arrived
-          && (gap || (point.revision() != Long.MAX_VALUE && revision < point.revision()))) {
-        throw new BackupException(
-            series.folder()
-                + " lacks the log after entry "
-                + index
-                + ": it can be restored up to revision "
-                + revision);
+    /**
+     * Returns true if the point may be after the entry with which the intact log ends. A damaged
+     * last part that no manifest promises does not count: it was written just before a crash.
+     */
+    private boolean endsTooEarly(SeriesFiles files, long index) throws IOException {
+      if (point.revision() != Long.MAX_VALUE) {
+        return true;
       }
+      boolean continued =
+          promises.stream().anyMatch(promise -> promise.getIndex() > index)
+              || files.pieces().stream().anyMatch(piece -> piece.first() > index + 1)
+              || files.snapshots().stream().anyMatch(snapshot -> snapshot.index() > index);
+      // A manifest or a snapshot may show that there was no later entry yet at the point's time.
+      return continued
+          && Stream.concat(promises.stream(), files.places().stream())
+              .noneMatch(at -> at.getIndex() <= index && at.getTimeMillis() >= point.timeMillis());
     }
 
     @Override

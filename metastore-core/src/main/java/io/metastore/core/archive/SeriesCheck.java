@@ -5,6 +5,7 @@ import io.metastore.core.backup.BackupException;
 import io.metastore.core.backup.file.LogPiece;
 import io.metastore.core.message.LogPosition;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,7 +17,8 @@ import java.util.Optional;
  *
  * @param intervals what can be restored: one interval if nothing is damaged or missing. While a
  *     series is written, its newest snapshot may be ahead of the log and be an interval of its own
- * @param faults one line for each damaged file, and for each gap in the log
+ * @param faults one line for each damaged file, for each gap in the log, and for a log without a
+ *     snapshot or a manifest
  */
 public record SeriesCheck(List<Coverage> intervals, List<String> faults) {
   public SeriesCheck {
@@ -29,7 +31,10 @@ public record SeriesCheck(List<Coverage> intervals, List<String> faults) {
     // Before the files are listed, because a running member adds files, and then promises them.
     LogPosition promised = series.complete().orElse(LogPosition.getDefaultInstance());
     SeriesFiles files = series.files();
-    List<String> faults = new ArrayList<>();
+    List<String> faults = manifestFaults(series, files);
+    if (files.snapshots().isEmpty() && !files.pieces().isEmpty()) {
+      faults.add(series.folder() + " has no snapshot: its log cannot be restored");
+    }
     Map<SeriesFiles.Piece, LogPosition> ends = new HashMap<>();
     for (SeriesFiles.Piece piece : files.pieces()) {
       try {
@@ -52,10 +57,26 @@ public record SeriesCheck(List<Coverage> intervals, List<String> faults) {
       }
     }
     for (Coverage interval : intervals) {
-      gap(series, interval.to().getIndex(), files, promised).ifPresent(faults::add);
+      gap(series, interval.to(), files, promised).ifPresent(faults::add);
     }
     return new SeriesCheck(
         intervals.stream().map(interval -> upToManifest(interval, promised)).toList(), faults);
+  }
+
+  private static List<String> manifestFaults(ArchiveSeries series, SeriesFiles files)
+      throws IOException {
+    List<String> faults = new ArrayList<>();
+    for (Path manifest : files.manifests()) {
+      try {
+        var unused = LogPiece.read(manifest, entry -> {});
+      } catch (BackupException e) {
+        faults.add(String.valueOf(e.getMessage()));
+      }
+    }
+    if (files.manifests().isEmpty() && !files.pieces().isEmpty()) {
+      faults.add(series.folder() + " has no manifest: the end of its log may be missing");
+    }
+    return faults;
   }
 
   /** Returns the end of the log that continues a snapshot without a gap. */
@@ -72,12 +93,11 @@ public record SeriesCheck(List<Coverage> intervals, List<String> faults) {
 
   /** Returns a line if there must be more of the log after an entry. */
   private static Optional<String> gap(
-      ArchiveSeries series, long end, SeriesFiles files, LogPosition promised) {
+      ArchiveSeries series, LogPosition at, SeriesFiles files, LogPosition promised) {
+    long end = at.getIndex();
     boolean continued =
         promised.getIndex() > end || files.pieces().stream().anyMatch(piece -> piece.last() > end);
-    return continued
-        ? Optional.of(series.folder() + " lacks the log after entry " + end)
-        : Optional.empty();
+    return continued ? Optional.of(series.lacksLog(end, at.getRevision())) : Optional.empty();
   }
 
   /** While nothing is written, only the manifest says up to when that was so. */

@@ -128,6 +128,12 @@ record SeriesFiles(List<Snapshot> snapshots, List<Piece> pieces, List<Path> mani
     return places;
   }
 
+  /** Returns the same files except for one part of the log. */
+  SeriesFiles without(Piece piece) {
+    return new SeriesFiles(
+        snapshots, pieces.stream().filter(other -> !other.equals(piece)).toList(), manifests);
+  }
+
   /**
    * Returns the part of the log that continues after an entry; empty if there is none. Of several
    * it is the longest.

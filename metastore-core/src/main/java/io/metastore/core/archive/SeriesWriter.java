@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * <p>After an exception the writer must be closed. Belongs to one thread.
  */
 public final class SeriesWriter implements Closeable {
+  /** Largest difference between two clocks that both count as right. */
+  private static final long SKEW_MILLIS_MAX = 60_000;
+
   /** Part of the log that is being written. */
   private record OpenPiece(PartFile file, LogPiece.Writer entries) {}
 
@@ -105,7 +108,7 @@ public final class SeriesWriter implements Closeable {
     LogPosition.Builder end =
         complete.toBuilder()
             .setRevision(Math.max(revision, complete.getRevision()))
-            .setTimeMillis(Math.max(timeMillis, complete.getTimeMillis()));
+            .setTimeMillis(endMillis(timeMillis));
     OpenPiece open = piece;
     if (open != null && last != null) {
       end.setIndex(last.getIndex()).setHash(hash(last.getGroup()));
@@ -117,6 +120,15 @@ public final class SeriesWriter implements Closeable {
     writeManifest(series, member, end.build());
     complete = end.build();
     last = null;
+  }
+
+  /**
+   * Returns a time that does not go back, unless the last one is from a clock that was ahead. That
+   * one would end every restore to a time after its first part.
+   */
+  private long endMillis(long timeMillis) {
+    long before = complete.getTimeMillis();
+    return before - timeMillis > SKEW_MILLIS_MAX ? timeMillis : Math.max(timeMillis, before);
   }
 
   /** Returns the hash by which a member recognises an entry of its own log. */

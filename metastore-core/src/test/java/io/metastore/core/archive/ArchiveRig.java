@@ -98,8 +98,13 @@ final class ArchiveRig implements AutoCloseable {
 
   /** Archives a snapshot of the present store. */
   void snapshot(ArchiveSeries series) throws IOException {
+    snapshot(series, time(log.size()));
+  }
+
+  /** Archives a snapshot of the present store, with the time that a clock shows. */
+  void snapshot(ArchiveSeries series, long timeMillis) throws IOException {
     try (PublishedView view = store.acquire();
-        SnapshotCopy copy = SnapshotCopy.of(view, CLUSTER, time(log.size()), archive)) {
+        SnapshotCopy copy = SnapshotCopy.of(view, CLUSTER, timeMillis, archive)) {
       copy.saveIn(series, MEMBER);
     }
   }

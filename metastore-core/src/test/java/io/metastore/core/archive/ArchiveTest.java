@@ -25,6 +25,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ArchiveTest {
   private static final long OTHER = 8;
@@ -157,6 +159,72 @@ final class ArchiveTest {
     assertEquals(1, check.faults().size(), check::toString);
   }
 
+  /** Checks that a restore fails, and that the revision which it names can be restored. */
+  private void assertEndsAt(long revision, RestorePoint point) throws IOException {
+    BackupException refusal = assertThrows(BackupException.class, () -> restored(point));
+    assertTrue(
+        String.valueOf(refusal.getMessage()).endsWith("restored up to revision " + revision),
+        refusal::toString);
+    assertEquals(revision, restored(RestorePoint.atRevision(revision)));
+  }
+
+  @Test
+  void aMissingLastPartIsRefused() throws Exception {
+    Files.delete(part(7));
+    assertEndsAt(13, RestorePoint.NEWEST);
+    assertEndsAt(13, atMillis(8000));
+    assertEndsAt(13, RestorePoint.atRevision(14));
+    assertEquals(13, restored(atMillis(6000)));
+    assertEquals(1, SeriesCheck.of(series).faults().size());
+  }
+
+  @Test
+  void aMissingLogIsRefused() throws Exception {
+    for (long first : List.of(2, 5, 7)) {
+      Files.delete(part(first));
+    }
+    assertEndsAt(5, RestorePoint.NEWEST);
+    assertEquals(5, restored(atMillis(2000)));
+  }
+
+  @Test
+  void aCutPartSaysHowFarARestoreGoes() throws Exception {
+    Files.write(part(7), new byte[0]);
+    assertEndsAt(13, RestorePoint.NEWEST);
+    Files.write(part(5), new byte[0]);
+    assertEndsAt(9, atMillis(8000));
+  }
+
+  @Test
+  void thePartOfAnotherMemberReplacesADamagedOne() throws Exception {
+    rig.part(series, OTHER, 4, 8);
+    cut(file("log-%019d-%019d".formatted(5, 8)));
+    assertEquals(19, restored(RestorePoint.NEWEST));
+  }
+
+  @Test
+  void theTimeBetweenTheLogAndALaterSnapshotIsRefused() throws Exception {
+    try (SeriesWriter idle =
+        new SeriesWriter(series, ArchiveRig.MEMBER, series.complete().orElseThrow())) {
+      idle.finish(19, 9500);
+    }
+    rig.writeTo(12);
+    rig.snapshot(series);
+    assertEquals(19, restored(atMillis(9500)));
+    assertEndsAt(19, atMillis(11_000));
+    assertEquals(25, restored(RestorePoint.NEWEST));
+    cut(file("snapshot-%019d".formatted(12)));
+    assertEndsAt(19, RestorePoint.NEWEST);
+  }
+
+  @Test
+  void aLogWithoutItsManifestOrItsSnapshotIsAFault() throws Exception {
+    Files.delete(file("manifest-"));
+    assertEquals(1, SeriesCheck.of(series).faults().size());
+    Files.delete(file("snapshot-"));
+    assertEquals(2, SeriesCheck.of(series).faults().size());
+  }
+
   @Test
   void aDamagedPartIsRefused() throws Exception {
     cut(part(5));
@@ -180,8 +248,9 @@ final class ArchiveTest {
   }
 
   @Test
-  void aDamagedManifestCostsNothing() throws Exception {
+  void aDamagedManifestIsReportedAndCostsNothing() throws Exception {
     cut(file("manifest-"));
+    assertEquals(1, SeriesCheck.of(series).faults().size());
     assertEquals(19, series.coverage().orElseThrow().to().getRevision());
     assertEquals(19, restored(RestorePoint.NEWEST));
   }
@@ -243,5 +312,57 @@ final class ArchiveTest {
     assertEquals(0, SeriesRetention.removeOld(rig.archive, next, Duration.ofSeconds(1)));
     assertEquals(5, SeriesRetention.removeOld(rig.archive, next, Duration.ofMillis(999)));
     assertEquals(List.of(stranger, next), ArchiveSeries.in(rig.archive));
+  }
+
+  @Test
+  void aSeriesWithAHigherRevisionStays() throws Exception {
+    // As after the only member has lost its directory: the same cluster id, and hardly any data.
+    try (ArchiveRig emptied = new ArchiveRig(temp.resolve("emptied"), rig.archive, "other")) {
+      emptied.writeTo(1);
+      ArchiveSeries next = emptied.begin();
+      emptied.snapshot(next, 100_000);
+      emptied.writeTo(3);
+      emptied.snapshot(next, 200_000);
+      assertEquals(0, SeriesRetention.removeOld(rig.archive, next, Duration.ofSeconds(1)));
+    }
+    assertEquals(19, restored(RestorePoint.NEWEST));
+  }
+
+  @Test
+  void anOldSeriesStaysIfTheNewSnapshotIsDamaged() throws Exception {
+    ArchiveSeries old = series;
+    rig.writeTo(11);
+    series = rig.begin();
+    rig.snapshot(series);
+    rig.writeTo(12);
+    rig.snapshot(series);
+    cut(file("snapshot-%019d".formatted(12)));
+    assertThrows(
+        BackupException.class,
+        () -> SeriesRetention.removeOld(rig.archive, series, Duration.ofSeconds(1)));
+    assertEquals(List.of(old, series), ArchiveSeries.in(rig.archive));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 1_000_000_000})
+  void oneSnapshotWithAWrongTimeRemovesNothing(long wrongMillis) throws Exception {
+    rig.snapshot(series);
+    for (long index = 10; index <= 13; index++) {
+      rig.writeTo(index);
+      rig.snapshot(series, index == 10 ? wrongMillis : ArchiveRig.time(index));
+      assertEquals(0, SeriesRetention.removeOld(rig.archive, series, Duration.ofSeconds(8)));
+    }
+  }
+
+  @Test
+  void theTimeOfAClockThatWasAheadDoesNotStayInTheManifest() throws Exception {
+    try (SeriesWriter idle =
+        new SeriesWriter(series, ArchiveRig.MEMBER, series.complete().orElseThrow())) {
+      idle.finish(19, 1_000_000_000);
+      idle.finish(19, 9500);
+      // The clock of the next leader may be a little behind.
+      idle.finish(19, 9400);
+    }
+    assertEquals(9500, series.complete().orElseThrow().getTimeMillis());
   }
 }

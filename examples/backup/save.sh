@@ -6,6 +6,17 @@ endpoint=${ENDPOINT:-http://127.0.0.1:2379}
 backups=${BACKUPS:-/var/backups/metastore}
 keep=${KEEP:-24}
 
+revision() { sed -n 's/.*"revision":\([0-9]*\).*/\1/p'; }
+
 mkdir -p "$backups"
-metastore snapshot save --endpoints="$endpoint" "$backups/$(date -u +%Y%m%dT%H%M%SZ).snapshot"
-ls "$backups"/*.snapshot | head -n -"$keep" | xargs -r rm --
+new=$backups/$(date -u +%Y%m%dT%H%M%SZ).snapshot
+figures=$(metastore snapshot save --endpoints="$endpoint" --require-current --json "$new")
+echo "$figures"
+
+# The new snapshot stays whatever the clock says, and so does one with a higher revision.
+ls "$backups"/*.snapshot | grep -vxF "$new" | head -n -"$((keep - 1))" | while read -r old; do
+  found=$(metastore snapshot status "$old" --json | revision)
+  if [ -n "$found" ] && [ "$found" -le "$(echo "$figures" | revision)" ]; then
+    rm -- "$old"
+  fi
+done

@@ -120,6 +120,11 @@ final class BackupScriptsIT {
     int last = lastKeyOfAll(members);
     assertTrue(last >= before && last <= after, () -> before + " " + last + " " + after);
     members.getFirst().kill();
+    try (TestClient third = TestClient.of(members.getLast())) {
+      var unused = Await.answer("a new leader", () -> third.value("after"));
+    }
+    // As if the clock had been ahead.
+    backup = Files.move(backup, backup.resolveSibling("29990101T000000Z.snapshot"));
     script("save.sh", Map.of("ENDPOINT", "http://" + members.getLast().endpoint(), "KEEP", "1"));
     assertEquals(1, files(temp.resolve("backups")).size());
     assertFalse(Files.exists(backup), "the older one was not removed");

@@ -273,7 +273,11 @@ public final class FakeStore implements MetadataStore {
   /** Writes a store without keys. */
   @Override
   public CompletableFuture<Void> writeSnapshot(OutputStream out) {
-    BackupHeader header = BackupHeader.newBuilder().setRevision(1).build();
+    BackupHeader header =
+        BackupHeader.newBuilder()
+            .setClusterId(header().getClusterId())
+            .setRevision(revision.get())
+            .build();
     return CompletableFuture.runAsync(
         () -> {
           try {

@@ -20,11 +20,13 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -68,6 +70,13 @@ final class SnapshotSaveCommand implements Callable<Integer> {
   @Option(names = "--overwrite", description = "Replace the file if it exists.")
   private boolean overwrite;
 
+  @Option(
+      names = "--require-current",
+      description =
+          "Fail unless a majority confirms that the member has all acknowledged writes. Without"
+              + " this, such a member is saved with a warning, unless its store is empty.")
+  private boolean requireCurrent;
+
   @Option(names = "--json", description = "Print the figures of the snapshot as a JSON object.")
   private boolean json;
 
@@ -79,9 +88,13 @@ final class SnapshotSaveCommand implements Callable<Integer> {
   @Override
   public Integer call() throws ConfigException, StartException, IOException {
     ConnectOptions connection = member.connection();
+    if (requireCurrent && !dataDirectory.isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(), "--require-current needs a running member, not --data-dir");
+    }
     try (NewFile saved = NewFile.begin(file, overwrite)) {
       if (dataDirectory.isEmpty()) {
-        fetch(new RemoteSnapshot(connection, format), saved);
+        saveRunning(new RemoteSnapshot(connection, format), saved);
       } else {
         copyStopped(saved);
       }
@@ -94,6 +107,31 @@ final class SnapshotSaveCommand implements Callable<Integer> {
       }
     }
     return 0;
+  }
+
+  /** A member without a majority can be saved, because it may have the last copy of the data. */
+  private void saveRunning(RemoteSnapshot snapshot, NewFile to) throws IOException {
+    Optional<String> doubt =
+        snapshot
+            .awaitCurrent()
+            .map(
+                reason ->
+                    "%s is not known to be current (%s)"
+                        .formatted(snapshot.member().endpoints().getFirst(), reason));
+    if (doubt.isPresent() && requireCurrent) {
+      throw new IOException(doubt.get());
+    }
+    fetch(snapshot, to);
+    if (doubt.isPresent()) {
+      try (SnapshotFile fetched = SnapshotFile.open(to.temporary(), true)) {
+        if (fetched.contents().header().getRevision() <= 1) {
+          throw new IOException(doubt.get() + ", and its store is empty; use another member");
+        }
+      }
+      spec.commandLine()
+          .getErr()
+          .println("metastore: " + doubt.get() + ": the snapshot may lack the newest writes");
+    }
   }
 
   private void fetch(RemoteSnapshot snapshot, NewFile to) throws IOException {

@@ -2,18 +2,26 @@ package io.metastore.app.snapshot;
 
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.metastore.api.ConnectOptions;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.app.grpc.stub.ClusterGrpc;
+import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.grpc.stub.MaintenanceGrpc;
+import io.metastore.core.message.MemberListRequest;
+import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.SnapshotResponse;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Iterator;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Snapshot that a running member of MetaStore or etcd sends. Immutable.
@@ -22,6 +30,10 @@ import java.util.Iterator;
  * @param format requested format; etcd always sends its own
  */
 public record RemoteSnapshot(ConnectOptions member, SnapshotFormat format) {
+  /** Cheapest read that a member answers only when it has everything that is committed. */
+  static final RangeRequest LINEARIZABLE_READ =
+      RangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[1])).setCountOnly(true).build();
+
   /** Receiver of the progress of a transfer. */
   @FunctionalInterface
   public interface Progress {
@@ -32,6 +44,49 @@ public record RemoteSnapshot(ConnectOptions member, SnapshotFormat format) {
      * @param remaining number of bytes to come
      */
     void received(long received, long remaining);
+  }
+
+  /**
+   * Waits until the member has all writes that were acknowledged before the call, for the request
+   * timeout at most.
+   *
+   * @return the reason why the member has not confirmed that; empty if it has
+   * @throws IOException if a file for TLS cannot be used
+   */
+  public Optional<String> awaitCurrent() throws IOException {
+    RemoteMember sender = new RemoteMember(member.endpoints().getFirst(), member);
+    ManagedChannel channel = sender.connection().build();
+    try {
+      read(
+          ClientInterceptors.intercept(
+              channel, MetadataUtils.newAttachHeadersInterceptor(sender.logIn(channel))));
+      return Optional.empty();
+    } catch (StatusRuntimeException e) {
+      return Optional.of(RemoteMember.reason(e.getStatus()));
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  private void read(Channel channel) {
+    CallOptions call =
+        CallOptions.DEFAULT.withDeadlineAfter(
+            member.requestTimeout().toMillis(), TimeUnit.MILLISECONDS);
+    try {
+      var unused =
+          ClientCalls.blockingUnaryCall(channel, KVGrpc.getRangeMethod(), call, LINEARIZABLE_READ);
+    } catch (StatusRuntimeException e) {
+      if (!ErrorCode.CORRUPT.text().equals(e.getStatus().getDescription())) {
+        throw e;
+      }
+      // Behind the fence of a migration MetaStore shows no keys, but still its members.
+      var unused =
+          ClientCalls.blockingUnaryCall(
+              channel,
+              ClusterGrpc.getMemberListMethod(),
+              call,
+              MemberListRequest.newBuilder().setLinearizable(true).build());
+    }
   }
 
   /**

@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -27,14 +26,20 @@ import org.slf4j.LoggerFactory;
  * name; then old ones are deleted. If that fails, the server goes on and tries again a minute
  * later.
  *
- * <p>The last time is that of the newest file, so a restart changes nothing. Owns a thread, which
- * alone writes the fields. Thread-safe.
+ * <p>A snapshot that is due waits for a linearizable read. A member that is cut off, or has not
+ * caught up, would otherwise displace good snapshots by old or empty ones.
+ *
+ * <p>The last time is that of the cluster's newest file, so a restart changes nothing. Owns a
+ * thread, which alone writes the fields. Thread-safe.
  */
 public final class ScheduledSnapshots implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ScheduledSnapshots.class);
   private static final Duration TICK = Duration.ofMillis(250);
   private static final Duration RETRY = Duration.ofMinutes(1);
   private static final int BUFFER_BYTES = 1 << 18;
+
+  /** Step back of the clock from which on the times that it showed before count as wrong. */
+  private static final Duration SET_BACK_MIN = Duration.ofMinutes(1);
 
   /** Newest complete snapshot: when it was begun, and its size. */
   public record Newest(Instant time, long bytes) {}
@@ -48,6 +53,10 @@ public final class ScheduledSnapshots implements AutoCloseable {
   // Null until there is one.
   private volatile @Nullable Newest newest;
   private Instant next = Instant.MIN;
+  // The latest time that the clock has shown since the schedule was read from the files.
+  private Instant latest = Instant.MIN;
+  // Beginning of a wait for a linearizable read that has not been reported; null without one.
+  private @Nullable Instant waitingSince;
 
   private ScheduledSnapshots(
       String member, SnapshotOptions options, MetadataStore store, InstantSource clock) {
@@ -70,33 +79,71 @@ public final class ScheduledSnapshots implements AutoCloseable {
   private void run() throws InterruptedException {
     try {
       folder.removeUnfinished();
-      Optional<SnapshotFolder.Saved> last = last(clock.instant());
-      if (last.isPresent()) {
-        newest = new Newest(last.get().time(), Files.size(last.get().file()));
-      }
     } catch (IOException e) {
       // The first snapshot will fail too, and report it.
-      LOG.debug("earlier snapshots cannot be read", e);
+      LOG.debug("unfinished snapshots cannot be removed", e);
     }
-    next = options.schedule().after(newest().map(Newest::time).orElse(Instant.EPOCH));
+    resume(clock.instant());
     while (true) {
-      saveIfDue();
+      Instant now = clock.instant();
+      if (now.plus(SET_BACK_MIN).isBefore(latest)) {
+        resume(now);
+      }
+      if (!time().isBefore(next) && isCurrent()) {
+        saveNow();
+      }
       TaskScope.pause(TICK.toNanos());
     }
   }
 
-  private Optional<SnapshotFolder.Saved> last(Instant now) throws IOException {
-    // A file from the future is from a time when the clock was wrong.
-    List<SnapshotFolder.Saved> past =
-        folder.saved().stream().filter(saved -> !saved.time().isAfter(now)).toList();
-    return past.isEmpty() ? Optional.empty() : Optional.of(past.getLast());
+  private Instant time() {
+    Instant now = clock.instant();
+    latest = now.isAfter(latest) ? now : latest;
+    return now;
   }
 
-  private void saveIfDue() throws InterruptedException {
-    Instant now = clock.instant();
-    if (now.isBefore(next)) {
-      return;
+  /** Continues the schedule after the newest file. */
+  private void resume(Instant now) {
+    Newest found = null;
+    try {
+      Optional<SnapshotFolder.Saved> last =
+          folder.newest(store.status().getHeader().getClusterId(), now);
+      if (last.isPresent()) {
+        found = new Newest(last.get().time(), Files.size(last.get().file()));
+      }
+    } catch (IOException | RuntimeException e) {
+      // The next snapshot will fail too, and report it.
+      LOG.debug("earlier snapshots cannot be read", e);
     }
+    newest = found;
+    latest = now;
+    waitingSince = null;
+    next = options.schedule().after(found == null ? Instant.EPOCH : found.time());
+  }
+
+  /**
+   * Returns true if the store has everything that was committed before the call. An election is no
+   * failure, but each minute without success is one.
+   */
+  private boolean isCurrent() throws InterruptedException {
+    Instant since = waitingSince == null ? time() : waitingSince;
+    try {
+      var unused = store.range(RemoteSnapshot.LINEARIZABLE_READ, RETRY).get();
+      waitingSince = null;
+      return true;
+    } catch (ExecutionException e) {
+      Instant now = time();
+      boolean overdue = !now.isBefore(since.plus(RETRY));
+      if (overdue) {
+        failed("the store is not known to be current: " + FileErrors.describeRootCause(e), now);
+      }
+      waitingSince = overdue ? now : since;
+      return false;
+    }
+  }
+
+  private void saveNow() throws InterruptedException {
+    Instant now = time();
     next = options.schedule().after(now);
     try {
       save(now);
@@ -104,15 +151,19 @@ public final class ScheduledSnapshots implements AutoCloseable {
       if (Thread.currentThread().isInterrupted()) {
         throw new InterruptedException("closed while a snapshot was saved");
       }
-      long unused = failures.incrementAndGet();
       Instant retry = now.plus(RETRY);
       next = retry.isBefore(next) ? retry : next;
-      LOG.atWarn()
-          .addKeyValue("directory", options.directory())
-          .addKeyValue("because", FileErrors.describeRootCause(e))
-          .addKeyValue("next-try", next)
-          .log("no snapshot saved");
+      failed(FileErrors.describeRootCause(e), next);
     }
+  }
+
+  private void failed(String reason, Instant nextTry) {
+    long unused = failures.incrementAndGet();
+    LOG.atWarn()
+        .addKeyValue("directory", options.directory())
+        .addKeyValue("because", reason)
+        .addKeyValue("next-try", nextTry)
+        .log("no snapshot saved");
   }
 
   private void save(Instant now) throws IOException, InterruptedException {
@@ -137,7 +188,7 @@ public final class ScheduledSnapshots implements AutoCloseable {
         .addKeyValue("bytes", status.bytes())
         .addKeyValue("took-ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started))
         .log("snapshot saved");
-    folder.keep(options.kept());
+    folder.keep(options.kept(), now);
   }
 
   private void write(NewFile file) throws IOException, InterruptedException {

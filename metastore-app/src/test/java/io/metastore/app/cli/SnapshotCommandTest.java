@@ -4,19 +4,34 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Server;
+import io.grpc.Status;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
+import io.metastore.app.grpc.stub.KVGrpc;
+import io.metastore.app.grpc.stub.MaintenanceGrpc;
 import io.metastore.app.snapshot.SnapshotFile;
 import io.metastore.app.snapshot.SnapshotFormat;
+import io.metastore.core.archive.SeriesWriter;
 import io.metastore.core.backup.BackupSink;
 import io.metastore.core.backup.BackupSource;
+import io.metastore.core.backup.file.BackupFile;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.BackupLease;
 import io.metastore.core.message.BackupVersion;
 import io.metastore.core.message.KeyValue;
+import io.metastore.core.message.LogPosition;
+import io.metastore.core.message.RangeRequest;
+import io.metastore.core.message.RangeResponse;
+import io.metastore.core.message.SnapshotRequest;
+import io.metastore.core.message.SnapshotResponse;
 import io.metastore.testkit.network.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +42,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class SnapshotCommandTest {
   private static final int USAGE = CommandLineInterface.USAGE;
@@ -204,5 +221,95 @@ final class SnapshotCommandTest {
         data);
     assertRefused(DATA, "is not an archive", "snapshot", "verify", archive);
     assertRefused(FAILED, "there is no such", "snapshot", "verify", temp.resolve("missing"));
+  }
+
+  /** Adds a series whose manifest promises a revision, and returns its folder. */
+  private static Path series(Path archive, long beganMillis, long revision) throws IOException {
+    LogPosition start =
+        LogPosition.newBuilder()
+            .setIndex(12)
+            .setRevision(revision)
+            .setTimeMillis(beganMillis)
+            .build();
+    try (SeriesWriter writer = SeriesWriter.begin(archive, 1, 1, start)) {
+      return writer.series().folder();
+    }
+  }
+
+  private Path withSnapshot(Path series) throws IOException {
+    Files.move(
+        snapshot(SnapshotFormat.METASTORE),
+        series.resolve("snapshot-%019d-%016x".formatted(12, 1)));
+    return series;
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1000, 3000})
+  void theEndOfAnArchiveIsNotInASeriesThatIsBehindAnother(long otherBeganMillis) throws Exception {
+    Path archive = Files.createDirectory(temp.resolve("archive"));
+    Path behind = withSnapshot(series(archive, 2000, 6));
+    Path ahead = series(archive, otherBeganMillis, 50);
+    String data = "--data-dir=" + temp.resolve("data");
+    assertRefused(DATA, ahead + " reaches revision 50", "snapshot", "restore", archive, data);
+    assertEquals(0, run("snapshot", "restore", behind, data, "--storage=memory"), this::err);
+  }
+
+  /** Member that sends a snapshot with a revision, and may have no leader. */
+  private static Server member(long revision, boolean current) throws IOException {
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    BackupFile.write(new Keyless(BackupHeader.newBuilder().setRevision(revision).build()), file);
+    return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+        .addService(
+            new KVGrpc.KVImplBase() {
+              @Override
+              public void range(RangeRequest request, StreamObserver<RangeResponse> response) {
+                if (current || request.getSerializable()) {
+                  response.onNext(RangeResponse.getDefaultInstance());
+                  response.onCompleted();
+                } else {
+                  response.onError(Status.UNAVAILABLE.withDescription("no leader").asException());
+                }
+              }
+            })
+        .addService(
+            new MaintenanceGrpc.MaintenanceImplBase() {
+              @Override
+              public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> to) {
+                ByteString blob = ByteString.copyFrom(file.toByteArray());
+                to.onNext(SnapshotResponse.newBuilder().setBlob(blob).build());
+                to.onCompleted();
+              }
+            })
+        .build()
+        .start();
+  }
+
+  private record Keyless(BackupHeader header) implements BackupSource {
+    @Override
+    public void copyTo(BackupSink sink) {
+      // The header is all.
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1, true, --require-current, 0, ''",
+    "1, false, --json, 1, its store is empty",
+    "5, false, --json, 0, may lack the newest writes",
+    "5, false, --require-current, 1, no leader"
+  })
+  void aMemberThatIsNotCurrentIsNotSavedSilently(
+      long revision, boolean current, String flag, int exitCode, String message) throws Exception {
+    Server member = member(revision, current);
+    try {
+      Path file = temp.resolve("saved");
+      String endpoint = "--endpoints=127.0.0.1:" + member.getPort();
+      assertEquals(exitCode, run("snapshot", "save", file, endpoint, flag), this::err);
+      assertEquals(exitCode == 0 ? List.of(file) : List.of(), files());
+      assertEquals(message.isEmpty(), err().isEmpty(), err());
+      assertTrue(err().contains(message), err());
+    } finally {
+      member.shutdownNow();
+    }
   }
 }

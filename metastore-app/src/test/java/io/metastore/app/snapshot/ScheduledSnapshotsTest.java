@@ -2,11 +2,17 @@ package io.metastore.app.snapshot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.metastore.api.error.ErrorCode;
 import io.metastore.app.FakeStore;
 import io.metastore.app.config.SnapshotOptions;
 import io.metastore.app.config.value.SnapshotSchedule;
+import io.metastore.core.backup.BackupSink;
+import io.metastore.core.backup.BackupSource;
+import io.metastore.core.backup.file.BackupFile;
+import io.metastore.core.message.BackupHeader;
 import io.metastore.testkit.Await;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,11 +28,12 @@ final class ScheduledSnapshotsTest {
   private static final Duration HOUR = Duration.ofHours(1);
 
   @TempDir private Path temp;
+  private final FakeStore store = new FakeStore();
   private volatile Instant now = START;
 
   private ScheduledSnapshots start(Path directory) {
     SnapshotOptions options = new SnapshotOptions(directory, new SnapshotSchedule.Every(HOUR), 2);
-    return ScheduledSnapshots.start("a/b", options, new FakeStore(), () -> now);
+    return ScheduledSnapshots.start("a/b", options, store, () -> now);
   }
 
   private static void awaitNewest(ScheduledSnapshots snapshots, Instant time) {
@@ -75,6 +82,103 @@ final class ScheduledSnapshotsTest {
       Files.createDirectory(directory);
       now = START.plus(Duration.ofMinutes(1));
       awaitNewest(snapshots, now);
+    }
+  }
+
+  private record Empty(BackupHeader header) implements BackupSource {
+    @Override
+    public void copyTo(BackupSink sink) {
+      // It has no keys.
+    }
+  }
+
+  private static String name(String time) {
+    return "a%2Fb-" + time + "0000Z.snapshot";
+  }
+
+  private void earlier(String time, long clusterId, long revision) throws IOException {
+    try (OutputStream out = Files.newOutputStream(temp.resolve(name(time)))) {
+      BackupFile.write(
+          new Empty(
+              BackupHeader.newBuilder().setClusterId(clusterId).setRevision(revision).build()),
+          out);
+    }
+  }
+
+  private long cluster() {
+    return store.status().getHeader().getClusterId();
+  }
+
+  /** Saves the snapshot that is due, and checks which files remain. */
+  private void assertLeft(String... times) throws IOException {
+    try (ScheduledSnapshots snapshots = start(temp)) {
+      awaitNewest(snapshots, now);
+    }
+    assertEquals(Stream.of(times).map(ScheduledSnapshotsTest::name).toList(), names());
+  }
+
+  @Test
+  void aStoreIsSavedOnlyWhenItIsCurrent() throws Exception {
+    store.hold();
+    try (ScheduledSnapshots snapshots = start(temp)) {
+      Await.until("a read or a snapshot", () -> store.held() > 0 || snapshots.newest().isPresent());
+      assertEquals(List.of(), names());
+      store.release();
+      awaitNewest(snapshots, START);
+      assertEquals(0, snapshots.failures());
+    }
+  }
+
+  @Test
+  void aMemberThatStaysWithoutALeaderCountsFailures() throws Exception {
+    store.failWith(ErrorCode.NO_LEADER);
+    try (ScheduledSnapshots snapshots = start(temp)) {
+      Await.until(
+          "a failure or a snapshot",
+          () -> {
+            now = now.plusSeconds(1);
+            return snapshots.failures() > 0 || snapshots.newest().isPresent();
+          });
+      assertEquals(List.of(), names());
+    }
+  }
+
+  @Test
+  void higherRevisionsAndOtherClustersStay() throws Exception {
+    earlier("20260101T00", cluster(), 2);
+    earlier("20260102T00", cluster() + 1, 1);
+    Files.writeString(temp.resolve(name("20260103T00")), "of an unknown cluster");
+    earlier("20260104T00", cluster(), 1);
+    earlier("20260105T00", cluster(), 1);
+    assertLeft("20260101T00", "20260102T00", "20260103T00", "20260105T00", "20261224T18");
+  }
+
+  @Test
+  void theSnapshotOfAnotherClusterIsNotTheNewest() throws Exception {
+    now = START.plus(HOUR.dividedBy(2));
+    earlier("20261224T18", cluster() + 1, 1);
+    try (ScheduledSnapshots snapshots = start(temp)) {
+      Await.until("a snapshot", () -> snapshots.newest().isPresent());
+      assertEquals(now, snapshots.newest().orElseThrow().time());
+    }
+  }
+
+  @Test
+  void namesFromAClockThatWasAheadDisplaceNothing() throws Exception {
+    earlier("20300101T00", cluster(), 1);
+    earlier("20300102T00", cluster(), 1);
+    assertLeft("20261224T18", "20300102T00");
+    now = START.plus(HOUR);
+    assertLeft("20261224T18", "20261224T19");
+  }
+
+  @Test
+  void snapshotsGoOnWhenTheClockIsSetBack() throws Exception {
+    now = START.plus(Duration.ofDays(1000));
+    try (ScheduledSnapshots snapshots = start(temp)) {
+      awaitNewest(snapshots, now);
+      now = START;
+      awaitNewest(snapshots, START);
     }
   }
 }

@@ -9,4 +9,4 @@ metastore=${METASTORE:-http://127.0.0.1:12379}
 metastore migrate --from="$etcd" --to="$metastore" --verify
 
 # From here on etcd refuses changes, until the clients use the new cluster.
-metastore migrate --from="$etcd" --to="$metastore" --cut-over --verify
+metastore migrate --from="$etcd" --to="$metastore" --cut-over

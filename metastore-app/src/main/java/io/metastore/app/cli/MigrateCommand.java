@@ -54,9 +54,14 @@ final class MigrateCommand implements Callable<Integer> {
   @Option(
       names = "--cut-over",
       description =
-          "Copy up to the present, make the source refuse changes, copy the rest, make the new"
-              + " cluster take changes, and end. With --verify only if the clusters are equal.")
+          "Copy up to the present, make the source refuse changes, copy the rest, compare the"
+              + " clusters, make the new cluster take changes if they are equal, and end.")
   private boolean cutOver;
+
+  @Option(
+      names = "--no-verify",
+      description = "With --cut-over: do not compare the clusters, so that writes pause less long.")
+  private boolean noVerify;
 
   @Option(names = "--fence", description = "Only make the source refuse changes, and end.")
   private boolean fence;
@@ -128,6 +133,12 @@ final class MigrateCommand implements Callable<Integer> {
     ConnectOptions source =
         new ClusterAddress("from", from, fromUser, fromAuthorities, fromCertificate, fromKey)
             .connection(spec.commandLine());
+    if (noVerify && verify) {
+      throw refused("--verify and --no-verify exclude each other");
+    }
+    if (noVerify && !cutOver) {
+      throw refused("--no-verify needs --cut-over");
+    }
     try (MigrationOutput output = new MigrationOutput(out, spec.commandLine().getErr())) {
       if (fence || unfence) {
         if (fence && unfence) {
@@ -158,7 +169,7 @@ final class MigrateCommand implements Callable<Integer> {
             .connection(spec.commandLine());
     try (Migration migration = Migration.between(source, target, folder, output, output)) {
       if (cutOver) {
-        return exitCode(migration.cutOver(verify, Duration.ofSeconds(leaseSeconds)));
+        return exitCode(migration.cutOver(!noVerify, Duration.ofSeconds(leaseSeconds)));
       }
       if (verify) {
         return exitCode(migration.verify());

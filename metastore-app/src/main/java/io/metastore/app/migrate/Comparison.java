@@ -48,7 +48,7 @@ record Comparison(RemoteCluster source, RemoteCluster copy, long revision) {
               .build();
       RangeResponse ours = copy.call(KVGrpc.getRangeMethod(), page);
       RangeResponse theirs = source.call(KVGrpc.getRangeMethod(), page);
-      if (!ours.getKvsList().equals(theirs.getKvsList())) {
+      if (!ours.getKvsList().equals(theirs.getKvsList()) || ours.getMore() != theirs.getMore()) {
         return new Result(keys, (int) hash.getValue(), difference(theirs, ours));
       }
       theirs.getKvsList().forEach(key -> hash.update(key.toByteArray()));

@@ -27,7 +27,7 @@ final class EventPieces {
   // Events of the start revision that the mirror has already.
   private long skipped;
   private long bytes;
-  // Position of the last event: its revision, and its place in there.
+  // Position of the last event: its revision, 0 before the first one, and its place in there.
   private long revision;
   private int sub;
   // Place of the first event that was not sent.
@@ -46,6 +46,12 @@ final class EventPieces {
   /** Returns the revision at which the watch must begin. */
   long startRevision() {
     return startRevision;
+  }
+
+  /** Returns true if no revision is missing before an event. Every revision has an event. */
+  boolean isNext(Event event) {
+    long next = event.getKv().getModRevision();
+    return revision == 0 ? next == startRevision : next == revision || next == revision + 1;
   }
 
   /** Adds the next event. Sends the earlier ones if they are many. */

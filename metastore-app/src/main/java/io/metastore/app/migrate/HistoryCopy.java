@@ -17,12 +17,17 @@ import java.util.concurrent.TimeUnit;
  * Copy of the source's history as it happens: revisions from a watch, and from time to time its
  * leases and its compaction mark.
  *
+ * <p>The watch is not trusted to be complete. etcd before 3.5.16 accepts a watch from the compacted
+ * revision, and leaves out the deletions of that revision. So the copy ends if the source is
+ * compacted at the next revision, and if a revision is missing.
+ *
  * <p>Belongs to one thread.
  */
 final class HistoryCopy {
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long LAG_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long LEASES_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long COMPACTION_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -44,7 +49,7 @@ final class HistoryCopy {
   /**
    * Copies until the mirror has a revision.
    *
-   * @return false if the source was compacted further than the mirror has copied
+   * @return false if the source's watch cannot continue the mirror, which then needs a snapshot
    * @throws MigrationException if the source is older than the mirror
    */
   boolean copyUntil(long revision) throws IOException, InterruptedException {
@@ -59,6 +64,9 @@ final class HistoryCopy {
     }
     while (!has(revision)) {
       EventPieces pieces = new EventPieces(mirror, leases);
+      if (isCompactedAt(pieces.startRevision())) {
+        return overtaken();
+      }
       try (SourceWatch watch = SourceWatch.open(source, pieces.startRevision())) {
         if (!copy(watch, pieces, revision)) {
           return false;
@@ -78,6 +86,23 @@ final class HistoryCopy {
     return true;
   }
 
+  /** Returns true if the source's compaction mark is at or after a revision. */
+  private boolean isCompactedAt(long revision) throws IOException, InterruptedException {
+    try {
+      return !source.isReadable(revision - 1);
+    } catch (MigrationException e) {
+      if (e.code() == ErrorCode.CORRUPT) {
+        return false; // MetaStore behind the fence, whose watch has all events at the mark
+      }
+      throw e;
+    }
+  }
+
+  private boolean overtaken() {
+    progress.step("The source was compacted further than it was copied. Copying it anew.");
+    return false;
+  }
+
   private boolean isComplete() {
     return mirror.state().getPhase() == MirrorPhase.MIRROR_COMPLETE;
   }
@@ -88,23 +113,37 @@ final class HistoryCopy {
 
   private boolean copy(SourceWatch watch, EventPieces pieces, long revision)
       throws IOException, InterruptedException {
+    long heard = System.nanoTime();
     while (!has(revision)) {
       Optional<WatchResponse> arrived = watch.next(TICK_NANOS);
       if (arrived.isPresent()) {
         WatchResponse response = arrived.get();
         if (response.getCompactRevision() > 0) {
-          return false;
+          return overtaken();
         }
         if (response.getCanceled()) {
           throw refusal(response.getCancelReason());
         }
         for (Event event : response.getEventsList()) {
+          if (!pieces.isNext(event)) {
+            progress.step(
+                "The source's watch has a gap before revision %d. Copying the source anew."
+                    .formatted(event.getKv().getModRevision()));
+            return false;
+          }
           pieces.add(event);
         }
         // Several responses share a command, which costs the new cluster less.
         if (!response.getFragment() && !watch.hasNext()) {
           pieces.flush();
         }
+        heard = System.nanoTime();
+      } else if (System.nanoTime() - heard >= SILENCE_NANOS) {
+        // No later event shows a gap if the revision that was left out is the last one.
+        if (isCompactedAt(mirror.revision() + 1)) {
+          return overtaken();
+        }
+        heard = System.nanoTime();
       }
       if (isComplete()) {
         copyRest();
@@ -149,6 +188,11 @@ final class HistoryCopy {
       }
       throw e;
     }
+    compactTo(compacted);
+  }
+
+  /** Compacts the mirror at the source's mark, unless it is there already or has not reached it. */
+  void compactTo(long compacted) throws IOException, InterruptedException {
     if (compacted > mirror.compactedRevision() && compacted <= mirror.revision()) {
       mirror.add(
           MirrorPiece.newBuilder().setRevision(mirror.revision()).setCompactedRevision(compacted));

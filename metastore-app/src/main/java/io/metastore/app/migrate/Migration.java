@@ -8,6 +8,7 @@ import io.metastore.core.message.AuthRoleListRequest;
 import io.metastore.core.message.AuthStatusRequest;
 import io.metastore.core.message.AuthStatusResponse;
 import io.metastore.core.message.AuthUserListRequest;
+import io.metastore.core.message.HashKVResponse;
 import io.metastore.core.message.MirrorCommand;
 import io.metastore.core.message.MirrorEnd;
 import io.metastore.core.message.MirrorPhase;
@@ -87,7 +88,6 @@ public final class Migration implements AutoCloseable {
       snapshot.copy();
     }
     while (!history.copyUntil(revision)) {
-      progress.step("The source was compacted further than it was copied. Copying it anew.");
       snapshot.copy();
     }
   }
@@ -116,15 +116,21 @@ public final class Migration implements AutoCloseable {
       progress.step("Different at revision " + revision + ": " + result.difference() + ".");
       return false;
     }
-    long differentLeases = isEnded() ? 0 : countDifferentLeases();
-    if (differentLeases > 0) {
-      progress.step("Different: " + differentLeases + " leases are only in one of the clusters.");
+    if (!haveEqualLeases()) {
       return false;
     }
     progress.step(
         "Equal at revision %d: %d keys with the hash %08x."
             .formatted(revision, result.keys(), result.hash()));
     return true;
+  }
+
+  private boolean haveEqualLeases() throws IOException, InterruptedException {
+    long different = isEnded() ? 0 : countDifferentLeases();
+    if (different > 0) {
+      progress.step("Different: " + different + " leases are only in one of the clusters.");
+    }
+    return different == 0;
   }
 
   /**
@@ -193,11 +199,27 @@ public final class Migration implements AutoCloseable {
       if (e.code() != ErrorCode.CORRUPT) {
         throw e;
       }
+      return haveEqualHashes(mirror.revision());
+    }
+  }
+
+  /** Compares with a MetaStore source, which shows no keys behind the fence, but their hash. */
+  private boolean haveEqualHashes(long revision) throws IOException, InterruptedException {
+    HashKVResponse theirs = source.hash(revision);
+    // The hash covers what the compaction mark retains.
+    history.compactTo(theirs.getCompactRevision());
+    int ours = mirror.cluster().hash(revision).getHash();
+    if (ours != theirs.getHash()) {
       progress.step(
-          "The source is a MetaStore cluster, which cannot be read any more. Compare first, with"
-              + " --verify alone, and then use --cut-over alone.");
+          "Different at revision %d: the source has the hash %08x, the new cluster %08x."
+              .formatted(revision, theirs.getHash(), ours));
       return false;
     }
+    if (!haveEqualLeases()) {
+      return false;
+    }
+    progress.step("Equal at revision %d: histories with the hash %08x.".formatted(revision, ours));
+    return true;
   }
 
   private String clientsGoTo() {

@@ -16,6 +16,8 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.grpc.stub.MaintenanceGrpc;
 import io.metastore.app.snapshot.RemoteMember;
+import io.metastore.core.message.HashKVRequest;
+import io.metastore.core.message.HashKVResponse;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.StatusRequest;
 import io.metastore.core.message.StatusResponse;
@@ -39,6 +41,8 @@ import org.jspecify.annotations.Nullable;
 final class RemoteCluster implements AutoCloseable {
   /** Time in which a cluster must answer for the first time. */
   private static final Duration FIRST_ANSWER = Duration.ofSeconds(20);
+
+  private static final Duration HASH_TIMEOUT = Duration.ofHours(1);
 
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -88,8 +92,19 @@ final class RemoteCluster implements AutoCloseable {
     return callAll(method, List.of(request)).getFirst();
   }
 
+  /** Returns the hash of the history up to a revision, for which the member reads all of it. */
+  HashKVResponse hash(long revision) throws IOException, InterruptedException {
+    HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
+    return callAll(MaintenanceGrpc.getHashKVMethod(), List.of(request), HASH_TIMEOUT).getFirst();
+  }
+
   /** Sends requests, many at a time, until all are answered. Returns the responses in order. */
   <Q, R> List<R> callAll(MethodDescriptor<Q, R> method, List<Q> requests)
+      throws IOException, InterruptedException {
+    return callAll(method, requests, options.requestTimeout());
+  }
+
+  private <Q, R> List<R> callAll(MethodDescriptor<Q, R> method, List<Q> requests, Duration timeout)
       throws IOException, InterruptedException {
     List<R> responses = new ArrayList<>(requests.size());
     Retries retries = new Retries();
@@ -97,8 +112,7 @@ final class RemoteCluster implements AutoCloseable {
       int to = Math.min(requests.size(), responses.size() + PIPELINE);
       try {
         CallOptions call =
-            CallOptions.DEFAULT.withDeadlineAfter(
-                options.requestTimeout().toMillis(), TimeUnit.MILLISECONDS);
+            CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
         List<ListenableFuture<R>> sent = new ArrayList<>();
         for (Q request : requests.subList(responses.size(), to)) {
           sent.add(ClientCalls.futureUnaryCall(channel().newCall(method, call), request));
@@ -261,7 +275,8 @@ final class RemoteCluster implements AutoCloseable {
     return readable == 1 ? NEVER_COMPACTED : readable;
   }
 
-  private boolean isReadable(long revision) throws IOException, InterruptedException {
+  /** Returns false if a revision is below the compaction mark. */
+  boolean isReadable(long revision) throws IOException, InterruptedException {
     try {
       call(KVGrpc.getRangeMethod(), oneKey(revision));
       return true;

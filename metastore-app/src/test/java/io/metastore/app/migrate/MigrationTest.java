@@ -1,7 +1,6 @@
 package io.metastore.app.migrate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -237,6 +236,18 @@ final class MigrationTest {
     }
   }
 
+  @Test
+  void aCompactionOfMetaStoreDuringTheCutOverIsNoDifference() throws Exception {
+    long oldest = putThreeVersions();
+    beforeFence = () -> compactSource(oldest);
+
+    try (Migration migration = migration()) {
+      assertTrue(migration.cutOver(true, LEASE_TIME), steps::toString);
+    }
+
+    assertCopyBeginsAt(oldest);
+  }
+
   /** Returns the revision of the second version. */
   private long putThreeVersions() {
     put(old, "a");
@@ -319,8 +330,7 @@ final class MigrationTest {
     ConnectOptions to = options(target.port()).asUser("root", "secret");
     try (Migration migration = migration(from, to)) {
       assertTrue(migration.verify(), steps::toString);
-      assertFalse(migration.cutOver(true, LEASE_TIME), "a fenced source cannot be read");
-      assertTrue(migration.cutOver(false, LEASE_TIME), steps::toString);
+      assertTrue(migration.cutOver(true, LEASE_TIME), steps::toString);
     }
     assertTrue(
         AuthGrpc.newBlockingStub(copy)

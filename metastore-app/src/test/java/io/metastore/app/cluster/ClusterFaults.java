@@ -25,41 +25,9 @@ abstract class ClusterFaults {
   /** Number of faults, of all kinds in turn; in a build, one of each family. */
   private static final int COUNT = Integer.getInteger("metastore.it.faults", 0);
 
-  private static final List<List<FaultRun.Trouble>> FAMILIES =
-      List.of(
-          List.of(MemberFault.KILL_LEADER, MemberFault.KILL_FOLLOWER, MemberFault.RESTART_LEADER),
-          List.of(PipelineFault.KILL_BUSY_LEADER, PipelineFault.PAUSE_BUSY_LEADER),
-          List.of(
-              MemberFault.KILL_ALL,
-              MemberFault.TORN_RECORD,
-              DiskFault.FULL_DISK,
-              DiskFault.READ_ONLY_DIRECTORY),
-          List.of(
-              MemberFault.PAUSE_LEADER,
-              MemberFault.PAUSE_FOLLOWER,
-              MemberFault.PAUSE_ALL,
-              ClockFault.CLOCK_JUMPS),
-          List.of(
-              MemberFault.CUT_LEADER,
-              MemberFault.SILENCE_LEADER,
-              MemberFault.SILENCE_FOLLOWER,
-              MemberFault.CUT_ONE_WAY,
-              MemberFault.DELAY,
-              ClientFault.CUT_CLIENTS,
-              ClientFault.SILENCE_CLIENTS),
-          List.of(NetworkFault.values()),
-          StallFault.all(),
-          List.of(
-              MembershipFault.COME_AND_GO,
-              MembershipFault.LEADER_REMOVED,
-              MembershipFault.REPLACED));
-
-  /** Number of families that a build selects at random. */
-  private static final int FAMILIES_MET = Sizes.of("metastore.it.families", 1, FAMILIES.size());
-
-  /** Faults that take too long for every build. Other tests cover their subjects in one JVM. */
-  private static final List<FaultRun.Trouble> LONG =
-      List.of(MembershipFault.TWO_OF_FIVE_LOST, MemberFault.FAR_BEHIND, LineFault.KILL_AT_LINE);
+  /** Number of families of which a build selects a fault. */
+  private static final int FAMILIES_MET =
+      Sizes.of("metastore.it.families", 1, FaultKinds.FAMILIES.size());
 
   @TempDir private Path folder;
 
@@ -82,13 +50,14 @@ abstract class ClusterFaults {
   Stream<DynamicTest> noFaultLosesDoublesOrReordersAWrite() throws Exception {
     Random random = Seed.random(getClass().getSimpleName());
     String[] flags = {"--storage=" + engine, "--heartbeat-interval=50", "--election-timeout=500"};
+    List<FaultRun.Trouble> faults = COUNT == 0 ? ofBuild(random) : allInTurn(random);
     ProcessCluster cluster =
         tls
             ? ProcessCluster.start(
                 folder, PeerCertificates.create(folder.resolve("certificates")), flags)
             : ProcessCluster.start(folder, flags);
     FaultRun run = new FaultRun(cluster, random);
-    return faults(random).stream()
+    return faults.stream()
         .map(fault -> DynamicTest.dynamicTest(fault.toString(), () -> check(run, fault)))
         .onClose(cluster::close);
   }
@@ -102,17 +71,38 @@ abstract class ClusterFaults {
     failed = false;
   }
 
-  private static List<FaultRun.Trouble> faults(Random random) {
+  private List<FaultRun.Trouble> ofBuild(Random random) throws InterruptedException {
+    Optional<Rotation> rotation = Rotation.ofThisBuild();
     List<FaultRun.Trouble> faults = new ArrayList<>();
-    if (COUNT == 0) {
-      FAMILIES.forEach(family -> faults.add(family.get(random.nextInt(family.size()))));
+    if (rotation.isEmpty()) {
+      for (List<FaultRun.Trouble> family : FaultKinds.FAMILIES) {
+        List<FaultRun.Trouble> brief = new ArrayList<>(family);
+        brief.removeAll(FaultKinds.LONG);
+        faults.add(brief.get(random.nextInt(brief.size())));
+      }
       Collections.shuffle(faults, random);
       return faults.subList(0, FAMILIES_MET);
     }
+    long number = rotation.get().number();
+    faults.addAll(FaultKinds.of(number, engine.equals("rocksdb")));
+    Collections.shuffle(faults, random);
+    List<FaultRun.Trouble> selected = faults.subList(0, FAMILIES_MET);
+    System.out.printf(
+        "%s: rotation %d (%s) selects %s, repeat with CI=true and -D%s=%d%n",
+        getClass().getSimpleName(),
+        number,
+        rotation.get().origin(),
+        selected,
+        Rotation.PROPERTY,
+        number);
+    return selected;
+  }
+
+  private static List<FaultRun.Trouble> allInTurn(Random random) {
+    List<FaultRun.Trouble> faults = new ArrayList<>();
     while (faults.size() < COUNT) {
       List<FaultRun.Trouble> all = new ArrayList<>();
-      FAMILIES.forEach(all::addAll);
-      all.addAll(LONG);
+      FaultKinds.FAMILIES.forEach(all::addAll);
       all.removeIf(fault -> ONLY.stream().noneMatch(fault.toString()::contains));
       if (all.isEmpty()) {
         throw new IllegalArgumentException("no fault has this in its name: " + ONLY);

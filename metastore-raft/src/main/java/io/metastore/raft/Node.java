@@ -1,5 +1,8 @@
 package io.metastore.raft;
 
+import io.metastore.api.error.MetastoreException;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.core.member.Upgrades;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageSizes;
 import io.metastore.core.MetadataStore;
@@ -47,6 +50,15 @@ public interface Node extends AutoCloseable {
 
   /** Returns the API for the members of the cluster. */
   ClusterStore cluster();
+
+  /**
+   * Returns the API for the cluster version.
+   *
+   * @throws MetastoreException with {@code NOT_CAPABLE}, by default
+   */
+  default Upgrades upgrades() {
+    throw MetastoreException.of(ErrorCode.NOT_CAPABLE);
+  }
 
   /** Returns this member's position in the consensus group. */
   ConsensusStatus consensus();

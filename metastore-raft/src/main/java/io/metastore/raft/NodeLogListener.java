@@ -1,5 +1,6 @@
 package io.metastore.raft;
 
+import io.metastore.core.message.VersionRecord;
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.raft.directory.DataDirectory;
@@ -141,7 +142,16 @@ final class NodeLogListener implements LogListener {
   }
 
   @Override
-  public void snapshotDropped() {
+  public VersionRecord version() {
+    return membership.version();
+  }
+
+  @Override
+  public void outdated(String because) {
+    failed.accept(new IllegalStateException(because));
+  }
+
+  @Override public void snapshotDropped() {
     replacement.drop();
   }
 

@@ -178,20 +178,23 @@ final class NodeParts {
     store = newStore();
     auth = new AuthFacade(views, consensus, store, tokens);
 
-    stateMachine =
-        StateMachine.of(
-            engine,
-            views,
-            proposer,
-            new ApplyListeners(
-                List.of((view, changes) -> compactor.published(view.state()), watches, auth),
-                leaseExpirer,
-                tokens::applied,
-                membership::changed));
-    applyLoop = new ApplyLoop(stateMachine, flusher, options.metrics());
+    stateMachine = newStateMachine(tokens);
+applyLoop = new ApplyLoop(stateMachine, flusher, options.metrics());
     hashes = new WholeHashes(this::hash);
     tables = new TableHashes(views, stateMachine.digests(), System::nanoTime);
     archiver = options.maintenance().archive().map(this::newArchiver).orElse(null);
+  }
+
+  private StateMachine newStateMachine(TokenTable tokens) {
+    return StateMachine.of(engine, views, proposer,
+        new ApplyListeners(
+            List.of((view, changes) -> compactor.published(view.state()), watches, auth),
+            leaseExpirer,
+            tokens::applied,
+            () -> {
+              VersionGuard.changed(views, directory);
+              membership.changed();
+            }));
   }
 
   private Currency newCurrency() {

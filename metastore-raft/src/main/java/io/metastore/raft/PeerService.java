@@ -1,5 +1,6 @@
 package io.metastore.raft;
 
+import io.metastore.core.member.ClusterVersion;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
@@ -99,7 +100,8 @@ final class PeerService {
               .thenApply(all -> PeerResponse.newBuilder().addAllMembers(all.getMembersList()));
       case JOIN ->
           CompletableFuture.completedFuture(number(membership.joins(request.getJoin()) ? 1 : 0));
-      case SNAPSHOT_BEGIN ->
+      case VERSIONS -> CompletableFuture.completedFuture(PeerResponse.newBuilder().setSupport(ClusterVersion.support(membership.version())));
+case SNAPSHOT_BEGIN ->
           store.isDistrusted()
               ? CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.CORRUPT))
               : snapshots.begin();

@@ -1,5 +1,6 @@
 package io.metastore.raft;
 
+import io.metastore.core.member.Upgrades;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.StorageSizes;
 import io.metastore.core.MetadataStore;
@@ -215,14 +216,15 @@ final class RaftNode implements Node, TestHooks {
     NodeOptionsCheck.check(options);
     CloseSequence closing = new CloseSequence(options.member().name(), CLOSE_STEP_MAX);
     LocalPeer unidentified = LocalPeers.open(options.member(), closing);
-    DataDirectory directory = openDirectory(options, unidentified, closing);
+    DataDirectory directory = StartingDirectory.open(options, unidentified, closing);
     Greeting greeting =
         new Greeting(directory.identity().clusterId(), directory.identity().memberId());
     try {
       NodeParts parts = new NodeParts(options, directory, unidentified.greeting(greeting), closing);
       RaftNode node = new RaftNode(options, directory, closing, parts);
       long stored = node.parts.views.state().revision();
-      node.startParts();
+      VersionGuard.start(parts.views, directory);
+node.startParts();
       LOG.atInfo()
           .addKeyValue("name", options.member().name())
           .addKeyValue("member-id", MemberIds.hex(directory.identity().memberId()))
@@ -241,29 +243,6 @@ final class RaftNode implements Node, TestHooks {
         throw error;
       }
       throw NodeStorage.refusal(options.member().dataDirectory(), (Exception) e);
-    }
-  }
-
-  private static DataDirectory openDirectory(
-      NodeOptions options, LocalPeer unidentified, CloseSequence closing)
-      throws StartException, InterruptedException {
-    try {
-      ClusterProbe probe = new ClusterProbe(unidentified);
-      SoleMember.prepare(options, probe);
-      Path path = options.member().dataDirectory();
-      DataDirectory.Identity identity = MemberIdentity.identity(options, probe::ask);
-      DataDirectory directory =
-          DataDirectory.open(
-              path,
-              options.member().log(),
-              DataDirectory.holdsMember(path)
-                  ? identity
-                  : RestoredCluster.identity(identity, probe));
-      closing.add("data directory", directory::close);
-      return directory;
-    } catch (StartException | InterruptedException | RuntimeException e) {
-      closing.abandon(e);
-      throw e;
     }
   }
 
@@ -288,7 +267,11 @@ final class RaftNode implements Node, TestHooks {
   }
 
   @Override
-  public ConsensusStatus consensus() {
+public Upgrades upgrades() {
+return parts.membership.upgrades();
+}
+
+@Override public ConsensusStatus consensus() {
     return parts.log.status();
   }
 

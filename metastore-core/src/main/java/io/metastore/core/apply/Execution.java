@@ -35,8 +35,8 @@ public final class Execution {
    *     stop
    */
   public static Reply execute(long index, Proposal proposal, MvccWriter writer, AuthLedger ledger) {
-    try {
-      Admission.check(writer.alarms(), proposal);
+    requireKnown(index, proposal);
+try { Admission.check(writer.alarms(), proposal);
       ledger.check(proposal);
       Message.Builder response = response(index, proposal, writer, ledger);
       boolean fits = !writer.replyRoom().isExceeded();
@@ -45,6 +45,19 @@ public final class Execution {
     } catch (MetastoreException e) {
       // A command throws this only before its first change.
       return new Reply.Refused(e.code());
+    }
+  }
+
+  /**
+   * Refuses a field of our own that this release would ignore, while other members may not. The
+   * requests of clients may have any field: all releases ignore those that they do not know.
+   */
+  private static void requireKnown(long index, Proposal proposal) {
+    if (!proposal.getUnknownFields().isEmpty()
+        || !proposal.getMember().getUnknownFields().isEmpty()
+        || !proposal.getAuth().getUnknownFields().isEmpty()) {
+      throw new IllegalStateException(
+          "log entry " + index + " holds a command that this release does not know; it needs a later release");
     }
   }
 

@@ -76,7 +76,8 @@ public final class MemberCommands {
             .forEach(member -> MemberTable.remove(view, member.getID()));
         MemberTable.put(view, sole.toBuilder().setIsLearner(false).build());
       }
-      case CHANGE_NOT_SET ->
+      case VERSION -> StoredVersion.raise(view, command.getVersion());
+case CHANGE_NOT_SET ->
           throw new IllegalStateException(
               "a change of the members that this release does not know");
     }

@@ -21,6 +21,7 @@ import java.util.Optional;
  *   00 id   → the member
  *   01 id   → nothing      a removed member: its id is never used again
  *   02      → a version    see {@link Downgrades}
+ *   03      → a version    see {@link StoredVersion}
  * </pre>
  */
 public final class MemberTable {

@@ -1,5 +1,9 @@
 package io.metastore.core.apply;
 
+import io.metastore.core.member.StoredVersion;
+import io.metastore.core.message.VersionRecord;
+import io.metastore.core.message.MemberCommand;
+import com.google.protobuf.UnknownFieldSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -204,7 +208,32 @@ final class StateMachineTest {
   }
 
   @Test
-  void anEngineFailurePublishesAndAnswersNothing() {
+  void aFieldOfALaterReleaseStopsTheNode() {
+    UnknownFieldSet later = UnknownFieldSet.newBuilder().addField(99, UnknownFieldSet.Field.newBuilder().addVarint(1).build()).build();
+    Commit unknown = commit(3, FOREIGN, Texts.put("a", "1").toBuilder().setUnknownFields(later).build());
+    assertThrows(IllegalStateException.class, () -> machine.apply(List.of(unknown)));
+    assertEquals(0, machine.state().appliedIndex());
+  }
+
+  private static Proposal version(int number) {
+    return Proposal.newBuilder()
+        .setMember(MemberCommand.newBuilder().setVersion(VersionRecord.newBuilder().setNumber(number).setRelease("9.9")))
+        .build();
+  }
+
+  @Test
+  void theClusterVersionOnlyRisesAndOneOfALaterReleaseStopsTheNode() {
+    machine.apply(List.of(commit(3, FOREIGN, version(3)), commit(4, FOREIGN, version(2))));
+    try (PublishedView view = machine.acquire()) {
+      assertEquals(3, StoredVersion.of(view.view()).getNumber());
+    }
+    Commit later = commit(5, FOREIGN, version(99));
+    String message = String.valueOf(assertThrows(IllegalStateException.class, () -> machine.apply(List.of(later))).getMessage());
+    assertTrue(message.contains("MetaStore 9.9 or later"), message);
+    assertEquals(4, machine.state().appliedIndex());
+  }
+
+  @Test void anEngineFailurePublishesAndAnswersNothing() {
     machine.apply(List.of(commit(3, FOREIGN, Texts.put("a", "1"))));
     local.waiting.put(4L, List.of(Texts.put("a", "2")));
     Commit failing = commit(4, OWN, Texts.put("a", "2"));

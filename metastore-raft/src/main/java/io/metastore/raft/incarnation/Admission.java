@@ -72,7 +72,7 @@ public final class Admission {
       DataDirectory.Identity identity,
       Incarnation incarnation,
       LocalLog log,
-      Removals removals,
+      Removals removals, PeerVersions versions,
       Network network) {
     this.identity = identity;
     this.incarnation = incarnation;
@@ -80,7 +80,7 @@ public final class Admission {
     this.network = network;
     this.rules = new AdmissionRules(identity.memberId(), identity.founders().keySet());
     this.introductions =
-        new Introductions(identity.memberId(), incarnation, log, removals, this::heard);
+        new Introductions(identity.memberId(), incarnation, log, removals, versions, this::heard);
   }
 
   /** Returns the introductions, which tell this task when there is something new. */

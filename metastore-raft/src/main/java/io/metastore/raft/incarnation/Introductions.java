@@ -1,5 +1,6 @@
 package io.metastore.raft.incarnation;
 
+import io.metastore.core.member.ClusterVersion;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.core.message.ConfirmedEntries;
 import io.metastore.core.message.IncarnationState;
@@ -23,6 +24,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>Members of different foundings refuse each other.
+ *   <li>A member that does not support the cluster version stops.
  *   <li>A member that does not know one of its own runs, or lacks entries that it has confirmed,
  *       has an older copy of its directory. It begins a new incarnation.
  *   <li>Otherwise each records the run of the other.
@@ -37,6 +39,7 @@ public final class Introductions implements Handshake {
   private final Incarnation incarnation;
   private final LocalLog log;
   private final Removals removals;
+private final PeerVersions versions;
   private final Consumer<LogStanding> heard;
 
   /**
@@ -48,12 +51,13 @@ public final class Introductions implements Handshake {
       long self,
       Incarnation incarnation,
       LocalLog log,
-      Removals removals,
+      Removals removals, PeerVersions versions,
       Consumer<LogStanding> heard) {
     this.self = self;
     this.incarnation = incarnation;
     this.log = log;
     this.removals = removals;
+this.versions = versions;
     this.heard = heard;
   }
 
@@ -69,19 +73,20 @@ public final class Introductions implements Handshake {
 
   @Override
   public byte[] question(long member) throws IOException {
-    return PeerRequest.newBuilder().setIntroduction(own(member)).build().toByteArray();
+    return PeerRequest.newBuilder().setIntroduction(own(member)).setSupport(versions.own()).build().toByteArray();
   }
 
   /** Returns the answer to a member that has connected to this one. */
-  public byte[] answer(long member, Introduction theirs) throws IOException {
+  public byte[] answer(long member, PeerRequest question) throws IOException {
+Introduction theirs = question.getIntroduction();
     // A member of another founding gets an answer too, from which it learns that.
     if (!States.areFoundedApart(incarnation.state(), theirs.getState())) {
-      receive(member, theirs);
-      if (!incarnation.isAdmitted()) {
+versions.requireSupported(question.getSupport());
+receive(member, theirs); if (!incarnation.isAdmitted()) {
         heard.accept(theirs.getLog());
       }
     }
-    return PeerResponse.newBuilder().setIntroduction(own(member)).build().toByteArray();
+    return PeerResponse.newBuilder().setIntroduction(own(member)).setSupport(versions.own()).build().toByteArray();
   }
 
   @Override
@@ -98,11 +103,12 @@ public final class Introductions implements Handshake {
    * Receives the answer of a member.
    *
    * @return empty if it is of a release without introductions
-   * @throws ProtocolException if it belongs to another founding
+   * @throws ProtocolException if it belongs to another founding, or the versions do not fit
    */
   Optional<Introduction> read(long member, byte[] answer) throws IOException {
     PeerResponse response = PeerResponse.parseFrom(answer);
     if (response.getError().equals(ErrorCode.NOT_CAPABLE.name())) {
+versions.requireSupportedBy("member " + MemberIds.hex(member), ClusterVersion.unannounced());
       return Optional.empty();
     }
     if (!response.hasIntroduction()) {
@@ -116,8 +122,9 @@ public final class Introductions implements Handshake {
               + " has the same cluster id, but its cluster was founded or restored at another time;"
               + " empty the data directories of the cluster that you do not want");
     }
-    receive(member, theirs);
-    return Optional.of(theirs);
+versions.requireSupported(response.getSupport());
+versions.requireSupportedBy("member " + MemberIds.hex(member), response.getSupport());
+receive(member, theirs); return Optional.of(theirs);
   }
 
   private void receive(long member, Introduction theirs) throws IOException {

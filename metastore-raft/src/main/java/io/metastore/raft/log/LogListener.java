@@ -1,5 +1,6 @@
 package io.metastore.raft.log;
 
+import io.metastore.core.message.VersionRecord;
 import io.metastore.core.mvcc.StoreState;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,6 +45,12 @@ public interface LogListener {
 
   /** Returns true if a member was removed, and a configuration without it is committed. */
   boolean isRemoved(long member);
+
+  /** Returns the cluster version of this member's store. */
+  VersionRecord version();
+
+  /** Called when the cluster has a version that this release does not support. The node must stop. */
+  void outdated(String because);
 
   /** Answers a request of another member. */
   CompletableFuture<byte[]> answer(byte[] request);

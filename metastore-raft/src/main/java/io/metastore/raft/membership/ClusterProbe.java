@@ -1,5 +1,7 @@
 package io.metastore.raft.membership;
 
+import io.metastore.core.message.VersionRecord;
+import io.metastore.core.member.ClusterVersion;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.PeerNothing;
 import io.metastore.core.message.PeerRequest;
@@ -42,7 +44,7 @@ public final class ClusterProbe {
   public RunningCluster ask(String address, Duration timeout) throws IOException {
     byte[] question =
         PeerRequest.newBuilder()
-            .setMembers(PeerNothing.getDefaultInstance())
+            .setMembers(PeerNothing.getDefaultInstance()).setSupport(ClusterVersion.support(VersionRecord.getDefaultInstance()))
             .setTimeoutMillis(timeout.toMillis())
             .build()
             .toByteArray();

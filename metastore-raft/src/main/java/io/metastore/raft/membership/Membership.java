@@ -1,5 +1,7 @@
 package io.metastore.raft.membership;
 
+import io.metastore.core.member.Upgrades;
+import io.metastore.core.message.VersionRecord;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.consensus.Consensus;
 import io.metastore.core.member.ClusterStore;
@@ -29,6 +31,7 @@ public final class Membership implements AutoCloseable {
   private final Reconfigurer reconfigurer;
   private final MemberFacade facade;
   private final Attendance attendance;
+private final UpgradeFacade upgrades;
 
   /**
    * Creates the membership without starting it.
@@ -44,7 +47,8 @@ public final class Membership implements AutoCloseable {
       PeerClient peers) {
     this.views = views;
     long self = identity.memberId();
-    own = new OwnMembership(options, identity, log, views, consensus);
+    upgrades = new UpgradeFacade(self, consensus, views, peers);
+own = new OwnMembership(options, identity, log, views, consensus, upgrades);
     reconfigurer = new Reconfigurer(log, self, this::table, options.tuning().electionTimeout());
     MemberChecks checks =
         new MemberChecks(
@@ -87,6 +91,16 @@ public final class Membership implements AutoCloseable {
   /** Returns the façade for this member's clients. */
   public ClusterStore facade() {
     return facade;
+  }
+
+  /** Returns the API for the cluster version. */
+  public Upgrades upgrades() {
+    return upgrades;
+  }
+
+  /** Returns the cluster version as far as this member has applied the log. */
+  public VersionRecord version() {
+    return upgrades.stored();
   }
 
   /** Executes a change that another member forwarded; see {@link MemberFacade#changeHere}. */

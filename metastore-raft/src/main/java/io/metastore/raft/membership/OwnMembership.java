@@ -1,5 +1,6 @@
 package io.metastore.raft.membership;
 
+import java.util.concurrent.CompletableFuture;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.StorageView;
 import io.metastore.core.apply.PublishedViews;
@@ -28,8 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Task that maintains this member's own entry in the table of members. The first leader writes the
- * founders of the cluster into the table, and each member publishes its name and client URLs. A
+ * Task that maintains this member's own entry in the table of members. The first leader sets the version of the cluster and writes its founders into the table, and each member publishes its name and client URLs. A
  * member that was removed stops.
  *
  * <p>Thread-safe; one task runs {@link #run}.
@@ -52,6 +52,7 @@ final class OwnMembership {
   private final ClusterLog log;
   private final PublishedViews views;
   private final Consensus consensus;
+private final UpgradeFacade upgrades;
   private final Semaphore wake = new Semaphore(0);
 
   /** Creates the task without starting it. */
@@ -60,12 +61,13 @@ final class OwnMembership {
       DataDirectory.Identity identity,
       ClusterLog log,
       PublishedViews views,
-      Consensus consensus) {
+      Consensus consensus, UpgradeFacade upgrades) {
     this.options = options;
     this.identity = identity;
     this.log = log;
     this.views = views;
     this.consensus = consensus;
+this.upgrades = upgrades;
   }
 
   /** Ends the present pause, because the table of members has changed. */
@@ -146,7 +148,8 @@ final class OwnMembership {
       throw new RemovedException(identity.name(), identity.memberId(), identity.clusterId());
     }
     boolean settled = own.isPresent();
-    if (members.isEmpty() && log.isLeaderReady()) {
+    // The version comes first: a cluster with members is no longer new.
+if (members.isEmpty() && log.isLeaderReady() && isDone(upgrades.found(founders(), CALL_MAX))) {
       propose(
           MemberCommand.newBuilder()
               .setBootstrap(
@@ -173,14 +176,16 @@ final class OwnMembership {
     if (!consensus.status().hasLeader()) {
       return;
     }
+    boolean unused = isDone(consensus.log().propose(Proposal.newBuilder().setMember(command).build(), CALL_MAX));
+  }
+
+  private static boolean isDone(CompletableFuture<?> proposal) throws InterruptedException {
     try {
-      var unused =
-          consensus
-              .log()
-              .propose(Proposal.newBuilder().setMember(command).build(), CALL_MAX)
-              .get(CALL_MAX.toMillis() * 2, TimeUnit.MILLISECONDS);
+      var unused = proposal.get(CALL_MAX.toMillis() * 3, TimeUnit.MILLISECONDS);
+      return true;
     } catch (ExecutionException | TimeoutException e) {
       LOG.debug("this member's entry is not in the log yet, trying again", e);
+return false;
     }
   }
 }

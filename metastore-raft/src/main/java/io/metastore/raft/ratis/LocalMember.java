@@ -1,5 +1,6 @@
 package io.metastore.raft.ratis;
 
+import io.metastore.raft.incarnation.PeerVersions;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.incarnation.Incarnation;
 import io.metastore.raft.incarnation.Removals;
@@ -20,5 +21,5 @@ record LocalMember(
     boolean hasCommitted,
     String address,
     Set<String> seeds,
-    Removals removals,
+    Removals removals, PeerVersions versions,
     Consumer<Throwable> failed) {}

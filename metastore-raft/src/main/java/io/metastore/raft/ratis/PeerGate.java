@@ -1,5 +1,7 @@
 package io.metastore.raft.ratis;
 
+import io.metastore.core.member.ClusterVersion;
+import io.metastore.raft.incarnation.PeerVersions;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.incarnation.Admission;
@@ -32,12 +34,14 @@ final class PeerGate {
   private final Incarnation incarnation;
   private final Admission admission;
   private final Removals removals;
+private final PeerVersions versions;
 
-  PeerGate(Greeting self, Incarnation incarnation, Admission admission, Removals removals) {
+  PeerGate(Greeting self, LocalMember member, Admission admission) {
     this.self = self;
-    this.incarnation = incarnation;
+    this.incarnation = member.incarnation();
     this.admission = admission;
-    this.removals = removals;
+    this.removals = member.removals();
+this.versions = member.versions();
   }
 
   /** Checks a request of Raft. */
@@ -54,7 +58,11 @@ final class PeerGate {
 
   /** Checks a question outside the log. */
   void check(Greeting from, PeerRequest question) throws IOException {
-    if (question.hasMembers() || (question.hasIntroduction() && from.equals(self))) {
+    if (question.hasMembers() && !question.hasSupport()) {
+// One that says what it supports stops by itself, at its first introduction.
+versions.requireSupportedBy("the member that joins", ClusterVersion.unannounced());
+}
+if (question.hasMembers() || (question.hasIntroduction() && from.equals(self))) {
       return;
     }
     requireOtherMember(from);

@@ -48,7 +48,7 @@ final class PeerRequests {
     this.votes = votes;
     this.gate =
         new PeerGate(
-            settings.own().greeting(), incarnation, admission, settings.member().removals());
+            settings.own().greeting(), settings.member(), admission);
   }
 
   /** Handles a request; see {@link io.metastore.raft.transport.RequestHandler}. */
@@ -78,7 +78,7 @@ final class PeerRequests {
         PeerRequest question = PeerRequest.parseFrom(body);
         gate.check(from, question);
         yield question.hasIntroduction()
-            ? done(admission.introductions().answer(from.member(), question.getIntroduction()))
+            ? done(admission.introductions().answer(from.member(), question))
             : settings.receivers().questions().apply(body);
       }
     };

@@ -132,9 +132,7 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
         new Admission(
             member.identity(),
             member.incarnation(),
-            standing,
-            member.removals(),
-            new Admission.Network(settings.own(), member.seeds(), settings.silenceMax()));
+            standing, member.removals(), member.versions(), new Admission.Network(settings.own(), member.seeds(), settings.silenceMax()));
     this.introduced = settings.own().handshake(admission.introductions());
     this.votes =
         new Votes(member.identity().memberId(), member.incarnation(), member.removals(), lock);

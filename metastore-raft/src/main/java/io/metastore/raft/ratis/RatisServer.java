@@ -1,5 +1,6 @@
 package io.metastore.raft.ratis;
 
+import io.metastore.raft.incarnation.PeerVersions;
 import io.metastore.core.consensus.Backlog;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.LogMark;
@@ -202,8 +203,7 @@ public final class RatisServer implements AutoCloseable {
             LogFiles.folder(logDirectory, identity.clusterId()), alone && !hasPeerPort()),
         hasCommitted,
         address,
-        seeds,
-        removals,
+        seeds, removals, new PeerVersions(listener::version, listener::outdated),
         failure -> listener.threadEnded(Thread.currentThread(), failure));
   }
 

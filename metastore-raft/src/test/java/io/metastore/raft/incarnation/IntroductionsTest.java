@@ -1,5 +1,9 @@
 package io.metastore.raft.incarnation;
 
+import java.net.ProtocolException;
+import java.util.ArrayList;
+import io.metastore.core.message.VersionRecord;
+import io.metastore.core.member.ClusterVersion;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -31,12 +35,14 @@ class IntroductionsTest {
     final Incarnation incarnation;
     final Introductions introductions;
     Optional<ConfirmedEntries> confirmed = Optional.empty();
+VersionRecord version = ClusterVersion.V2.record();
+final List<String> outdated = new ArrayList<>();
 
     Run(long id) throws IOException, StartException {
       this.id = id;
       incarnation = Incarnation.open(Files.createDirectories(file(id).getParent()), false);
       incarnation.begin(false);
-      introductions = new Introductions(id, incarnation, this, this, log -> {});
+      introductions = new Introductions(id, incarnation, this, this, new PeerVersions(() -> version, outdated::add), log -> {});
     }
 
     long number() {
@@ -45,7 +51,7 @@ class IntroductionsTest {
 
     void connect(Run other) throws IOException {
       PeerRequest question = PeerRequest.parseFrom(introductions.question(other.id));
-      introductions.answered(other.id, other.introductions.answer(id, question.getIntroduction()));
+      introductions.answered(other.id, other.introductions.answer(id, question));
     }
 
     byte[] vote() {
@@ -146,9 +152,24 @@ class IntroductionsTest {
   }
 
   @Test
-  void aMemberOfAReleaseWithoutIntroductionsIsAccepted() throws Exception {
+  void aMemberOfAReleaseWithoutIntroductionsIsAcceptedUntilTheVersionIsRaised() throws Exception {
     byte[] answer = PeerResponse.newBuilder().setError("NOT_CAPABLE").build().toByteArray();
-    assertEquals(Optional.empty(), new Run(1).introductions.read(2, answer));
+    Run run = new Run(1);
+    assertEquals(Optional.empty(), run.introductions.read(2, answer));
+    run.version = ClusterVersion.V3.record();
+    assertEquals(
+        "the cluster version is 3, and member 2 supports 2 to 2: it needs a release with that version (MetaStore 0.1.0 or later)",
+        assertThrows(ProtocolException.class, () -> run.introductions.read(2, answer)).getMessage());
+  }
+
+  @Test
+  void aMemberStopsIfAnotherHasALaterVersion() throws Exception {
+    Run run = new Run(1);
+    PeerRequest.Builder question = PeerRequest.parseFrom(new Run(2).introductions.question(1)).toBuilder();
+    question.getSupportBuilder().getCurrentBuilder().setNumber(99).setRelease("9.9");
+    assertThrows(ProtocolException.class, () -> run.introductions.answer(2, question.build()));
+    assertEquals(1, run.outdated.size());
+    assertTrue(run.outdated.getFirst().contains("MetaStore 9.9 or later"), run.outdated::toString);
   }
 
   @Test

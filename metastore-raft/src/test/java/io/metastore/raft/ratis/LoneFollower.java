@@ -1,5 +1,7 @@
 package io.metastore.raft.ratis;
 
+import io.metastore.core.member.ClusterVersion;
+import io.metastore.raft.incarnation.PeerVersions;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.raft.Nodes;
 import io.metastore.raft.directory.DataDirectory;
@@ -67,6 +69,8 @@ final class LoneFollower implements AutoCloseable {
   volatile CompletableFuture<Void> applied = CompletableFuture.completedFuture(null);
 
   volatile boolean electable = true;
+volatile ClusterVersion version = ClusterVersion.OLDEST;
+final CompletableFuture<String> outdated = new CompletableFuture<>();
   final CompletableFuture<Long> awaited = new CompletableFuture<>();
 
   /** Completed in the middle of the first request of a leader, on its thread. */
@@ -175,8 +179,7 @@ final class LoneFollower implements AutoCloseable {
             incarnation,
             false,
             nobody,
-            Set.of(),
-            removals,
+            Set.of(), removals, new PeerVersions(() -> version.record(), outdated::complete),
             failure -> {}),
         new PeerServer.Receivers(
             entry -> CompletableFuture.completedFuture(null),

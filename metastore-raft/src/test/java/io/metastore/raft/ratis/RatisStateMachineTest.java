@@ -1,5 +1,6 @@
 package io.metastore.raft.ratis;
 
+import io.metastore.core.message.VersionRecord;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -59,7 +60,14 @@ class RatisStateMachineTest {
     }
 
     @Override
-    public void snapshotDropped() {}
+  public VersionRecord version() {
+    return VersionRecord.getDefaultInstance();
+  }
+
+  @Override
+  public void outdated(String because) {}
+
+  @Override public void snapshotDropped() {}
 
     @Override
     public boolean isRemoved(long member) {

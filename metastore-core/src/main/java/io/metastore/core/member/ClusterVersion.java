@@ -1,0 +1,123 @@
+package io.metastore.core.member;
+
+import io.metastore.core.message.VersionRecord;
+import io.metastore.core.message.VersionSupport;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Table of the cluster versions, and of what each one allows. A cluster has one replicated version.
+ * Its members write nothing that a release of that version does not understand, so each can go back
+ * to such a release until the version is raised.
+ *
+ * <p>A new command, a new field of a command or a new format needs a new row here, and the code
+ * that writes it must ask for the version first. A test compares the rows with the log's messages.
+ */
+public enum ClusterVersion {
+  /** Version of a cluster that has stored none. Its members may not know introductions. */
+  V2(2, "0.1.0-SNAPSHOT", 2, List.of()),
+
+  /**
+   * All members introduce themselves, and so keep what an earlier incarnation has promised. The
+   * command that sets a version is the only one that may be proposed before its version.
+   */
+  V3(
+      3,
+      "0.1.0",
+      3,
+      List.of(
+          "metastorepb.MemberCommand.version",
+          "metastorepb.VersionRecord.number",
+          "metastorepb.VersionRecord.release"));
+
+  /** The oldest version that this release supports. */
+  public static final ClusterVersion OLDEST = V2;
+
+  /** The newest version that this release supports, and that of a new cluster. */
+  public static final ClusterVersion NEWEST = V3;
+
+  private final int number;
+  private final String release;
+  private final int directoryFormat;
+
+  @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
+  private final List<String> logFields;
+
+  ClusterVersion(int number, String release, int directoryFormat, List<String> logFields) {
+    this.number = number;
+    this.release = release;
+    this.directoryFormat = directoryFormat;
+    this.logFields = logFields;
+  }
+
+  /** Returns the number of this version. */
+  public int number() {
+    return number;
+  }
+
+  /** Returns the first release that supports this version. */
+  public String release() {
+    return release;
+  }
+
+  /** Returns the format of a data directory, by which an earlier release refuses it. */
+  public int directoryFormat() {
+    return directoryFormat;
+  }
+
+  /** Returns the full names of the fields that log entries may have from this version on. */
+  List<String> logFields() {
+    return logFields;
+  }
+
+  /** Returns this version as it is stored and sent. */
+  public VersionRecord record() {
+    return VersionRecord.newBuilder().setNumber(number).setRelease(release).build();
+  }
+
+  /** Returns the version with a number; empty if this release does not support it. */
+  public static Optional<ClusterVersion> of(int number) {
+    for (ClusterVersion version : values()) {
+      if (version.number == number) {
+        return Optional.of(version);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns what a member of this release announces in a cluster of a version. */
+  public static VersionSupport support(VersionRecord current) {
+    return VersionSupport.newBuilder()
+        .setMin(OLDEST.number)
+        .setMax(NEWEST.number)
+        .setCurrent(current)
+        .build();
+  }
+
+  /** Returns what a member supports that announces nothing. */
+  public static VersionSupport unannounced() {
+    return VersionSupport.newBuilder().setMin(V2.number).setMax(V2.number).build();
+  }
+
+  /**
+   * Returns why a member cannot work with a version, with the remedy; empty if it can.
+   *
+   * @param who the member, as the subject of a sentence
+   */
+  public static Optional<String> misfit(VersionRecord version, String who, VersionSupport support) {
+    String fact =
+        "the cluster version is %d, and %s supports %d to %d: "
+            .formatted(version.getNumber(), who, support.getMin(), support.getMax());
+    if (version.getNumber() > support.getMax()) {
+      return Optional.of(fact + "it needs a release with that version (MetaStore " + version.getRelease() + " or later)");
+    }
+    return version.getNumber() < support.getMin()
+        ? Optional.of(fact + "run `metastore upgrade finalize` with an earlier release first")
+        : Optional.empty();
+  }
+
+  /** Returns why this release cannot work with a version; empty if it can. */
+  public static Optional<String> misfit(VersionRecord version) {
+    return misfit(version, "this release", support(version));
+  }
+}

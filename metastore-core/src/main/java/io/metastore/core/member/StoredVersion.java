@@ -1,0 +1,46 @@
+package io.metastore.core.member;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.metastore.api.storage.Keyspace;
+import io.metastore.api.storage.StorageException;
+import io.metastore.api.storage.StorageView;
+import io.metastore.core.message.VersionRecord;
+import io.metastore.core.mvcc.OverlayView;
+
+/** The {@link ClusterVersion} of a store, in the MEMBER keyspace. Stateless. */
+public final class StoredVersion {
+  private static final byte[] KEY = {3};
+
+  private StoredVersion() {}
+
+  /** Returns the version, which this release may not support. */
+  public static VersionRecord of(StorageView view) {
+    return view.get(Keyspace.MEMBER, KEY)
+        .map(StoredVersion::decode)
+        .orElseGet(ClusterVersion.V2::record);
+  }
+
+  /**
+   * Raises the version. A lower or equal one changes nothing.
+   *
+   * @throws IllegalStateException if this release does not support it; the node must then stop
+   */
+  public static void raise(OverlayView view, VersionRecord version) {
+    if (version.getNumber() > of(view).getNumber()) {
+      ClusterVersion.misfit(version)
+          .ifPresent(
+              misfit -> {
+                throw new IllegalStateException(misfit);
+              });
+      view.put(Keyspace.MEMBER, KEY, version.toByteArray());
+    }
+  }
+
+  private static VersionRecord decode(byte[] encoded) {
+    try {
+      return VersionRecord.parseFrom(encoded);
+    } catch (InvalidProtocolBufferException e) {
+      throw new StorageException("the record of the cluster version is damaged", e);
+    }
+  }
+}

@@ -1,0 +1,27 @@
+package io.metastore.core.member;
+
+import io.metastore.core.message.UpgradeStatus;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * API for the {@link ClusterVersion}. Its caller has all rights.
+ *
+ * <p>Thread-safe; no method blocks. Futures fail with a {@link
+ * io.metastore.api.error.MetastoreException} if the cluster has no leader in time.
+ */
+public interface Upgrades {
+  /** Returns the version as far as this member has applied the log. */
+  int version();
+
+  /** Returns the cluster's present version, and asks each member what it supports. */
+  CompletableFuture<UpgradeStatus> status(Duration timeout);
+
+  /**
+   * Raises the version to the highest one that all members support. No member can go back to a
+   * release without that version afterwards. Changes nothing if a member does not answer.
+   *
+   * @return the status afterwards
+   */
+  CompletableFuture<UpgradeStatus> finalizeUpgrade(Duration timeout);
+}

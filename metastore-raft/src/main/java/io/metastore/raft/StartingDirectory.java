@@ -1,0 +1,41 @@
+package io.metastore.raft;
+
+import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.membership.ClusterProbe;
+import io.metastore.raft.membership.MemberIdentity;
+import io.metastore.raft.membership.RestoredCluster;
+import io.metastore.raft.options.NodeOptions;
+import io.metastore.raft.options.StartException;
+import io.metastore.raft.transport.LocalPeer;
+import java.nio.file.Path;
+
+/** First step of a member's start: finds its identity, and opens its directory. Stateless. */
+final class StartingDirectory {
+  private StartingDirectory() {}
+
+  /**
+   * Opens the data directory.
+   *
+   * @param unidentified end of connections for a node that may not know its cluster yet
+   * @param closing gets the step that closes the directory; abandoned after a failure
+   */
+  static DataDirectory open(NodeOptions options, LocalPeer unidentified, CloseSequence closing)
+      throws StartException, InterruptedException {
+    try {
+      ClusterProbe probe = new ClusterProbe(unidentified);
+      SoleMember.prepare(options, probe);
+      Path path = options.member().dataDirectory();
+      DataDirectory.Identity identity = MemberIdentity.identity(options, probe::ask);
+      DataDirectory directory =
+          DataDirectory.open(
+              path,
+              options.member().log(),
+              DataDirectory.holdsMember(path) ? identity : RestoredCluster.identity(identity, probe));
+      closing.add("data directory", directory::close);
+      return directory;
+    } catch (StartException | InterruptedException | RuntimeException e) {
+      closing.abandon(e);
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package io.metastore.raft;
+
+import io.metastore.api.storage.StorageException;
+import io.metastore.core.apply.PublishedViews;
+import io.metastore.core.member.ClusterVersion;
+import io.metastore.core.member.StoredVersion;
+import io.metastore.core.message.VersionRecord;
+import io.metastore.core.mvcc.PublishedView;
+import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.options.StartException;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * Guard that keeps a member's release, its store and its directory at one cluster version. The
+ * format of the directory follows the version, so that an earlier release refuses it. Stateless.
+ */
+final class VersionGuard {
+  private VersionGuard() {}
+
+  /** Checks the store of a member that starts. */
+  static void start(PublishedViews views, DataDirectory directory)
+      throws IOException, StartException {
+    VersionRecord stored = stored(views);
+    Optional<String> misfit = ClusterVersion.misfit(stored);
+    if (misfit.isPresent()) {
+      throw new StartException("data-dir", directory.path().toString(), misfit.get());
+    }
+    ClusterVersion version = ClusterVersion.of(stored.getNumber()).orElseThrow();
+    directory.raiseFormat(version.directoryFormat(), version.release());
+  }
+
+  /** Checks the store after a command or a snapshot may have raised its version. */
+  static void changed(PublishedViews views, DataDirectory directory) {
+    try {
+      start(views, directory);
+    } catch (IOException e) {
+      throw new StorageException("cannot raise the format of " + directory.path(), e);
+    } catch (StartException e) {
+      throw new IllegalStateException(e.getMessage(), e);
+    }
+  }
+
+  private static VersionRecord stored(PublishedViews views) {
+    try (PublishedView view = views.acquire()) {
+      return StoredVersion.of(view.view());
+    }
+  }
+}

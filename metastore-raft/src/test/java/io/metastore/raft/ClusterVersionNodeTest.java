@@ -1,0 +1,101 @@
+package io.metastore.raft;
+
+import static io.metastore.raft.Nodes.TIMEOUT;
+import static io.metastore.raft.Nodes.get;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.api.storage.Keyspace;
+import io.metastore.api.storage.StorageEngine;
+import io.metastore.api.storage.WriteBatch;
+import io.metastore.core.member.ClusterVersion;
+import io.metastore.core.member.Upgrades;
+import io.metastore.core.message.MemberSupport;
+import io.metastore.core.message.UpgradeStatus;
+import io.metastore.core.message.VersionRecord;
+import io.metastore.raft.options.EngineOptions;
+import io.metastore.raft.options.StartException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The cluster version of running members. */
+class ClusterVersionNodeTest {
+  private static final List<String> THREE = List.of("n1", "n2", "n3");
+
+  @TempDir private Path temp;
+
+  /** Stops a member, and gives its store another version. */
+  private static void stopWith(TestCluster cluster, String name, VersionRecord version)
+      throws Exception {
+    cluster.stop(name);
+    try (StorageEngine store =
+        new EngineOptions(Nodes.provider("memory"), Map.of())
+            .open(cluster.data(name).resolve("store"))) {
+      WriteBatch batch = new WriteBatch();
+      batch.put(Keyspace.MEMBER, new byte[] {3}, version.toByteArray());
+      store.commit(batch);
+      store.flush();
+    }
+  }
+
+  @Test
+  void aNewClusterHasTheNewestVersionAlsoWhileAFounderIsMissing() throws Exception {
+    try (TestCluster cluster = new TestCluster(temp, "memory")) {
+      for (String name : THREE) {
+        cluster.reserve(name);
+      }
+      cluster.start("n1");
+      Node second = cluster.start("n2");
+      get(second.ready());
+      assertEquals(ClusterVersion.NEWEST.number(), second.upgrades().version());
+      assertTrue(Files.readString(cluster.data("n2").resolve("identity")).contains("format=3"));
+    }
+  }
+
+  @Test
+  void theVersionIsRaisedOnlyWhenAllMembersAnswer() throws Exception {
+    try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
+      for (Node node : cluster.nodes()) {
+        get(node.ready());
+      }
+      for (String name : THREE) {
+        stopWith(cluster, name, ClusterVersion.V2.record());
+      }
+      Upgrades upgrades = cluster.start("n1").upgrades();
+      cluster.start("n2");
+      UpgradeStatus status = Nodes.read(() -> upgrades.finalizeUpgrade(TIMEOUT));
+      assertEquals(2, status.getVersion());
+      assertEquals(0, status.getTarget());
+      assertTrue(
+          status.getMembersList().stream()
+              .filter(member -> member.getMax() == 0)
+              .map(MemberSupport::getName)
+              .anyMatch("n3"::equals));
+
+      Node third = cluster.start("n3");
+      TestCluster.until(
+          "it is raised",
+          () ->
+              upgrades
+                  .finalizeUpgrade(TIMEOUT)
+                  .handle((after, failure) -> failure == null && after.getVersion() == 3)
+                  .join());
+      assertEquals(3, Nodes.read(() -> third.upgrades().status(TIMEOUT)).getVersion());
+    }
+  }
+
+  @Test
+  void aStoreOfALaterVersionIsRefusedWithTheReleaseThatItNeeds() throws Exception {
+    try (TestCluster cluster = TestCluster.start(temp, "memory", 1)) {
+      stopWith(cluster, "n1", VersionRecord.newBuilder().setNumber(99).setRelease("9.9").build());
+      String refusal =
+          String.valueOf(assertThrows(StartException.class, () -> cluster.start("n1")).getMessage());
+      assertTrue(refusal.contains("MetaStore 9.9 or later"), refusal);
+    }
+  }
+}

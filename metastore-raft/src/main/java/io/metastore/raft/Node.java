@@ -1,8 +1,7 @@
 package io.metastore.raft;
 
-import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.ErrorCode;
-import io.metastore.core.member.Upgrades;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageSizes;
 import io.metastore.core.MetadataStore;
@@ -10,6 +9,7 @@ import io.metastore.core.auth.AuthStore;
 import io.metastore.core.consensus.Backlog;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.member.ClusterStore;
+import io.metastore.core.member.Upgrades;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;

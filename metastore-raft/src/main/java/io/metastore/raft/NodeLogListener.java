@@ -1,7 +1,7 @@
 package io.metastore.raft;
 
-import io.metastore.core.message.VersionRecord;
 import io.metastore.api.storage.StorageException;
+import io.metastore.core.message.VersionRecord;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.MemberIds;
@@ -151,7 +151,8 @@ final class NodeLogListener implements LogListener {
     failed.accept(new IllegalStateException(because));
   }
 
-  @Override public void snapshotDropped() {
+  @Override
+  public void snapshotDropped() {
     replacement.drop();
   }
 

@@ -179,14 +179,17 @@ final class NodeParts {
     auth = new AuthFacade(views, consensus, store, tokens);
 
     stateMachine = newStateMachine(tokens);
-applyLoop = new ApplyLoop(stateMachine, flusher, options.metrics());
+    applyLoop = new ApplyLoop(stateMachine, flusher, options.metrics());
     hashes = new WholeHashes(this::hash);
     tables = new TableHashes(views, stateMachine.digests(), System::nanoTime);
     archiver = options.maintenance().archive().map(this::newArchiver).orElse(null);
   }
 
   private StateMachine newStateMachine(TokenTable tokens) {
-    return StateMachine.of(engine, views, proposer,
+    return StateMachine.of(
+        engine,
+        views,
+        proposer,
         new ApplyListeners(
             List.of((view, changes) -> compactor.published(view.state()), watches, auth),
             leaseExpirer,

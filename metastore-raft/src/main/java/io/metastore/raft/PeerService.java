@@ -1,11 +1,11 @@
 package io.metastore.raft;
 
-import io.metastore.core.member.ClusterVersion;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.apply.StateMachine;
 import io.metastore.core.lease.LeaseRenewer;
+import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.MemberListRequest;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
@@ -100,8 +100,10 @@ final class PeerService {
               .thenApply(all -> PeerResponse.newBuilder().addAllMembers(all.getMembersList()));
       case JOIN ->
           CompletableFuture.completedFuture(number(membership.joins(request.getJoin()) ? 1 : 0));
-      case VERSIONS -> CompletableFuture.completedFuture(PeerResponse.newBuilder().setSupport(ClusterVersion.support(membership.version())));
-case SNAPSHOT_BEGIN ->
+      case VERSIONS ->
+          CompletableFuture.completedFuture(
+              PeerResponse.newBuilder().setSupport(ClusterVersion.support(membership.version())));
+      case SNAPSHOT_BEGIN ->
           store.isDistrusted()
               ? CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.CORRUPT))
               : snapshots.begin();

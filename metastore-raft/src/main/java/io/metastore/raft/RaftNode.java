@@ -1,6 +1,5 @@
 package io.metastore.raft;
 
-import io.metastore.core.member.Upgrades;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.StorageSizes;
 import io.metastore.core.MetadataStore;
@@ -10,14 +9,12 @@ import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.lease.LeasePeers;
 import io.metastore.core.lease.LeaseRenewer;
 import io.metastore.core.member.ClusterStore;
+import io.metastore.core.member.Upgrades;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.directory.NodeStorage;
-import io.metastore.raft.membership.ClusterProbe;
-import io.metastore.raft.membership.MemberIdentity;
-import io.metastore.raft.membership.RestoredCluster;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.NodeOptionsCheck;
 import io.metastore.raft.options.RemovedException;
@@ -224,7 +221,7 @@ final class RaftNode implements Node, TestHooks {
       RaftNode node = new RaftNode(options, directory, closing, parts);
       long stored = node.parts.views.state().revision();
       VersionGuard.start(parts.views, directory);
-node.startParts();
+      node.startParts();
       LOG.atInfo()
           .addKeyValue("name", options.member().name())
           .addKeyValue("member-id", MemberIds.hex(directory.identity().memberId()))
@@ -267,11 +264,12 @@ node.startParts();
   }
 
   @Override
-public Upgrades upgrades() {
-return parts.membership.upgrades();
-}
+  public Upgrades upgrades() {
+    return parts.membership.upgrades();
+  }
 
-@Override public ConsensusStatus consensus() {
+  @Override
+  public ConsensusStatus consensus() {
     return parts.log.status();
   }
 

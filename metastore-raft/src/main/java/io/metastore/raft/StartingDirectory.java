@@ -30,7 +30,9 @@ final class StartingDirectory {
           DataDirectory.open(
               path,
               options.member().log(),
-              DataDirectory.holdsMember(path) ? identity : RestoredCluster.identity(identity, probe));
+              DataDirectory.holdsMember(path)
+                  ? identity
+                  : RestoredCluster.identity(identity, probe));
       closing.add("data directory", directory::close);
       return directory;
     } catch (StartException | InterruptedException | RuntimeException e) {

@@ -94,7 +94,8 @@ class ClusterVersionNodeTest {
     try (TestCluster cluster = TestCluster.start(temp, "memory", 1)) {
       stopWith(cluster, "n1", VersionRecord.newBuilder().setNumber(99).setRelease("9.9").build());
       String refusal =
-          String.valueOf(assertThrows(StartException.class, () -> cluster.start("n1")).getMessage());
+          String.valueOf(
+              assertThrows(StartException.class, () -> cluster.start("n1")).getMessage());
       assertTrue(refusal.contains("MetaStore 9.9 or later"), refusal);
     }
   }

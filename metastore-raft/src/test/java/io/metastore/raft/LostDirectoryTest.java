@@ -116,7 +116,11 @@ class LostDirectoryTest {
       empty(cluster, "n2");
       empty(cluster, "n3");
       cluster.start("n2");
+      awaitMet(cluster, "n1", "n2");
       assertFalse(cluster.start("n3").awaitReady(ELECTIONS));
+      // As for --force-new-cluster.
+      cluster.stop("n1");
+      assertFalse(cluster.node("n3").awaitReady(ELECTIONS));
     }
   }
 

@@ -36,7 +36,8 @@ public final class Execution {
    */
   public static Reply execute(long index, Proposal proposal, MvccWriter writer, AuthLedger ledger) {
     requireKnown(index, proposal);
-try { Admission.check(writer.alarms(), proposal);
+    try {
+      Admission.check(writer.alarms(), proposal);
       ledger.check(proposal);
       Message.Builder response = response(index, proposal, writer, ledger);
       boolean fits = !writer.replyRoom().isExceeded();
@@ -57,7 +58,9 @@ try { Admission.check(writer.alarms(), proposal);
         || !proposal.getMember().getUnknownFields().isEmpty()
         || !proposal.getAuth().getUnknownFields().isEmpty()) {
       throw new IllegalStateException(
-          "log entry " + index + " holds a command that this release does not know; it needs a later release");
+          "log entry "
+              + index
+              + " holds a command that this release does not know; it needs a later release");
     }
   }
 

@@ -109,7 +109,11 @@ public enum ClusterVersion {
         "the cluster version is %d, and %s supports %d to %d: "
             .formatted(version.getNumber(), who, support.getMin(), support.getMax());
     if (version.getNumber() > support.getMax()) {
-      return Optional.of(fact + "it needs a release with that version (MetaStore " + version.getRelease() + " or later)");
+      return Optional.of(
+          fact
+              + "it needs a release with that version (MetaStore "
+              + version.getRelease()
+              + " or later)");
     }
     return version.getNumber() < support.getMin()
         ? Optional.of(fact + "run `metastore upgrade finalize` with an earlier release first")

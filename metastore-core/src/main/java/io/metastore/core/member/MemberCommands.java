@@ -77,7 +77,7 @@ public final class MemberCommands {
         MemberTable.put(view, sole.toBuilder().setIsLearner(false).build());
       }
       case VERSION -> StoredVersion.raise(view, command.getVersion());
-case CHANGE_NOT_SET ->
+      case CHANGE_NOT_SET ->
           throw new IllegalStateException(
               "a change of the members that this release does not know");
     }

@@ -1,15 +1,12 @@
 package io.metastore.core.apply;
 
-import io.metastore.core.member.StoredVersion;
-import io.metastore.core.message.VersionRecord;
-import io.metastore.core.message.MemberCommand;
-import com.google.protobuf.UnknownFieldSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.UnknownFieldSet;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.StorageException;
@@ -17,10 +14,13 @@ import io.metastore.core.CountingEngine;
 import io.metastore.core.Engines;
 import io.metastore.core.Texts;
 import io.metastore.core.consensus.Reply;
+import io.metastore.core.member.StoredVersion;
 import io.metastore.core.message.DeleteRangeResponse;
+import io.metastore.core.message.MemberCommand;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.RangeResponse;
+import io.metastore.core.message.VersionRecord;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.mvcc.range.RangeReader;
@@ -209,15 +209,21 @@ final class StateMachineTest {
 
   @Test
   void aFieldOfALaterReleaseStopsTheNode() {
-    UnknownFieldSet later = UnknownFieldSet.newBuilder().addField(99, UnknownFieldSet.Field.newBuilder().addVarint(1).build()).build();
-    Commit unknown = commit(3, FOREIGN, Texts.put("a", "1").toBuilder().setUnknownFields(later).build());
+    UnknownFieldSet later =
+        UnknownFieldSet.newBuilder()
+            .addField(99, UnknownFieldSet.Field.newBuilder().addVarint(1).build())
+            .build();
+    Commit unknown =
+        commit(3, FOREIGN, Texts.put("a", "1").toBuilder().setUnknownFields(later).build());
     assertThrows(IllegalStateException.class, () -> machine.apply(List.of(unknown)));
     assertEquals(0, machine.state().appliedIndex());
   }
 
   private static Proposal version(int number) {
     return Proposal.newBuilder()
-        .setMember(MemberCommand.newBuilder().setVersion(VersionRecord.newBuilder().setNumber(number).setRelease("9.9")))
+        .setMember(
+            MemberCommand.newBuilder()
+                .setVersion(VersionRecord.newBuilder().setNumber(number).setRelease("9.9")))
         .build();
   }
 
@@ -228,12 +234,16 @@ final class StateMachineTest {
       assertEquals(3, StoredVersion.of(view.view()).getNumber());
     }
     Commit later = commit(5, FOREIGN, version(99));
-    String message = String.valueOf(assertThrows(IllegalStateException.class, () -> machine.apply(List.of(later))).getMessage());
+    String message =
+        String.valueOf(
+            assertThrows(IllegalStateException.class, () -> machine.apply(List.of(later)))
+                .getMessage());
     assertTrue(message.contains("MetaStore 9.9 or later"), message);
     assertEquals(4, machine.state().appliedIndex());
   }
 
-  @Test void anEngineFailurePublishesAndAnswersNothing() {
+  @Test
+  void anEngineFailurePublishesAndAnswersNothing() {
     machine.apply(List.of(commit(3, FOREIGN, Texts.put("a", "1"))));
     local.waiting.put(4L, List.of(Texts.put("a", "2")));
     Commit failing = commit(4, OWN, Texts.put("a", "2"));

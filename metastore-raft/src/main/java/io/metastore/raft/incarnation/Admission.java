@@ -40,12 +40,9 @@ public final class Admission {
 
   /**
    * Time for which the only founder listens before it founds its cluster. The cluster may have
-   * grown since; the founder has no address of the others, but their leader calls every 50 ms.
+   * grown since; the founder has no address of the others, but each of them calls every 100 ms.
    */
-  private static final Duration LISTENING = Duration.ofMillis(200);
-
-  /** Time for which a request of a running cluster keeps this member from founding one. */
-  private static final Duration CONTACT_MAX = Duration.ofSeconds(2);
+  private static final Duration LISTENING = Duration.ofMillis(400);
 
   /**
    * Connections of a member that asks.
@@ -65,14 +62,16 @@ public final class Admission {
   // All addresses that this incarnation has heard of.
   private final Set<String> addresses = ConcurrentHashMap.newKeySet();
   private final Semaphore wake = new Semaphore(0);
-  private volatile long contactNanos = System.nanoTime() - CONTACT_MAX.toNanos();
+  // True if a request has shown that the cluster is in use.
+  private volatile boolean contacted;
 
   /** Creates the task without starting it. */
   public Admission(
       DataDirectory.Identity identity,
       Incarnation incarnation,
       LocalLog log,
-      Removals removals, PeerVersions versions,
+      Removals removals,
+      PeerVersions versions,
       Network network) {
     this.identity = identity;
     this.incarnation = incarnation;
@@ -106,7 +105,7 @@ public final class Admission {
    */
   public void contacted(boolean ofLeader) {
     if (!incarnation.isAdmitted() && (ofLeader || identity.founders().size() == 1)) {
-      contactNanos = System.nanoTime();
+      contacted = true;
     }
   }
 
@@ -169,10 +168,13 @@ public final class Admission {
     } catch (ExecutionException e) {
       throw new IllegalStateException("the other members were not asked", e.getCause());
     }
+    if (contacted || !answers.values().stream().allMatch(a -> a.getLog().getBlank())) {
+      incarnation.sawUse();
+    }
     Introduction own =
         Introduction.newBuilder().setState(incarnation.state()).setLog(standing).build();
-    boolean used = System.nanoTime() - contactNanos < CONTACT_MAX.toNanos();
-    Optional<AdmissionRules.Admitted> terms = rules.decide(own, answers, used);
+
+    Optional<AdmissionRules.Admitted> terms = rules.decide(own, answers);
     if (terms.isPresent()) {
       log.follow(terms.get().term());
       incarnation.admit(number, terms.get());
@@ -227,6 +229,6 @@ public final class Admission {
         .log(
             "still waiting for a quorum of the other members, because this one has a new data"
                 + " directory; if a majority has lost its data, start a member that has kept it with"
-                + " --force-new-cluster");
+                + " --force-new-cluster; to found a new cluster instead, stop all members and empty all directories");
   }
 }

@@ -2,7 +2,6 @@ package io.metastore.raft.incarnation;
 
 import io.metastore.core.message.IncarnationState;
 import io.metastore.core.message.Introduction;
-import io.metastore.core.message.KnownRun;
 import io.metastore.core.message.LastEntry;
 import io.metastore.core.message.LogStanding;
 import io.metastore.core.message.MemberIncarnation;
@@ -11,6 +10,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -18,8 +18,8 @@ import java.util.Set;
  * Decision whether a new incarnation may take part in Raft, from answers that the other members
  * gave after it began. Immutable.
  *
- * <p><b>Founding.</b> If a majority of the founders has blank logs and nobody has a used one, the
- * cluster is new, and nothing was promised.
+ * <p><b>Founding.</b> If a majority of the founders has blank logs and nobody has met a used one,
+ * the cluster is new, and nothing was promised.
  *
  * <p><b>Rejoining.</b> Otherwise an earlier incarnation may have voted and confirmed entries. Each
  * such promise went to a candidate or a leader. The answers cover all of them if they come from all
@@ -48,17 +48,16 @@ record AdmissionRules(long self, Set<Long> founders) {
    * Decides.
    *
    * @param answers by member, without this one
-   * @param used true if there are signs of a used log besides the answers
    * @return empty if the member must wait
    */
-  Optional<Admitted> decide(Introduction own, Map<Long, Introduction> answers, boolean used) {
+  Optional<Admitted> decide(Introduction own, Map<Long, Introduction> answers) {
     MemberIncarnation me = States.incarnation(self, own.getState().getIncarnation());
     for (Introduction answer : answers.values()) {
       if (answer.getState().getFoundersList().contains(me)) {
         return Optional.of(founder(answer.getState().getFoundersList()));
       }
     }
-    return (used ? Optional.<Admitted>empty() : found(own, answers)).or(() -> rejoin(own, answers));
+    return found(own, answers).or(() -> rejoin(own, answers));
   }
 
   private static Admitted founder(List<MemberIncarnation> incarnations) {
@@ -68,7 +67,9 @@ record AdmissionRules(long self, Set<Long> founders) {
   private Optional<Admitted> found(Introduction own, Map<Long, Introduction> answers) {
     Map<Long, Introduction> all = new HashMap<>(answers);
     all.put(self, own);
-    if (!founders.contains(self) || !all.values().stream().allMatch(a -> a.getLog().getBlank())) {
+    if (!founders.contains(self)
+        || !all.values().stream()
+            .allMatch(a -> a.getLog().getBlank() && !a.getState().getClusterUsed())) {
       return Optional.empty();
     }
     // The blank log of a second incarnation proves nothing: the first may have used its log.
@@ -89,9 +90,18 @@ record AdmissionRules(long self, Set<Long> founders) {
   }
 
   private static boolean isReplaced(long member, Map<Long, Introduction> all) {
-    return all.values().stream()
-        .flatMap(answer -> States.known(answer.getState(), member).stream())
-        .anyMatch(KnownRun::getReplaced);
+    long now = Objects.requireNonNull(all.get(member)).getState().getIncarnation();
+    for (Introduction answer : all.values()) {
+      IncarnationState state = answer.getState();
+      if (States.known(state, member)
+              .filter(run -> run.getReplaced() || run.getIncarnation() != now)
+              .isPresent()
+          || state.getFoundersList().stream()
+              .anyMatch(f -> f.getMember() == member && f.getIncarnation() != now)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Tries the members of each founding, because a leftover of another one may answer too. */

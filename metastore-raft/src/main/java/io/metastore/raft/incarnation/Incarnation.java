@@ -39,6 +39,9 @@ public final class Incarnation {
   /** Random bits below the time in a number, so that two copies of a directory differ. */
   private static final int RANDOM_BITS = 20;
 
+  /** Incarnation of a founder whose cluster began without records. */
+  private static final long UNRECORDED = 1;
+
   // Null for a member that never has others.
   private final @Nullable Path file;
   private final IncarnationState stored;
@@ -79,8 +82,9 @@ public final class Incarnation {
    *
    * @param blank true if the log was never used. A used log without a record is of a release
    *     without records, and has kept its promises
+   * @param founders members that are known to have founded the cluster of such a log
    */
-  public void begin(boolean blank) throws IOException {
+  public void begin(boolean blank, List<Long> founders) throws IOException {
     if (stored.getRunsCount() > 0) {
       change(none -> withRun(stored, next(stored.getRunsList().getLast())));
     } else {
@@ -92,6 +96,12 @@ public final class Incarnation {
                   .addRuns(first)
                   .setRunsSince(blank ? first : 0)
                   .setAdmitted(!blank || file == null)
+                  .addAllFounders(
+                      blank
+                          ? List.of()
+                          : founders.stream()
+                              .map(id -> States.incarnation(id, UNRECORDED))
+                              .toList())
                   .build());
     }
   }
@@ -115,6 +125,13 @@ public final class Incarnation {
 
   IncarnationState state() {
     return state;
+  }
+
+  /** Records that the cluster is in use. The member that showed it may be down a moment later. */
+  void sawUse() throws IOException {
+    if (!state.getAdmitted() && !state.getClusterUsed()) {
+      change(now -> now.toBuilder().setClusterUsed(true).build());
+    }
   }
 
   /** Returns true if this member may take part in Raft. */

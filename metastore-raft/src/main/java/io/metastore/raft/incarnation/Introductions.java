@@ -1,7 +1,7 @@
 package io.metastore.raft.incarnation;
 
-import io.metastore.core.member.ClusterVersion;
 import io.metastore.api.error.ErrorCode;
+import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.ConfirmedEntries;
 import io.metastore.core.message.IncarnationState;
 import io.metastore.core.message.Introduction;
@@ -39,7 +39,7 @@ public final class Introductions implements Handshake {
   private final Incarnation incarnation;
   private final LocalLog log;
   private final Removals removals;
-private final PeerVersions versions;
+  private final PeerVersions versions;
   private final Consumer<LogStanding> heard;
 
   /**
@@ -51,13 +51,14 @@ private final PeerVersions versions;
       long self,
       Incarnation incarnation,
       LocalLog log,
-      Removals removals, PeerVersions versions,
+      Removals removals,
+      PeerVersions versions,
       Consumer<LogStanding> heard) {
     this.self = self;
     this.incarnation = incarnation;
     this.log = log;
     this.removals = removals;
-this.versions = versions;
+    this.versions = versions;
     this.heard = heard;
   }
 
@@ -73,20 +74,29 @@ this.versions = versions;
 
   @Override
   public byte[] question(long member) throws IOException {
-    return PeerRequest.newBuilder().setIntroduction(own(member)).setSupport(versions.own()).build().toByteArray();
+    return PeerRequest.newBuilder()
+        .setIntroduction(own(member))
+        .setSupport(versions.own())
+        .build()
+        .toByteArray();
   }
 
   /** Returns the answer to a member that has connected to this one. */
   public byte[] answer(long member, PeerRequest question) throws IOException {
-Introduction theirs = question.getIntroduction();
+    Introduction theirs = question.getIntroduction();
     // A member of another founding gets an answer too, from which it learns that.
     if (!States.areFoundedApart(incarnation.state(), theirs.getState())) {
-versions.requireSupported(question.getSupport());
-receive(member, theirs); if (!incarnation.isAdmitted()) {
+      versions.requireSupported(question.getSupport());
+      receive(member, theirs);
+      if (!incarnation.isAdmitted()) {
         heard.accept(theirs.getLog());
       }
     }
-    return PeerResponse.newBuilder().setIntroduction(own(member)).setSupport(versions.own()).build().toByteArray();
+    return PeerResponse.newBuilder()
+        .setIntroduction(own(member))
+        .setSupport(versions.own())
+        .build()
+        .toByteArray();
   }
 
   @Override
@@ -108,7 +118,7 @@ receive(member, theirs); if (!incarnation.isAdmitted()) {
   Optional<Introduction> read(long member, byte[] answer) throws IOException {
     PeerResponse response = PeerResponse.parseFrom(answer);
     if (response.getError().equals(ErrorCode.NOT_CAPABLE.name())) {
-versions.requireSupportedBy("member " + MemberIds.hex(member), ClusterVersion.unannounced());
+      versions.requireSupportedBy("member " + MemberIds.hex(member), ClusterVersion.unannounced());
       return Optional.empty();
     }
     if (!response.hasIntroduction()) {
@@ -122,9 +132,10 @@ versions.requireSupportedBy("member " + MemberIds.hex(member), ClusterVersion.un
               + " has the same cluster id, but its cluster was founded or restored at another time;"
               + " empty the data directories of the cluster that you do not want");
     }
-versions.requireSupported(response.getSupport());
-versions.requireSupportedBy("member " + MemberIds.hex(member), response.getSupport());
-receive(member, theirs); return Optional.of(theirs);
+    versions.requireSupported(response.getSupport());
+    versions.requireSupportedBy("member " + MemberIds.hex(member), response.getSupport());
+    receive(member, theirs);
+    return Optional.of(theirs);
   }
 
   private void receive(long member, Introduction theirs) throws IOException {
@@ -141,6 +152,9 @@ receive(member, theirs); return Optional.of(theirs);
       renounce(own, above, member, "it does not know a start of this member");
     } else if (theirs.hasConfirmed() && lacks(own, theirs.getConfirmed())) {
       renounce(own, above, member, "it lacks entries that this member has confirmed");
+    }
+    if (!theirs.getLog().getBlank()) {
+      incarnation.sawUse();
     }
     incarnation.meet(member, theirs.getState());
   }

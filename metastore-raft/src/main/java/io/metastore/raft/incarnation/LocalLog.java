@@ -14,7 +14,10 @@ public interface LocalLog {
   /** Returns what a member has confirmed to this one as its leader; empty if there is nothing. */
   Optional<ConfirmedEntries> confirmedBy(long member);
 
-  /** Makes this member a follower in at least a term, durably. Blocks. */
+  /**
+   * Makes this member a follower without a leader in at least a term, durably, and introduces it
+   * again to the others. Blocks.
+   */
   void follow(long term) throws IOException;
 
   /** Asks a member of a release without introductions for the state of its log. Blocks. */

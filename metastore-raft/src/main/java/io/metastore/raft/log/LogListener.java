@@ -49,7 +49,9 @@ public interface LogListener {
   /** Returns the cluster version of this member's store. */
   VersionRecord version();
 
-  /** Called when the cluster has a version that this release does not support. The node must stop. */
+  /**
+   * Called when the cluster has a version that this release does not support. The node must stop.
+   */
   void outdated(String because);
 
   /** Answers a request of another member. */

@@ -1,10 +1,10 @@
 package io.metastore.raft.membership;
 
-import io.metastore.core.message.VersionRecord;
-import io.metastore.core.member.ClusterVersion;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.PeerNothing;
 import io.metastore.core.message.PeerRequest;
+import io.metastore.core.message.VersionRecord;
 import io.metastore.raft.peer.PeerClient;
 import io.metastore.raft.transport.Greeting;
 import io.metastore.raft.transport.LocalPeer;
@@ -44,7 +44,8 @@ public final class ClusterProbe {
   public RunningCluster ask(String address, Duration timeout) throws IOException {
     byte[] question =
         PeerRequest.newBuilder()
-            .setMembers(PeerNothing.getDefaultInstance()).setSupport(ClusterVersion.support(VersionRecord.getDefaultInstance()))
+            .setMembers(PeerNothing.getDefaultInstance())
+            .setSupport(ClusterVersion.support(VersionRecord.getDefaultInstance()))
             .setTimeoutMillis(timeout.toMillis())
             .build()
             .toByteArray();

@@ -139,8 +139,9 @@ final class MemberChecks {
         }
       }
       case BOOTSTRAP, UPDATE, PUBLISH -> {}
-      // The last member of a cluster writes SOLE into its log itself; see UpgradeFacade for VERSION.
-case SOLE, VERSION, CHANGE_NOT_SET -> throw MetastoreException.of(ErrorCode.NOT_CAPABLE);
+      // The last member of a cluster writes SOLE into its log itself; see UpgradeFacade for
+      // VERSION.
+      case SOLE, VERSION, CHANGE_NOT_SET -> throw MetastoreException.of(ErrorCode.NOT_CAPABLE);
     }
   }
 

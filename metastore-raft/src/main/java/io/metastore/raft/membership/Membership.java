@@ -1,13 +1,13 @@
 package io.metastore.raft.membership;
 
-import io.metastore.core.member.Upgrades;
-import io.metastore.core.message.VersionRecord;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.consensus.Consensus;
 import io.metastore.core.member.ClusterStore;
 import io.metastore.core.member.MemberTable;
+import io.metastore.core.member.Upgrades;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberCommand;
+import io.metastore.core.message.VersionRecord;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.directory.DataDirectory;
@@ -31,7 +31,7 @@ public final class Membership implements AutoCloseable {
   private final Reconfigurer reconfigurer;
   private final MemberFacade facade;
   private final Attendance attendance;
-private final UpgradeFacade upgrades;
+  private final UpgradeFacade upgrades;
 
   /**
    * Creates the membership without starting it.
@@ -48,7 +48,7 @@ private final UpgradeFacade upgrades;
     this.views = views;
     long self = identity.memberId();
     upgrades = new UpgradeFacade(self, consensus, views, peers);
-own = new OwnMembership(options, identity, log, views, consensus, upgrades);
+    own = new OwnMembership(options, identity, log, views, consensus, upgrades);
     reconfigurer = new Reconfigurer(log, self, this::table, options.tuning().electionTimeout());
     MemberChecks checks =
         new MemberChecks(

@@ -1,6 +1,5 @@
 package io.metastore.raft.membership;
 
-import java.util.concurrent.CompletableFuture;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.StorageView;
 import io.metastore.core.apply.PublishedViews;
@@ -21,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -29,8 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Task that maintains this member's own entry in the table of members. The first leader sets the version of the cluster and writes its founders into the table, and each member publishes its name and client URLs. A
- * member that was removed stops.
+ * Task that maintains this member's own entry in the table of members. The first leader sets the
+ * version of the cluster and writes its founders into the table, and each member publishes its name
+ * and client URLs. A member that was removed stops.
  *
  * <p>Thread-safe; one task runs {@link #run}.
  */
@@ -52,7 +53,7 @@ final class OwnMembership {
   private final ClusterLog log;
   private final PublishedViews views;
   private final Consensus consensus;
-private final UpgradeFacade upgrades;
+  private final UpgradeFacade upgrades;
   private final Semaphore wake = new Semaphore(0);
 
   /** Creates the task without starting it. */
@@ -61,13 +62,14 @@ private final UpgradeFacade upgrades;
       DataDirectory.Identity identity,
       ClusterLog log,
       PublishedViews views,
-      Consensus consensus, UpgradeFacade upgrades) {
+      Consensus consensus,
+      UpgradeFacade upgrades) {
     this.options = options;
     this.identity = identity;
     this.log = log;
     this.views = views;
     this.consensus = consensus;
-this.upgrades = upgrades;
+    this.upgrades = upgrades;
   }
 
   /** Ends the present pause, because the table of members has changed. */
@@ -149,7 +151,7 @@ this.upgrades = upgrades;
     }
     boolean settled = own.isPresent();
     // The version comes first: a cluster with members is no longer new.
-if (members.isEmpty() && log.isLeaderReady() && isDone(upgrades.found(founders(), CALL_MAX))) {
+    if (members.isEmpty() && log.isLeaderReady() && isDone(upgrades.found(founders(), CALL_MAX))) {
       propose(
           MemberCommand.newBuilder()
               .setBootstrap(
@@ -176,7 +178,8 @@ if (members.isEmpty() && log.isLeaderReady() && isDone(upgrades.found(founders()
     if (!consensus.status().hasLeader()) {
       return;
     }
-    boolean unused = isDone(consensus.log().propose(Proposal.newBuilder().setMember(command).build(), CALL_MAX));
+    boolean unused =
+        isDone(consensus.log().propose(Proposal.newBuilder().setMember(command).build(), CALL_MAX));
   }
 
   private static boolean isDone(CompletableFuture<?> proposal) throws InterruptedException {
@@ -185,7 +188,7 @@ if (members.isEmpty() && log.isLeaderReady() && isDone(upgrades.found(founders()
       return true;
     } catch (ExecutionException | TimeoutException e) {
       LOG.debug("this member's entry is not in the log yet, trying again", e);
-return false;
+      return false;
     }
   }
 }

@@ -2,6 +2,7 @@ package io.metastore.raft.membership;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.consensus.Consensus;
 import io.metastore.core.consensus.Reply;
 import io.metastore.core.member.ClusterVersion;
@@ -17,7 +18,6 @@ import io.metastore.core.message.Proposal;
 import io.metastore.core.message.UpgradeStatus;
 import io.metastore.core.message.VersionRecord;
 import io.metastore.core.message.VersionSupport;
-import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.task.Failures;
 import io.metastore.raft.peer.PeerClient;

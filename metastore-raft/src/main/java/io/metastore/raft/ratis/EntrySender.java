@@ -305,6 +305,7 @@ final class EntrySender extends LogAppenderBase {
     }
     LOG.debug("{} failed", this, e);
     countFailure();
+    notices.failed();
     disconnect();
     toldCommitted = RaftLog.INVALID_LOG_INDEX;
     failures++;

@@ -1,11 +1,11 @@
 package io.metastore.raft.ratis;
 
 import io.metastore.core.member.ClusterVersion;
-import io.metastore.raft.incarnation.PeerVersions;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.incarnation.Admission;
 import io.metastore.raft.incarnation.Incarnation;
+import io.metastore.raft.incarnation.PeerVersions;
 import io.metastore.raft.incarnation.Removals;
 import io.metastore.raft.transport.Greeting;
 import io.metastore.raft.transport.RequestKind;
@@ -34,14 +34,14 @@ final class PeerGate {
   private final Incarnation incarnation;
   private final Admission admission;
   private final Removals removals;
-private final PeerVersions versions;
+  private final PeerVersions versions;
 
   PeerGate(Greeting self, LocalMember member, Admission admission) {
     this.self = self;
     this.incarnation = member.incarnation();
     this.admission = admission;
     this.removals = member.removals();
-this.versions = member.versions();
+    this.versions = member.versions();
   }
 
   /** Checks a request of Raft. */
@@ -59,10 +59,10 @@ this.versions = member.versions();
   /** Checks a question outside the log. */
   void check(Greeting from, PeerRequest question) throws IOException {
     if (question.hasMembers() && !question.hasSupport()) {
-// One that says what it supports stops by itself, at its first introduction.
-versions.requireSupportedBy("the member that joins", ClusterVersion.unannounced());
-}
-if (question.hasMembers() || (question.hasIntroduction() && from.equals(self))) {
+      // One that says what it supports stops by itself, at its first introduction.
+      versions.requireSupportedBy("the member that joins", ClusterVersion.unannounced());
+    }
+    if (question.hasMembers() || (question.hasIntroduction() && from.equals(self))) {
       return;
     }
     requireOtherMember(from);

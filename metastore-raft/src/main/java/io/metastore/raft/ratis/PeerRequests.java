@@ -17,6 +17,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.segmented.LogWorkers;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
@@ -46,9 +47,7 @@ final class PeerRequests {
     this.admission = admission;
     this.lock = lock;
     this.votes = votes;
-    this.gate =
-        new PeerGate(
-            settings.own().greeting(), settings.member(), admission);
+    this.gate = new PeerGate(settings.own().greeting(), settings.member(), admission);
   }
 
   /** Handles a request; see {@link io.metastore.raft.transport.RequestHandler}. */
@@ -78,10 +77,19 @@ final class PeerRequests {
         PeerRequest question = PeerRequest.parseFrom(body);
         gate.check(from, question);
         yield question.hasIntroduction()
-            ? done(admission.introductions().answer(from.member(), question))
+            ? introduce(from, question)
             : settings.receivers().questions().apply(body);
       }
     };
+  }
+
+  private CompletableFuture<byte[]> introduce(Greeting from, PeerRequest question)
+      throws IOException {
+    byte[] answer = admission.introductions().answer(from.member(), question);
+    // A new incarnation will insist on the last entry in the answer, so a crash must not lose it.
+    return question.getIntroduction().getState().getAdmitted()
+        ? done(answer)
+        : LogWorkers.drained(peers.division().getId()).thenApply(written -> answer);
   }
 
   /** Returns true if nothing but a request keeps this member from being a candidate. */

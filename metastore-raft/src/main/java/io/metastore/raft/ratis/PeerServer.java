@@ -66,7 +66,7 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
   private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
 
   /** Interval at which connections to the other members are opened again. */
-  private static final Duration CONNECT_INTERVAL = Duration.ofMillis(250);
+  private static final Duration CONNECT_INTERVAL = Duration.ofMillis(100);
 
   /** Interval at which a request for a vote checks that this member is still a candidate. */
   private static final Duration CANDIDACY_INTERVAL = Duration.ofMillis(10);
@@ -132,7 +132,10 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
         new Admission(
             member.identity(),
             member.incarnation(),
-            standing, member.removals(), member.versions(), new Admission.Network(settings.own(), member.seeds(), settings.silenceMax()));
+            standing,
+            member.removals(),
+            member.versions(),
+            new Admission.Network(settings.own(), member.seeds(), settings.silenceMax()));
     this.introduced = settings.own().handshake(admission.introductions());
     this.votes =
         new Votes(member.identity().memberId(), member.incarnation(), member.removals(), lock);
@@ -243,7 +246,11 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
         SecondProcess.requireNoneAt(address, settings.own());
       }
     }
-    member.incarnation().begin(standing.standing().getBlank());
+    member
+        .incarnation()
+        .begin(
+            standing.standing().getBlank(),
+            member.unrecordedFounder() ? List.of(member.identity().memberId()) : List.of());
     if (settings.listen().isPresent()) {
       listener =
           PeerListener.open(
@@ -274,6 +281,11 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
     } catch (IOException e) {
       LOG.debug("no connections to the other members", e);
     }
+  }
+
+  /** Makes this member introduce itself again to all others. */
+  void reconnect() {
+    link.disconnect();
   }
 
   @Override

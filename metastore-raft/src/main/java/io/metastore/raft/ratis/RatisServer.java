@@ -1,11 +1,12 @@
 package io.metastore.raft.ratis;
 
-import io.metastore.raft.incarnation.PeerVersions;
 import io.metastore.core.consensus.Backlog;
+import io.metastore.core.member.ClusterVersion;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.LogMark;
 import io.metastore.raft.disk.WatchedDisk;
 import io.metastore.raft.incarnation.Incarnation;
+import io.metastore.raft.incarnation.PeerVersions;
 import io.metastore.raft.incarnation.Removals;
 import io.metastore.raft.log.Followers;
 import io.metastore.raft.log.LogListener;
@@ -71,6 +72,7 @@ public final class RatisServer implements AutoCloseable {
   private final ReadLeases leases;
   private final boolean alone;
   private final boolean hasCommitted;
+  private final boolean unrecordedFounder;
   // Null until the start.
   private volatile @Nullable Running running;
 
@@ -102,6 +104,10 @@ public final class RatisServer implements AutoCloseable {
     this.electable = electable;
     this.alone = alone;
     this.hasCommitted = directory.logMark().index() != LogMark.NONE;
+    this.unrecordedFounder =
+        identity.founders().size() == 1
+            || (!identity.founders().isEmpty()
+                && directory.format() == ClusterVersion.V2.directoryFormat());
     this.leases =
         new ReadLeases(
             options.member().log().readLeases(), System::nanoTime, System::currentTimeMillis);
@@ -202,8 +208,11 @@ public final class RatisServer implements AutoCloseable {
         Incarnation.open(
             LogFiles.folder(logDirectory, identity.clusterId()), alone && !hasPeerPort()),
         hasCommitted,
+        unrecordedFounder,
         address,
-        seeds, removals, new PeerVersions(listener::version, listener::outdated),
+        seeds,
+        removals,
+        new PeerVersions(listener::version, listener::outdated),
         failure -> listener.threadEnded(Thread.currentThread(), failure));
   }
 

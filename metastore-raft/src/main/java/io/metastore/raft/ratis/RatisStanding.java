@@ -120,6 +120,7 @@ final class RatisStanding implements LocalLog {
               Candidacy.follow(division, term);
               return term;
             });
+    peers.reconnect();
   }
 
   /** Asks by requests that change nothing: a pre-vote, a read index, and the members. */

@@ -21,6 +21,8 @@ final class SnapshotNotices {
   private final LogAppender sender;
   private final PeerServer peers;
   private final long term;
+  // True if the follower's store still ends where its last answer said, as far as is known.
+  private boolean answered;
 
   SnapshotNotices(LogAppender sender, PeerServer peers, long term) {
     this.sender = sender;
@@ -35,12 +37,17 @@ final class SnapshotNotices {
     // The follower's store ends where the log begins. Ratis would send notices for ever, because
     // it has no entry before the next one.
     boolean continues =
-        follower.hasAttemptedToInstallSnapshot()
+        answered
             && next == follower.getSnapshotIndex() + 1
             && next == sender.getRaftLog().getStartIndex();
     return continues
         ? Optional.empty()
         : Optional.ofNullable(sender.shouldNotifyToInstallSnapshot());
+  }
+
+  /** Called after a failed request. The follower may have got it, and moved on. */
+  void failed() {
+    answered = false;
   }
 
   /** Sends a notice, and returns its answer. */
@@ -67,6 +74,7 @@ final class SnapshotNotices {
       case ALREADY_INSTALLED, SNAPSHOT_INSTALLED -> {
         long installed = reply.getSnapshotIndex();
         follower.setSnapshotIndex(installed);
+        answered = true;
         follower.setAttemptedToInstallSnapshot();
         sender.getLeaderState().onFollowerCommitIndex(follower, installed);
         follower.updateNextIndex(installed + 1);

@@ -116,10 +116,15 @@ public final class PeerLink implements AutoCloseable {
         });
   }
 
+  /** Closes all connections. The next request opens a new one. */
+  public void disconnect() {
+    connections.values().forEach(SharedConnection::close);
+  }
+
   @Override
   public void close() {
     scope.cancel();
-    connections.values().forEach(SharedConnection::close);
+    disconnect();
     scope.close();
   }
 }

@@ -7,6 +7,7 @@ import io.metastore.core.message.Introduction;
 import io.metastore.core.message.KnownRun;
 import io.metastore.core.message.LastEntry;
 import io.metastore.core.message.LogStanding;
+import io.metastore.core.message.MemberIncarnation;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,8 +45,7 @@ class AdmissionRulesTest {
       int voters, Map<Long, Introduction.Builder> answers) {
     Map<Long, Introduction> built = new HashMap<>();
     answers.forEach((member, answer) -> built.put(member, answer.build()));
-    return new AdmissionRules(1, Set.copyOf(ids(voters)))
-        .decide(blank(1, voters).build(), built, false);
+    return new AdmissionRules(1, Set.copyOf(ids(voters))).decide(blank(1, voters).build(), built);
   }
 
   /** A letter for each other member: blank, follows, leads, leads an older term, or is silent. */
@@ -116,6 +116,25 @@ class AdmissionRulesTest {
     assertEquals(Optional.empty(), decide(3, Map.of(2L, witness)));
     // If all logs are blank, nothing can be lost.
     assertEquals(0, decide(3, Map.of(2L, witness, 3L, blank(3, 3))).orElseThrow().term());
+  }
+
+  @Test
+  void nobodyFoundsAClusterWithOneThatHasSeenItInUse() {
+    Introduction.Builder witness = blank(2, 3);
+    witness.getStateBuilder().setClusterUsed(true);
+    assertEquals(Optional.empty(), decide(3, Map.of(2L, witness)));
+  }
+
+  @Test
+  void aFounderIsNotRecordedWithAnotherIncarnationThanAnAnswerHas() {
+    Introduction.Builder founder = blank(2, 3);
+    founder.getStateBuilder().addFounders(States.incarnation(3, 77));
+    assertEquals(
+        List.of(1L, 2L),
+        decide(3, Map.of(2L, founder, 3L, blank(3, 3))).orElseThrow().founders().stream()
+            .map(MemberIncarnation::getMember)
+            .sorted()
+            .toList());
   }
 
   @Test

@@ -1,25 +1,25 @@
 package io.metastore.raft.incarnation;
 
-import java.net.ProtocolException;
-import java.util.ArrayList;
-import io.metastore.core.message.VersionRecord;
-import io.metastore.core.member.ClusterVersion;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.ConfirmedEntries;
 import io.metastore.core.message.LastEntry;
 import io.metastore.core.message.LogStanding;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
+import io.metastore.core.message.VersionRecord;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.transport.SerialConnection;
 import java.io.IOException;
+import java.net.ProtocolException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -35,14 +35,21 @@ class IntroductionsTest {
     final Incarnation incarnation;
     final Introductions introductions;
     Optional<ConfirmedEntries> confirmed = Optional.empty();
-VersionRecord version = ClusterVersion.V2.record();
-final List<String> outdated = new ArrayList<>();
+    VersionRecord version = ClusterVersion.V2.record();
+    final List<String> outdated = new ArrayList<>();
 
     Run(long id) throws IOException, StartException {
       this.id = id;
       incarnation = Incarnation.open(Files.createDirectories(file(id).getParent()), false);
-      incarnation.begin(false);
-      introductions = new Introductions(id, incarnation, this, this, new PeerVersions(() -> version, outdated::add), log -> {});
+      incarnation.begin(false, List.of(id));
+      introductions =
+          new Introductions(
+              id,
+              incarnation,
+              this,
+              this,
+              new PeerVersions(() -> version, outdated::add),
+              log -> {});
     }
 
     long number() {
@@ -159,17 +166,31 @@ final List<String> outdated = new ArrayList<>();
     run.version = ClusterVersion.V3.record();
     assertEquals(
         "the cluster version is 3, and member 2 supports 2 to 2: it needs a release with that version (MetaStore 0.1.0 or later)",
-        assertThrows(ProtocolException.class, () -> run.introductions.read(2, answer)).getMessage());
+        assertThrows(ProtocolException.class, () -> run.introductions.read(2, answer))
+            .getMessage());
   }
 
   @Test
   void aMemberStopsIfAnotherHasALaterVersion() throws Exception {
     Run run = new Run(1);
-    PeerRequest.Builder question = PeerRequest.parseFrom(new Run(2).introductions.question(1)).toBuilder();
+    PeerRequest.Builder question =
+        PeerRequest.parseFrom(new Run(2).introductions.question(1)).toBuilder();
     question.getSupportBuilder().getCurrentBuilder().setNumber(99).setRelease("9.9");
     assertThrows(ProtocolException.class, () -> run.introductions.answer(2, question.build()));
     assertEquals(1, run.outdated.size());
     assertTrue(run.outdated.getFirst().contains("MetaStore 9.9 or later"), run.outdated::toString);
+  }
+
+  @Test
+  void aClusterThatBeganWithoutRecordsRefusesASecondFounding() throws Exception {
+    Run survivor = new Run(1);
+    survivor.connect(new Run(2));
+    PeerResponse.Builder answer = PeerResponse.newBuilder();
+    answer.getIntroductionBuilder().getStateBuilder().addFounders(States.incarnation(2, 77));
+    answer.setSupport(ClusterVersion.support(survivor.version));
+    assertThrows(
+        ProtocolException.class,
+        () -> survivor.introductions.read(2, answer.build().toByteArray()));
   }
 
   @Test

@@ -1,11 +1,11 @@
 package io.metastore.raft.ratis;
 
-import io.metastore.core.member.ClusterVersion;
-import io.metastore.raft.incarnation.PeerVersions;
 import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.core.member.ClusterVersion;
 import io.metastore.raft.Nodes;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.incarnation.Incarnation;
+import io.metastore.raft.incarnation.PeerVersions;
 import io.metastore.raft.incarnation.Removals;
 import io.metastore.raft.log.ReadLeases;
 import io.metastore.raft.transport.Greeting;
@@ -69,8 +69,8 @@ final class LoneFollower implements AutoCloseable {
   volatile CompletableFuture<Void> applied = CompletableFuture.completedFuture(null);
 
   volatile boolean electable = true;
-volatile ClusterVersion version = ClusterVersion.OLDEST;
-final CompletableFuture<String> outdated = new CompletableFuture<>();
+  volatile ClusterVersion version = ClusterVersion.OLDEST;
+  final CompletableFuture<String> outdated = new CompletableFuture<>();
   final CompletableFuture<Long> awaited = new CompletableFuture<>();
 
   /** Completed in the middle of the first request of a leader, on its thread. */
@@ -178,8 +178,11 @@ final CompletableFuture<String> outdated = new CompletableFuture<>();
             new DataDirectory.Identity(CLUSTER, SELF, "n1", "memory", founders, false),
             incarnation,
             false,
+            false,
             nobody,
-            Set.of(), removals, new PeerVersions(() -> version.record(), outdated::complete),
+            Set.of(),
+            removals,
+            new PeerVersions(() -> version.record(), outdated::complete),
             failure -> {}),
         new PeerServer.Receivers(
             entry -> CompletableFuture.completedFuture(null),

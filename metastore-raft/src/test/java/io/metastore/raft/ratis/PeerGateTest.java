@@ -1,12 +1,12 @@
 package io.metastore.raft.ratis;
 
-import io.metastore.core.member.ClusterVersion;
 import static io.metastore.raft.ratis.LoneFollower.greeting;
 import static io.metastore.raft.ratis.LoneFollower.header;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.PeerNothing;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.raft.Nodes;
@@ -111,14 +111,21 @@ class PeerGateTest {
   void aReleaseWithoutTheClusterVersionCannotJoin() throws Exception {
     try (LoneFollower member = new LoneFollower(temp, false, true)) {
       member.version = ClusterVersion.V3;
-      PeerRequest.Builder question = PeerRequest.newBuilder().setMembers(PeerNothing.getDefaultInstance());
+      PeerRequest.Builder question =
+          PeerRequest.newBuilder().setMembers(PeerNothing.getDefaultInstance());
       byte[] unannounced = question.build().toByteArray();
-      assertThrows(ProtocolException.class, () -> member.handle(Greeting.STRANGER, RequestKind.QUESTION, unannounced));
-      assertAnswered(member, Greeting.STRANGER, question.setSupport(ClusterVersion.support(ClusterVersion.V2.record())));
+      assertThrows(
+          ProtocolException.class,
+          () -> member.handle(Greeting.STRANGER, RequestKind.QUESTION, unannounced));
+      assertAnswered(
+          member,
+          Greeting.STRANGER,
+          question.setSupport(ClusterVersion.support(ClusterVersion.V2.record())));
     }
   }
 
-  @Test void aRemovedMemberMayOnlyAskWhetherItIsRemoved() throws Exception {
+  @Test
+  void aRemovedMemberMayOnlyAskWhetherItIsRemoved() throws Exception {
     try (LoneFollower member = new LoneFollower(temp, false, true)) {
       member.removed.add(2L);
       Set<RequestKind> kinds = EnumSet.complementOf(EnumSet.of(RequestKind.VOTE));

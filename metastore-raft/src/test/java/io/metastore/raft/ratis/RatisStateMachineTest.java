@@ -1,6 +1,5 @@
 package io.metastore.raft.ratis;
 
-import io.metastore.core.message.VersionRecord;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,6 +7,7 @@ import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageOptions;
 import io.metastore.core.apply.StateMachine;
 import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.core.message.VersionRecord;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.raft.Nodes;
 import io.metastore.raft.apply.ApplyLoop;
@@ -60,14 +60,15 @@ class RatisStateMachineTest {
     }
 
     @Override
-  public VersionRecord version() {
-    return VersionRecord.getDefaultInstance();
-  }
+    public VersionRecord version() {
+      return VersionRecord.getDefaultInstance();
+    }
 
-  @Override
-  public void outdated(String because) {}
+    @Override
+    public void outdated(String because) {}
 
-  @Override public void snapshotDropped() {}
+    @Override
+    public void snapshotDropped() {}
 
     @Override
     public boolean isRemoved(long member) {

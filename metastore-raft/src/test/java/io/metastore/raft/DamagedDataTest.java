@@ -37,7 +37,7 @@ final class DamagedDataTest {
 
   /** Files that no start reads. */
   private static final Pattern NEVER_READ =
-      Pattern.compile("lock|in_use\\.lock|LOCK|LOG.*|IDENTITY|OPTIONS-.*|.*\\.log");
+      Pattern.compile("joined|lock|in_use\\.lock|LOCK|LOG.*|IDENTITY|OPTIONS-.*|.*\\.log");
 
   /** Files that only serve to detect damage of others. */
   private static final Pattern CHECKS = Pattern.compile("log-mark|FLUSHED");

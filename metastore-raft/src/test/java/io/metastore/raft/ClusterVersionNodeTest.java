@@ -1,5 +1,12 @@
 package io.metastore.raft;
 
+import io.metastore.raft.backup.MemberRestore;
+import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.message.BackupHeader;
+import io.metastore.core.backup.StoreSource;
+import io.metastore.core.backup.BackupException;
+import io.metastore.core.backup.BackupSink;
+import io.metastore.core.backup.BackupSource;
 import static io.metastore.raft.Nodes.TIMEOUT;
 import static io.metastore.raft.Nodes.get;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -27,7 +34,9 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterVersionNodeTest {
   private static final List<String> THREE = List.of("n1", "n2", "n3");
 
-  @TempDir private Path temp;
+  private static final VersionRecord LATER = VersionRecord.newBuilder().setNumber(99).setRelease("9.9").build();
+
+@TempDir private Path temp;
 
   /** Stops a member, and gives its store another version. */
   private static void stopWith(TestCluster cluster, String name, VersionRecord version)
@@ -90,9 +99,36 @@ class ClusterVersionNodeTest {
   }
 
   @Test
-  void aStoreOfALaterVersionIsRefusedWithTheReleaseThatItNeeds() throws Exception {
+  void aBackupHasTheVersionAndOneOfALaterReleaseIsNotRestored() throws Exception {
+    try (TestCluster cluster = TestCluster.start(temp.resolve("cluster"), "memory", 1)) {
+      RaftNode node = (RaftNode) cluster.node("n1");
+      get(node.ready());
+      BackupHeader header;
+      try (PublishedView view = node.parts().views.acquire()) {
+        header = new StoreSource(view, 1).header();
+      }
+      assertEquals(ClusterVersion.NEWEST.record(), header.getVersion());
+
+      BackupSource later =
+          new BackupSource() {
+            @Override
+            public BackupHeader header() {
+              return header.toBuilder().setVersion(LATER).build();
+            }
+
+            @Override
+            public void copyTo(BackupSink sink) {}
+          };
+      EngineOptions engine = new EngineOptions(Nodes.provider("memory"), Map.of());
+      MemberRestore restore = new MemberRestore("n1", temp.resolve("restored"), engine, cluster.founding());
+      String refusal = String.valueOf(assertThrows(BackupException.class, () -> restore.run(later, 0)).getMessage());
+      assertTrue(refusal.contains("MetaStore 9.9 or later"), refusal);
+    }
+  }
+
+  @Test void aStoreOfALaterVersionIsRefusedWithTheReleaseThatItNeeds() throws Exception {
     try (TestCluster cluster = TestCluster.start(temp, "memory", 1)) {
-      stopWith(cluster, "n1", VersionRecord.newBuilder().setNumber(99).setRelease("9.9").build());
+      stopWith(cluster, "n1", LATER);
       String refusal =
           String.valueOf(
               assertThrows(StartException.class, () -> cluster.start("n1")).getMessage());

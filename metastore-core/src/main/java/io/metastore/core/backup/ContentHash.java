@@ -27,7 +27,7 @@ public final class ContentHash implements BackupSink {
             .clearPurgedRevision()
             .clearAppliedIndex()
             .clearAppliedTerm()
-            .clearKeys()
+            .clearKeys().clearVersion()
             .clearMembers()
             .clearRemovedMembers()
             .clearTimeMillis()

@@ -1,5 +1,6 @@
 package io.metastore.core.backup;
 
+import io.metastore.core.member.StoredVersion;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.metastore.core.auth.AuthState;
@@ -48,7 +49,7 @@ public final class StoreSource implements BackupSource {
             .setPurgedRevision(state.compactedRevision())
             .setAppliedIndex(state.appliedIndex())
             .setAppliedTerm(state.appliedTerm())
-            .setKeys(state.keys())
+            .setKeys(state.keys()).setVersion(StoredVersion.of(view.view()))
             .setAuth(
                 AuthSwitch.newBuilder().setEnabled(auth.enabled()).setRevision(auth.revision()))
             .addAllUsers(auth.users().values())

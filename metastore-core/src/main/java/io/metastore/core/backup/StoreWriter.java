@@ -1,5 +1,7 @@
 package io.metastore.core.backup;
 
+import io.metastore.core.member.ClusterVersion;
+import io.metastore.core.member.StoredVersion;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.core.auth.AuthTable;
@@ -39,8 +41,8 @@ public final class StoreWriter implements BackupSink, AutoCloseable {
    * @throws BackupException if the header contradicts itself
    */
   public StoreWriter(StorageEngine engine, BackupHeader header) throws BackupException {
-    long revision = header.getRevision();
-    check(revision >= 1, "its revision is " + revision);
+    requireSupported(header);
+long revision = header.getRevision(); check(revision >= 1, "its revision is " + revision);
     check(
         header.getCompactedRevision() <= revision
             && header.getPurgedRevision() <= header.getCompactedRevision()
@@ -58,11 +60,23 @@ public final class StoreWriter implements BackupSink, AutoCloseable {
     alarms = Alarms.raise(view, header.getAlarmsList());
     header.getMembersList().forEach(member -> MemberTable.put(view, member));
     header.getRemovedMembersList().forEach(id -> MemberTable.remove(view, id));
+StoredVersion.raise(view, header.getVersion());
     if (header.getPurgedRevision() != StoreState.NEVER_COMPACTED) {
       view.put(
           Keyspace.META,
           StoreMeta.PURGE_KEY,
           PurgeProgress.completed(header.getPurgedRevision()).encoded());
+    }
+  }
+
+  /**
+   * Checks that this release supports the cluster version of a backup.
+   *
+   * @throws BackupException if the backup is of a later release
+   */
+  public static void requireSupported(BackupHeader header) throws BackupException {
+    if (header.getVersion().getNumber() > ClusterVersion.NEWEST.number()) {
+      throw new BackupException("the backup is of a later release: " + ClusterVersion.misfit(header.getVersion()).orElseThrow());
     }
   }
 

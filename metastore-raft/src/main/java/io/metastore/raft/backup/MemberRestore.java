@@ -1,5 +1,6 @@
 package io.metastore.raft.backup;
 
+import io.metastore.core.member.ClusterVersion;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.archive.ArchiveSeries;
@@ -128,7 +129,8 @@ public record MemberRestore(
     Path store = Files.createDirectory(directory.store());
     DataDirectory.Identity founder =
         MemberIdentity.ofNewCluster(name, engine.provider().name(), cluster);
-    BackupHeader header = header(backup.header(), bump);
+    StoreWriter.requireSupported(backup.header());
+BackupHeader header = header(backup.header(), bump);
     ContentHash hash;
     StoreState state;
     try (StorageEngine opened = engine.open(store);
@@ -165,8 +167,7 @@ public record MemberRestore(
         // The position of a store that was never in a log is that of the log's first entry.
         .setAppliedIndex(Math.max(1, backup.getAppliedIndex()))
         .setAppliedTerm(Math.max(1, backup.getAppliedTerm()))
-        .clearMembers()
-        .addAllMembers(founders())
+        .setVersion(ClusterVersion.NEWEST.record()).clearMembers().addAllMembers(founders())
         // Founders with the URLs and the token of a removed member have its id.
         .clearRemovedMembers()
         .build();

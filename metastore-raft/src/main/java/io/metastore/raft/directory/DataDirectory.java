@@ -25,6 +25,7 @@ import java.util.function.UnaryOperator;
  * <pre>
  *   fixtures/  certificates that the member has made for itself, before it opens the directory
  *   identity   cluster, member, name and engine, and the format of the directory
+ *   joined     the member has caught up once with this directory
  *   lock       locked by the running node
  *   token      token of an embedded cluster of one member; written before the first start
  *   log/       the Raft log; created before the identity. May be a link ({@link LogPlace})

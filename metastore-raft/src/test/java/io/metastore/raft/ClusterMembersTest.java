@@ -329,7 +329,7 @@ class ClusterMembersTest {
                   .allMatch(node -> node.storeStatistics().keys() == written.size()));
       cluster.stop(lost);
       StoreFolders.delete(cluster.data(lost));
-      // Not replaced, as it should be, but started as a member of a new cluster.
+      // With its old options, as a member of a new cluster.
       Node again = cluster.start(lost);
       assertTrue(again.awaitReady(TIMEOUT));
       assertEquals(written, keys(again));

@@ -1,12 +1,5 @@
 package io.metastore.raft;
 
-import io.metastore.raft.backup.MemberRestore;
-import io.metastore.core.mvcc.PublishedView;
-import io.metastore.core.message.BackupHeader;
-import io.metastore.core.backup.StoreSource;
-import io.metastore.core.backup.BackupException;
-import io.metastore.core.backup.BackupSink;
-import io.metastore.core.backup.BackupSource;
 import static io.metastore.raft.Nodes.TIMEOUT;
 import static io.metastore.raft.Nodes.get;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -16,11 +9,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.WriteBatch;
+import io.metastore.core.backup.BackupException;
+import io.metastore.core.backup.BackupSink;
+import io.metastore.core.backup.BackupSource;
+import io.metastore.core.backup.StoreSource;
 import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.member.Upgrades;
+import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.MemberSupport;
 import io.metastore.core.message.UpgradeStatus;
 import io.metastore.core.message.VersionRecord;
+import io.metastore.core.mvcc.PublishedView;
+import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.StartException;
 import java.nio.file.Files;
@@ -34,9 +34,10 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterVersionNodeTest {
   private static final List<String> THREE = List.of("n1", "n2", "n3");
 
-  private static final VersionRecord LATER = VersionRecord.newBuilder().setNumber(99).setRelease("9.9").build();
+  private static final VersionRecord LATER =
+      VersionRecord.newBuilder().setNumber(99).setRelease("9.9").build();
 
-@TempDir private Path temp;
+  @TempDir private Path temp;
 
   /** Stops a member, and gives its store another version. */
   private static void stopWith(TestCluster cluster, String name, VersionRecord version)
@@ -120,13 +121,17 @@ class ClusterVersionNodeTest {
             public void copyTo(BackupSink sink) {}
           };
       EngineOptions engine = new EngineOptions(Nodes.provider("memory"), Map.of());
-      MemberRestore restore = new MemberRestore("n1", temp.resolve("restored"), engine, cluster.founding());
-      String refusal = String.valueOf(assertThrows(BackupException.class, () -> restore.run(later, 0)).getMessage());
+      MemberRestore restore =
+          new MemberRestore("n1", temp.resolve("restored"), engine, cluster.founding());
+      String refusal =
+          String.valueOf(
+              assertThrows(BackupException.class, () -> restore.run(later, 0)).getMessage());
       assertTrue(refusal.contains("MetaStore 9.9 or later"), refusal);
     }
   }
 
-  @Test void aStoreOfALaterVersionIsRefusedWithTheReleaseThatItNeeds() throws Exception {
+  @Test
+  void aStoreOfALaterVersionIsRefusedWithTheReleaseThatItNeeds() throws Exception {
     try (TestCluster cluster = TestCluster.start(temp, "memory", 1)) {
       stopWith(cluster, "n1", LATER);
       String refusal =

@@ -1,12 +1,12 @@
 package io.metastore.core.backup;
 
-import io.metastore.core.member.StoredVersion;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.metastore.core.auth.AuthState;
 import io.metastore.core.auth.AuthTable;
 import io.metastore.core.compact.RetainedScan;
 import io.metastore.core.member.MemberTable;
+import io.metastore.core.member.StoredVersion;
 import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.AuthSwitch;
 import io.metastore.core.message.BackupHeader;
@@ -49,7 +49,8 @@ public final class StoreSource implements BackupSource {
             .setPurgedRevision(state.compactedRevision())
             .setAppliedIndex(state.appliedIndex())
             .setAppliedTerm(state.appliedTerm())
-            .setKeys(state.keys()).setVersion(StoredVersion.of(view.view()))
+            .setKeys(state.keys())
+            .setVersion(StoredVersion.of(view.view()))
             .setAuth(
                 AuthSwitch.newBuilder().setEnabled(auth.enabled()).setRevision(auth.revision()))
             .addAllUsers(auth.users().values())

@@ -1,12 +1,12 @@
 package io.metastore.core.backup;
 
-import io.metastore.core.member.ClusterVersion;
-import io.metastore.core.member.StoredVersion;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.core.auth.AuthTable;
 import io.metastore.core.compact.PurgeProgress;
+import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.member.MemberTable;
+import io.metastore.core.member.StoredVersion;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.BackupLease;
 import io.metastore.core.message.BackupVersion;
@@ -42,7 +42,8 @@ public final class StoreWriter implements BackupSink, AutoCloseable {
    */
   public StoreWriter(StorageEngine engine, BackupHeader header) throws BackupException {
     requireSupported(header);
-long revision = header.getRevision(); check(revision >= 1, "its revision is " + revision);
+    long revision = header.getRevision();
+    check(revision >= 1, "its revision is " + revision);
     check(
         header.getCompactedRevision() <= revision
             && header.getPurgedRevision() <= header.getCompactedRevision()
@@ -60,7 +61,7 @@ long revision = header.getRevision(); check(revision >= 1, "its revision is " + 
     alarms = Alarms.raise(view, header.getAlarmsList());
     header.getMembersList().forEach(member -> MemberTable.put(view, member));
     header.getRemovedMembersList().forEach(id -> MemberTable.remove(view, id));
-StoredVersion.raise(view, header.getVersion());
+    StoredVersion.raise(view, header.getVersion());
     if (header.getPurgedRevision() != StoreState.NEVER_COMPACTED) {
       view.put(
           Keyspace.META,
@@ -76,7 +77,9 @@ StoredVersion.raise(view, header.getVersion());
    */
   public static void requireSupported(BackupHeader header) throws BackupException {
     if (header.getVersion().getNumber() > ClusterVersion.NEWEST.number()) {
-      throw new BackupException("the backup is of a later release: " + ClusterVersion.misfit(header.getVersion()).orElseThrow());
+      throw new BackupException(
+          "the backup is of a later release: "
+              + ClusterVersion.misfit(header.getVersion()).orElseThrow());
     }
   }
 

@@ -1,6 +1,5 @@
 package io.metastore.raft.backup;
 
-import io.metastore.core.member.ClusterVersion;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.archive.ArchiveSeries;
@@ -10,6 +9,7 @@ import io.metastore.core.backup.BackupException;
 import io.metastore.core.backup.BackupSource;
 import io.metastore.core.backup.ContentHash;
 import io.metastore.core.backup.StoreWriter;
+import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.Member;
 import io.metastore.core.mvcc.StoreState;
@@ -130,7 +130,7 @@ public record MemberRestore(
     DataDirectory.Identity founder =
         MemberIdentity.ofNewCluster(name, engine.provider().name(), cluster);
     StoreWriter.requireSupported(backup.header());
-BackupHeader header = header(backup.header(), bump);
+    BackupHeader header = header(backup.header(), bump);
     ContentHash hash;
     StoreState state;
     try (StorageEngine opened = engine.open(store);
@@ -167,7 +167,9 @@ BackupHeader header = header(backup.header(), bump);
         // The position of a store that was never in a log is that of the log's first entry.
         .setAppliedIndex(Math.max(1, backup.getAppliedIndex()))
         .setAppliedTerm(Math.max(1, backup.getAppliedTerm()))
-        .setVersion(ClusterVersion.NEWEST.record()).clearMembers().addAllMembers(founders())
+        .setVersion(ClusterVersion.NEWEST.record())
+        .clearMembers()
+        .addAllMembers(founders())
         // Founders with the URLs and the token of a removed member have its id.
         .clearRemovedMembers()
         .build();

@@ -9,7 +9,7 @@
  *   Incarnation      this member's durable record: its runs, its admission, whom it has met
  *   Introductions    the first exchange on each connection; finds old copies and other foundings
  *   PeerVersions     the cluster versions in that exchange
- *   Admission        the task that asks the other members until this one is admitted
+ *   AdmissionRounds  the task that asks the other members until this one is admitted
  *   AdmissionRules   the decision, from their answers
  *   Ballot           keeps a candidate from counting the vote of a replaced incarnation
  * </pre>

@@ -1,29 +1,65 @@
 package io.metastore.raft.ratis;
 
+import io.metastore.core.member.ClusterVersion;
 import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.directory.LogMark;
 import io.metastore.raft.incarnation.Incarnation;
 import io.metastore.raft.incarnation.PeerVersions;
 import io.metastore.raft.incarnation.Removals;
+import io.metastore.raft.options.NodeOptions;
+import java.net.InetSocketAddress;
+import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /**
  * This member, as its transport needs to know it.
  *
- * @param hasCommitted true if an earlier run has committed an entry
- * @param unrecordedFounder true if it is a founder that may have run without a record of its
- *     incarnation
- * @param address host and port under which the others reach this member
- * @param seeds addresses of the other members in the options
  * @param failed receives a failure that must stop the member
  */
 record LocalMember(
     DataDirectory.Identity identity,
     Incarnation incarnation,
-    boolean hasCommitted,
-    boolean unrecordedFounder,
-    String address,
-    Set<String> seeds,
+    Past past,
+    Addresses addresses,
     Removals removals,
     PeerVersions versions,
-    Consumer<Throwable> failed) {}
+    Consumer<Throwable> failed) {
+  /**
+   * Traces of earlier runs in the data directory.
+   *
+   * @param hasCommitted true if an earlier run has committed an entry
+   * @param unrecordedFounder true for a founder that may have run without a record of its
+   *     incarnation
+   */
+  record Past(boolean hasCommitted, boolean unrecordedFounder) {
+    static Past of(DataDirectory directory) {
+      int founders = directory.identity().founders().size();
+      return new Past(
+          directory.logMark().index() != LogMark.NONE,
+          founders == 1
+              || (founders > 1 && directory.format() == ClusterVersion.V2.directoryFormat()));
+    }
+  }
+
+  /**
+   * Addresses in the member's options.
+   *
+   * @param listen address of the peer port; empty for none
+   * @param own host and port under which the others reach this member
+   * @param seeds hosts and ports of the other members
+   */
+  record Addresses(Optional<InetSocketAddress> listen, String own, Set<String> seeds) {
+    static Addresses of(NodeOptions options, String own) {
+      Set<String> seeds = new HashSet<>();
+      options
+          .cluster()
+          .initialCluster()
+          .values()
+          .forEach(urls -> seeds.add(urls.getFirst().getAuthority()));
+      seeds.remove(own);
+      return new Addresses(options.member().peerListen(), own, seeds);
+    }
+  }
+}

@@ -3,7 +3,7 @@ package io.metastore.raft.ratis;
 import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.raft.directory.MemberIds;
-import io.metastore.raft.incarnation.Admission;
+import io.metastore.raft.incarnation.AdmissionRounds;
 import io.metastore.raft.incarnation.Incarnation;
 import io.metastore.raft.incarnation.PeerVersions;
 import io.metastore.raft.incarnation.Removals;
@@ -32,11 +32,11 @@ import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 final class PeerGate {
   private final Greeting self;
   private final Incarnation incarnation;
-  private final Admission admission;
+  private final AdmissionRounds admission;
   private final Removals removals;
   private final PeerVersions versions;
 
-  PeerGate(Greeting self, LocalMember member, Admission admission) {
+  PeerGate(Greeting self, LocalMember member, AdmissionRounds admission) {
     this.self = self;
     this.incarnation = member.incarnation();
     this.admission = admission;

@@ -1,7 +1,7 @@
 package io.metastore.raft.ratis;
 
 import io.metastore.core.message.PeerRequest;
-import io.metastore.raft.incarnation.Admission;
+import io.metastore.raft.incarnation.AdmissionRounds;
 import io.metastore.raft.incarnation.Incarnation;
 import io.metastore.raft.log.ReadIndex;
 import io.metastore.raft.transport.Greeting;
@@ -34,13 +34,13 @@ final class PeerRequests {
   private final PeerServer peers;
   private final PeerServer.Settings settings;
   private final Incarnation incarnation;
-  private final Admission admission;
+  private final AdmissionRounds admission;
   private final TermLock lock;
   private final Votes votes;
   private final PeerGate gate;
   private final FollowerAppends appends = new FollowerAppends();
 
-  PeerRequests(PeerServer peers, Admission admission, TermLock lock, Votes votes) {
+  PeerRequests(PeerServer peers, AdmissionRounds admission, TermLock lock, Votes votes) {
     this.peers = peers;
     this.settings = peers.settings();
     this.incarnation = settings.member().incarnation();

@@ -2,7 +2,7 @@ package io.metastore.raft.ratis;
 
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.task.TaskScope;
-import io.metastore.raft.incarnation.Admission;
+import io.metastore.raft.incarnation.AdmissionRounds;
 import io.metastore.raft.log.ReadLeases;
 import io.metastore.raft.transport.Handshake;
 import io.metastore.raft.transport.LocalPeer;
@@ -74,20 +74,22 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
   /**
    * Settings of a transport.
    *
-   * @param listen address of the peer port; empty for none
    * @param own this member's end of connections, without a handshake
    * @param heartbeatInterval between heartbeats to a follower
    * @param silenceMax after which a member that does not answer counts as lost
    */
   record Settings(
-      Optional<InetSocketAddress> listen,
       LocalPeer own,
       LocalMember member,
       Receivers receivers,
       ReadLeases leases,
       NodeMetrics metrics,
       Duration heartbeatInterval,
-      Duration silenceMax) {}
+      Duration silenceMax) {
+    Optional<InetSocketAddress> listen() {
+      return member.addresses().listen();
+    }
+  }
 
   /**
    * Parts of this member that requests of other members go to.
@@ -109,7 +111,7 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
   private final LeaderReads reads;
   private final TermLock lock;
   private final RatisStanding standing;
-  private final Admission admission;
+  private final AdmissionRounds admission;
   private final LocalPeer introduced;
   private final Votes votes;
   private final PeerRequests requests;
@@ -129,13 +131,14 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
     this.lock = new TermLock(settings.silenceMax());
     this.standing = new RatisStanding(this, lock);
     this.admission =
-        new Admission(
+        new AdmissionRounds(
             member.identity(),
             member.incarnation(),
             standing,
             member.removals(),
             member.versions(),
-            new Admission.Network(settings.own(), member.seeds(), settings.silenceMax()));
+            new AdmissionRounds.Network(
+                settings.own(), member.addresses().seeds(), settings.silenceMax()));
     this.introduced = settings.own().handshake(admission.introductions());
     this.votes =
         new Votes(member.identity().memberId(), member.incarnation(), member.removals(), lock);
@@ -242,7 +245,8 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
     if (!others(configuration).isEmpty()) {
       RaftPeerId self = server.getId();
       for (String address :
-          new TreeSet<>(List.of(member.address(), address(self).orElse(member.address())))) {
+          new TreeSet<>(
+              List.of(member.addresses().own(), address(self).orElse(member.addresses().own())))) {
         SecondProcess.requireNoneAt(address, settings.own());
       }
     }
@@ -250,7 +254,7 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
         .incarnation()
         .begin(
             standing.standing().getBlank(),
-            member.unrecordedFounder() ? List.of(member.identity().memberId()) : List.of());
+            member.past().unrecordedFounder() ? List.of(member.identity().memberId()) : List.of());
     if (settings.listen().isPresent()) {
       listener =
           PeerListener.open(

@@ -1,9 +1,7 @@
 package io.metastore.raft.ratis;
 
 import io.metastore.core.consensus.Backlog;
-import io.metastore.core.member.ClusterVersion;
 import io.metastore.raft.directory.DataDirectory;
-import io.metastore.raft.directory.LogMark;
 import io.metastore.raft.disk.WatchedDisk;
 import io.metastore.raft.incarnation.Incarnation;
 import io.metastore.raft.incarnation.PeerVersions;
@@ -22,7 +20,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,8 +68,7 @@ public final class RatisServer implements AutoCloseable {
   private final BooleanSupplier electable;
   private final ReadLeases leases;
   private final boolean alone;
-  private final boolean hasCommitted;
-  private final boolean unrecordedFounder;
+  private final LocalMember.Past past;
   // Null until the start.
   private volatile @Nullable Running running;
 
@@ -103,11 +99,7 @@ public final class RatisServer implements AutoCloseable {
     this.logDisk = logDisk;
     this.electable = electable;
     this.alone = alone;
-    this.hasCommitted = directory.logMark().index() != LogMark.NONE;
-    this.unrecordedFounder =
-        identity.founders().size() == 1
-            || (!identity.founders().isEmpty()
-                && directory.format() == ClusterVersion.V2.directoryFormat());
+    this.past = LocalMember.Past.of(directory);
     this.leases =
         new ReadLeases(
             options.member().log().readLeases(), System::nanoTime, System::currentTimeMillis);
@@ -151,7 +143,6 @@ public final class RatisServer implements AutoCloseable {
             .setParameters(
                 PeerRpc.parameters(
                     new PeerServer.Settings(
-                        options.member().peerListen(),
                         localPeer,
                         member,
                         new PeerServer.Receivers(
@@ -183,13 +174,6 @@ public final class RatisServer implements AutoCloseable {
 
   private LocalMember member(String address, LogListener listener)
       throws IOException, StartException {
-    Set<String> seeds = new HashSet<>();
-    options
-        .cluster()
-        .initialCluster()
-        .values()
-        .forEach(urls -> seeds.add(urls.getFirst().getAuthority()));
-    seeds.remove(address);
     Removals removals =
         new Removals() {
           @Override
@@ -207,10 +191,8 @@ public final class RatisServer implements AutoCloseable {
         identity,
         Incarnation.open(
             LogFiles.folder(logDirectory, identity.clusterId()), alone && !hasPeerPort()),
-        hasCommitted,
-        unrecordedFounder,
-        address,
-        seeds,
+        past,
+        LocalMember.Addresses.of(options, address),
         removals,
         new PeerVersions(listener::version, listener::outdated),
         failure -> listener.threadEnded(Thread.currentThread(), failure));

@@ -93,7 +93,7 @@ final class RatisStanding implements LocalLog {
    */
   private boolean isBlank(RaftServer.Division division, long term, LastEntry last) {
     return term == 0
-        || (!peers.settings().member().hasCommitted()
+        || (!peers.settings().member().past().hasCommitted()
             && term == last.getTerm()
             && last.getIndex() > 0
             && last.getIndex() == division.getRaftLog().getStartIndex()

@@ -15,8 +15,8 @@
  * <p>Ratis' threads must not block here, except on a full commit stream. A few defects of Ratis
  * cannot be avoided from outside; {@code third-party/ratis} replaces the classes that have them.
  *
- * <p>This package may use {@code apply}, {@code directory}, {@code disk}, {@code incarnation}, {@code peer}, {@code log}, {@code
- * membership}, {@code options} and {@code transport}.
+ * <p>This package may use {@code apply}, {@code directory}, {@code disk}, {@code incarnation},
+ * {@code peer}, {@code log}, {@code membership}, {@code options} and {@code transport}.
  */
 @NullMarked
 package io.metastore.raft.ratis;

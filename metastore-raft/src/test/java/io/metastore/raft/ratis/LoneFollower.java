@@ -172,15 +172,12 @@ final class LoneFollower implements AutoCloseable {
         };
     Map<Long, String> founders = Map.of(1L, nobody, 2L, nobody, 3L, nobody);
     return new PeerServer.Settings(
-        Optional.empty(),
         LocalPeer.unsecured(greeting(SELF)),
         new LocalMember(
             new DataDirectory.Identity(CLUSTER, SELF, "n1", "memory", founders, false),
             incarnation,
-            false,
-            false,
-            nobody,
-            Set.of(),
+            new LocalMember.Past(false, false),
+            new LocalMember.Addresses(Optional.empty(), nobody, Set.of()),
             removals,
             new PeerVersions(() -> version.record(), outdated::complete),
             failure -> {}),

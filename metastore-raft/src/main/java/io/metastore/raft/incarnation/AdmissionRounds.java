@@ -30,8 +30,8 @@ import org.slf4j.event.Level;
  *
  * <p>Thread-safe; one task runs {@link #run}.
  */
-public final class Admission {
-  private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
+public final class AdmissionRounds {
+  private static final Logger LOG = LoggerFactory.getLogger(AdmissionRounds.class);
 
   private static final Duration PAUSE = Duration.ofMillis(20);
   private static final Duration PAUSE_MAX = Duration.ofMillis(500);
@@ -66,7 +66,7 @@ public final class Admission {
   private volatile boolean contacted;
 
   /** Creates the task without starting it. */
-  public Admission(
+  public AdmissionRounds(
       DataDirectory.Identity identity,
       Incarnation incarnation,
       LocalLog log,

@@ -3,13 +3,17 @@
  * engines. It depends on the JDK only; the null annotations are needed by compilers, not at run
  * time.
  */
+@SuppressWarnings("deprecation") // the former names of the services
 module io.metastore.api {
   requires static org.jspecify;
 
   exports io.metastore.api;
   exports io.metastore.api.error;
+  exports io.metastore.api.provider;
   exports io.metastore.api.storage;
 
   uses io.metastore.api.EmbeddedProvider;
   uses io.metastore.api.RemoteProvider;
+  uses io.metastore.api.provider.EmbeddedProvider;
+  uses io.metastore.api.provider.RemoteProvider;
 }

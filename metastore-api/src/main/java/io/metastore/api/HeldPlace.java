@@ -12,7 +12,7 @@ abstract sealed class HeldPlace implements AutoCloseable permits Lock.Held, Elec
   }
 
   /** Returns the key that represents the holder in the store. */
-  public final Bytes key() {
+  public Bytes key() {
     return front.place().key();
   }
 
@@ -20,13 +20,13 @@ abstract sealed class HeldPlace implements AutoCloseable permits Lock.Held, Elec
    * Returns the revision in which the key was created. Later holders have higher ones, so it can
    * serve as a fencing token.
    */
-  public final long revision() {
+  public long revision() {
     return front.place().revision();
   }
 
   /** Releases the lock or resigns the leadership. Closing twice is harmless. */
   @Override
-  public final void close() {
+  public void close() {
     if (front.ownsLease()) {
       front.place().lease().close();
     } else {

@@ -32,7 +32,8 @@ public record OpenOptions(
     Member member,
     Optional<InetSocketAddress> clients,
     Duration requestTimeout,
-    Maintenance maintenance) {
+    Maintenance maintenance)
+    implements FormerOpenOptions {
   /**
    * Copies the settings.
    *
@@ -113,7 +114,8 @@ public record OpenOptions(
       Map<String, List<URI>> initialCluster,
       String clusterToken,
       Elections elections,
-      Optional<Tls> tls) {
+      Optional<Tls> tls)
+      implements FormerMember {
     private static final String ALONE = "embedded";
     private static final URI ALONE_URL = URI.create("http://127.0.0.1:2380");
 
@@ -126,6 +128,30 @@ public record OpenOptions(
       Objects.requireNonNull(clusterToken, "clusterToken");
       Objects.requireNonNull(elections, "elections");
       Objects.requireNonNull(tls, "tls");
+    }
+
+    /**
+     * Creates it as earlier releases did.
+     *
+     * @deprecated use the constructor with the components
+     */
+    @Deprecated
+    public Member(
+        String name,
+        URI peerUrl,
+        InetSocketAddress peerListen,
+        Map<String, List<URI>> initialCluster,
+        String clusterToken,
+        Duration heartbeatInterval,
+        Duration electionTimeout) {
+      this(
+          name,
+          peerUrl,
+          peerListen,
+          initialCluster,
+          clusterToken,
+          new Elections(heartbeatInterval, electionTimeout),
+          Optional.empty());
     }
 
     /**
@@ -326,8 +352,46 @@ public record OpenOptions(
   }
 
   /** Returns these options with other limits of the store's size. */
+  @Override
   public OpenOptions withMaintenance(Maintenance other) {
     return new OpenOptions(
         directory, storage, storageSettings, member, clients, requestTimeout, other);
+  }
+
+  /**
+   * Creates it as earlier releases did.
+   *
+   * @deprecated use the constructor with the components
+   */
+  @Deprecated
+  public OpenOptions(
+      Optional<Path> directory,
+      String storage,
+      Map<String, String> storageSettings,
+      Member member,
+      Optional<InetSocketAddress> clients,
+      Duration requestTimeout,
+      Upkeep upkeep) {
+    this(directory, storage, storageSettings, member, clients, requestTimeout, upkeep.current());
+  }
+
+  /**
+   * Former name of the limits of a store's size.
+   *
+   * @deprecated use {@link Maintenance}
+   */
+  @Deprecated
+  public record Upkeep(Duration history, long revisions, long quotaBytes, boolean recovers) {
+    public Upkeep {
+      Maintenance unused = new Maintenance(history, revisions, quotaBytes, recovers); // checks them
+    }
+
+    public static Upkeep none() {
+      return inMemory().upkeep();
+    }
+
+    Maintenance current() {
+      return new Maintenance(history, revisions, quotaBytes, recovers);
+    }
   }
 }

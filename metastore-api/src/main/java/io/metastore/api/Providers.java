@@ -21,21 +21,22 @@ final class Providers {
    */
   static <T> T find(Class<T> service, String module) {
     try {
-      return load(service, module);
+      return load(service)
+          .or(() -> load(FormerProviders.of(service)))
+          .orElseThrow(
+              () ->
+                  new RefusedException(
+                      ErrorCode.OTHER,
+                      module + " is missing: add it to the module path or class path"));
     } catch (ServiceConfigurationError e) {
       throw new RefusedException(
           ErrorCode.OTHER, module + " cannot be loaded from the module path or class path: " + e);
     }
   }
 
-  private static <T> T load(Class<T> service, String module) {
-    Optional<T> found = ServiceLoader.load(service).findFirst();
-    return found
-        .or(() -> ServiceLoader.load(service, Providers.class.getClassLoader()).findFirst())
-        .orElseThrow(
-            () ->
-                new RefusedException(
-                    ErrorCode.OTHER,
-                    module + " is missing: add it to the module path or class path"));
+  private static <T> Optional<T> load(Class<T> service) {
+    return ServiceLoader.load(service)
+        .findFirst()
+        .or(() -> ServiceLoader.load(service, Providers.class.getClassLoader()).findFirst());
   }
 }

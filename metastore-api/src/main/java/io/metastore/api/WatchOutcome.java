@@ -20,5 +20,15 @@ public sealed interface WatchOutcome {
    *
    * @param cause the failure
    */
-  record Failed(MetastoreException cause) implements WatchOutcome {}
+  record Failed(MetastoreException cause) implements WatchOutcome, FormerFailed {
+    /**
+     * Creates it as earlier releases did.
+     *
+     * @deprecated use the constructor with the components
+     */
+    @Deprecated
+    public Failed(io.metastore.api.MetastoreException cause) {
+      this((MetastoreException) cause);
+    }
+  }
 }

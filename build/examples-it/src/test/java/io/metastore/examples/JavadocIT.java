@@ -38,6 +38,7 @@ class JavadocIT {
         new ArrayList<>(
             List.of(
                 "-quiet",
+                "-nodeprecated",
                 "-Xdoclint:all",
                 "-Xmaxwarns",
                 "100000",
@@ -52,7 +53,12 @@ class JavadocIT {
     for (String folder : MODULES) {
       Path source = Path.of("../..", folder, "src/main/java");
       arguments.add("--module-source-path");
-      arguments.add(module(folder) + "=" + source);
+      Path bridges = Path.of("../..", folder, "src/deprecated/java");
+      arguments.add(
+          module(folder)
+              + "="
+              + source
+              + (Files.exists(bridges) ? File.pathSeparator + bridges : ""));
     }
     StringWriter output = new StringWriter();
     PrintWriter printer = new PrintWriter(output);
@@ -65,6 +71,8 @@ class JavadocIT {
             .results()
             .map(found -> found.group())
             .filter(line -> !COUNT.matcher(line).matches())
+            // The page hides the bridges, whose members need no comment.
+            .filter(line -> !line.matches(".*/src/deprecated/.*: warning: no comment"))
             .toList();
     assertEquals(List.of(), warnings);
     assertTrue(Files.exists(page.resolve("io.metastore.junit/module-summary.html")));

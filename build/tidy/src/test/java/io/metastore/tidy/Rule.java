@@ -268,7 +268,9 @@ record Rule(
         long components = 0;
         long parameters = 0;
         for (Tree member : type.getMembers()) {
-          if (member instanceof MethodTree method && method.getName().contentEquals("<init>")) {
+          if (member instanceof MethodTree method
+              && method.getName().contentEquals("<init>")
+              && !method.getModifiers().toString().contains("@Deprecated")) {
             parameters = Math.max(parameters, method.getParameters().size());
           } else if (type.getKind() == Tree.Kind.RECORD
               && member instanceof VariableTree field

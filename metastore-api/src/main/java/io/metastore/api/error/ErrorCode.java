@@ -12,7 +12,8 @@ import java.util.stream.Collectors;
  * {@link #REQUEST_TOO_MANY_REQUESTS} have {@link Status#UNKNOWN} because etcd loses their status on
  * the way to the client ({@code api/v3rpc/util.go}).
  */
-public enum ErrorCode {
+@SuppressWarnings("deprecation") // the supertype serves programs of earlier releases
+public enum ErrorCode implements io.metastore.api.ErrorCode {
   /** The request has no key. */
   EMPTY_KEY(Status.INVALID_ARGUMENT, "key is not provided"),
   /** A put keeps the value or the lease of its key, but the key does not exist. */
@@ -193,7 +194,7 @@ public enum ErrorCode {
   OTHER(Status.UNKNOWN, "unknown failure");
 
   /** gRPC status by its canonical name. */
-  public enum Status {
+  public enum Status implements io.metastore.api.ErrorCode.Status {
     /** Success. */
     OK(0),
     /** The caller cancelled the request. */
@@ -236,6 +237,7 @@ public enum ErrorCode {
     }
 
     /** Returns the number of the status on the wire, 0 to 16. */
+    @Override
     public int value() {
       return value;
     }
@@ -269,11 +271,13 @@ public enum ErrorCode {
   }
 
   /** Returns the gRPC status. */
+  @Override
   public Status status() {
     return status;
   }
 
   /** Returns the complete text on the wire, spelled as in etcd. */
+  @Override
   public String text() {
     return text;
   }

@@ -7,15 +7,19 @@ package io.metastore.api.error;
  * <p>The exception has no stack trace: refusals are frequent, and the code is enough to explain
  * them.
  */
-public abstract sealed class MetastoreException extends RuntimeException
-    permits RefusedException, UnavailableException, UnknownOutcomeException {
+@SuppressWarnings("deprecation") // the supertype serves programs of earlier releases
+public abstract sealed class MetastoreException extends io.metastore.api.MetastoreException
+    permits io.metastore.api.RefusedException,
+        io.metastore.api.UnavailableException,
+        io.metastore.api.UnknownOutcomeException {
   private static final long serialVersionUID = 1L;
 
   /** Reason of the failure. */
   private final ErrorCode code;
 
-  MetastoreException(ErrorCode code, String message) {
-    super(message, null, false, false);
+  /** Creates a failure of one of the three subclasses. */
+  protected MetastoreException(ErrorCode code, String message) {
+    super(message);
     this.code = code;
   }
 
@@ -53,6 +57,7 @@ public abstract sealed class MetastoreException extends RuntimeException
   }
 
   /** Returns the reason of the failure. */
+  @Override
   public ErrorCode code() {
     return code;
   }

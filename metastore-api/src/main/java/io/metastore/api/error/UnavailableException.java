@@ -5,7 +5,8 @@ package io.metastore.api.error;
  * may be repeated. Reads that fail because of the storage throw this exception too, with {@link
  * ErrorCode#OTHER} and a message that describes the failure.
  */
-public final class UnavailableException extends MetastoreException {
+@SuppressWarnings("deprecation") // the supertype serves programs of earlier releases
+public final class UnavailableException extends io.metastore.api.UnavailableException {
   private static final long serialVersionUID = 1L;
 
   /**

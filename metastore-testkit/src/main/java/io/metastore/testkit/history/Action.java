@@ -24,4 +24,14 @@ public sealed interface Action {
   default boolean isWrite() {
     return !(this instanceof Get);
   }
+
+  /**
+   * Returns {@link #isWrite()}.
+   *
+   * @deprecated use {@link #isWrite()}
+   */
+  @Deprecated
+  default boolean writes() {
+    return isWrite();
+  }
 }

@@ -40,7 +40,18 @@ final class RaftLogSettings {
           "Let a member answer linearizable reads for up to 20 ms without asking the others. Unsafe"
               + " where a machine can be frozen together with its clocks.");
 
-  static final List<Setting<?>> ALL = List.of(WAL_DIR, UNSAFE_NO_FSYNC, READ_LEASES);
+  // It does not turn on read leases, because they rely on the clocks in another way.
+  static final Setting<Boolean> READ_LEADER_LEASE =
+      new Setting<>(
+          "read-leader-lease",
+          CLUSTER,
+          Setting.BOOLEAN,
+          "false",
+          Parsers.bool(),
+          "Deprecated, without effect; see --read-leases.");
+
+  static final List<Setting<?>> ALL =
+      List.of(WAL_DIR, UNSAFE_NO_FSYNC, READ_LEASES, READ_LEADER_LEASE);
 
   /** Warning about a log that is not synced, for the start of the server. */
   static final String UNSAFE =

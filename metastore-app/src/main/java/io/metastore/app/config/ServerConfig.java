@@ -264,6 +264,11 @@ public record ServerConfig(
       warnings.add(
           found.value(RaftLogSettings.UNSAFE_NO_FSYNC).spelled() + ": " + RaftLogSettings.UNSAFE);
     }
+    if (found.get(RaftLogSettings.READ_LEADER_LEASE)) {
+      warnings.add(
+          found.value(RaftLogSettings.READ_LEADER_LEASE).spelled()
+              + " is deprecated and has no effect; see --read-leases");
+    }
     for (String variable : Resolution.unknownVariables(environment)) {
       warnings.add("environment variable is not a setting: " + variable);
     }

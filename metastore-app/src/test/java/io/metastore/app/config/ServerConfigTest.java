@@ -440,6 +440,17 @@ final class ServerConfigTest {
   }
 
   @Test
+  void leaderLeaseIsAcceptedWithAWarningAndNoEffect() throws Exception {
+    ServerConfig config = config(Map.of("METASTORE_READ_LEADER_LEASE", "true"));
+    assertEquals(RaftLogOptions.DEFAULT, config.engine().log());
+    assertEquals(
+        List.of(
+            "METASTORE_READ_LEADER_LEASE=true is deprecated and has no effect; see --read-leases"),
+        config.remarks().warnings());
+    assertEquals(List.of(), config(Map.of(), "read-leader-lease=false").remarks().warnings());
+  }
+
+  @Test
   void unsafeLogIsWarnedOf() throws Exception {
     assertEquals(RaftLogOptions.DEFAULT, config(Map.of()).engine().log());
     ServerConfig config = config(Map.of("ETCD_UNSAFE_NO_FSYNC", "true"), "wal-dir=/w");

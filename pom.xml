@@ -18,6 +18,7 @@
 
   <modules>
     <module>build/tidy</module>
+    <module>third-party/picocli</module>
     <module>third-party/ratis</module>
     <module>third-party/rocksdbjni</module>
     <module>metastore-api</module>
@@ -31,6 +32,7 @@
     <module>metastore-client</module>
     <module>metastore-junit</module>
     <module>build/examples-it</module>
+    <module>build/compatibility</module>
     <module>build/ratis-defects</module>
   </modules>
 
@@ -166,6 +168,16 @@
         <groupId>org.ow2.asm</groupId>
         <artifactId>asm</artifactId>
         <version>9.10.1</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp</artifactId>
+        <version>0.27.0</version>
+      </dependency>
+      <dependency>
+        <groupId>com.h2database</groupId>
+        <artifactId>h2-mvstore</artifactId>
+        <version>2.4.240</version>
       </dependency>
       <dependency>
         <groupId>org.rocksdb</groupId>

@@ -1,0 +1,42 @@
+package io.metastore.compatibility;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The exported packages of this build against those of each release. */
+final class ApiIT {
+  @TempDir static Path present;
+
+  @BeforeAll
+  static void writeStubs() throws IOException {
+    ApiStubs.writeAll(present);
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.metastore.compatibility.Release#all")
+  void everySignatureOfAReleaseIsKept(Release release) throws IOException {
+    assertFalse(Release.files(release.api()).isEmpty(), release + " has no signatures");
+    List<String> known = Release.lines(release.changes());
+    Set<String> breaks = ApiComparison.breaks(release.api(), present);
+    List<String> unknown = breaks.stream().filter(line -> !known.contains(line)).toList();
+    assertTrue(
+        unknown.isEmpty(),
+        () ->
+            "this build breaks programs of release %s; keep the old form and deprecate it:\n  %s\n"
+                .formatted(release, String.join("\n  ", unknown)));
+    assertEquals(
+        List.of(),
+        known.stream().filter(line -> !breaks.contains(line)).toList(),
+        "no longer changed; remove from " + release.changes());
+  }
+}

@@ -1,0 +1,31 @@
+package io.metastore.compatibility;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** The ids of the artifacts that a source tree publishes. */
+final class ArtifactOffers {
+  private ArtifactOffers() {}
+
+  static void addTo(Set<String> offers, Path root) throws IOException {
+    for (String module : elements("module", Files.readString(root.resolve("pom.xml")))) {
+      String pom = Files.readString(root.resolve(module).resolve("pom.xml"));
+      if (elements("maven.deploy.skip", pom).isEmpty()) {
+        // The first id is the parent's.
+        offers.add("artifact " + elements("artifactId", pom).get(1));
+      }
+    }
+  }
+
+  private static List<String> elements(String name, String xml) {
+    return Pattern.compile("<" + name + ">([^<]+)<")
+        .matcher(xml)
+        .results()
+        .map(found -> found.group(1))
+        .toList();
+  }
+}

@@ -243,7 +243,9 @@ class PeerLinkTest {
         assertThrows(
             ExecutionException.class,
             () -> link.ask(moved, RequestKind.TERM, new byte[0], LONG).get());
-    assertEquals("member 1 answers at the address of member 3", refusal.getCause().getMessage());
+    assertEquals(
+        "member 1 answers at the address of member 3",
+        assertInstanceOf(IOException.class, refusal.getCause()).getMessage());
     assertEquals(0, requests.get());
   }
 }

@@ -21,6 +21,7 @@ public final class FakeNode implements Node {
   private final FakeStore store = new FakeStore();
   private final FakeAuthStore auth = new FakeAuthStore();
   private final FakeClusterStore cluster = new FakeClusterStore();
+  private final FakeUpgrades upgrades = new FakeUpgrades();
   private final CompletableFuture<Void> terminated = new CompletableFuture<>();
   private final AtomicInteger closes = new AtomicInteger();
   private volatile long leader = 0x2002;
@@ -41,6 +42,11 @@ public final class FakeNode implements Node {
   @Override
   public FakeClusterStore cluster() {
     return cluster;
+  }
+
+  @Override
+  public FakeUpgrades upgrades() {
+    return upgrades;
   }
 
   /** Makes the member a learner. */

@@ -89,6 +89,7 @@ public final class CommandLineInterface {
     commands.put("bench", BenchCommand::commandLine);
     commands.put("snapshot", () -> SnapshotCommand.commandLine(environment, out));
     commands.put("migrate", () -> new MigrateCommand(out));
+    commands.put("upgrade", () -> UpgradeCommand.commandLine(out));
     commands.put("engines", () -> new EnginesCommand(environment, out));
     commands.put("version", () -> new VersionCommand(out));
     // Not a method reference: HelpCommand has an old class file version, and a reference to it ends

@@ -2,6 +2,7 @@ package io.metastore.app.cli;
 
 import io.metastore.api.ConnectOptions;
 import java.nio.file.Path;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -9,7 +10,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.Spec.Target;
 
-/** Options for the connection to one running member, with the names of etcdctl. */
+/** Options for the connection to a running member, with the names of etcdctl. */
 final class MemberOption {
   private static final String LIST = ",";
 
@@ -54,10 +55,22 @@ final class MemberOption {
       throw refused(
           "--endpoints must be one member, because members may be at different revisions");
     }
-    boolean tls = authorities != null || certificate != null;
-    String url = endpoint.contains("://") ? endpoint : (tls ? "https://" : "http://") + endpoint;
+    return connections();
+  }
+
+  /**
+   * Returns the options of a connection to any of several members.
+   *
+   * @throws ParameterException if they cannot be used
+   */
+  ConnectOptions connections() {
+    String scheme = authorities != null || certificate != null ? "https://" : "http://";
+    String[] urls =
+        Arrays.stream(endpoint.split(LIST, -1))
+            .map(url -> url.contains("://") ? url : scheme + url)
+            .toArray(String[]::new);
     try {
-      ConnectOptions options = ConnectOptions.to(url);
+      ConnectOptions options = ConnectOptions.to(urls);
       if (authorities != null) {
         options = options.trusting(authorities);
       }

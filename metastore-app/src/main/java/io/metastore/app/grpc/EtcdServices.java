@@ -12,6 +12,7 @@ import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.grpc.stub.LeaseGrpc;
 import io.metastore.app.grpc.stub.MaintenanceGrpc;
 import io.metastore.app.grpc.stub.MirrorGrpc;
+import io.metastore.app.grpc.stub.UpgradeGrpc;
 import io.metastore.app.grpc.stub.WatchGrpc;
 import io.metastore.app.metrics.CallMetrics;
 import io.metastore.core.MetadataStore;
@@ -20,6 +21,7 @@ import io.metastore.core.auth.Permissions;
 import io.metastore.core.backup.send.SnapshotStream;
 import io.metastore.core.consensus.Backlog;
 import io.metastore.core.member.ClusterStore;
+import io.metastore.core.member.Upgrades;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.DefragmentResponse;
 import io.metastore.core.message.LeaseKeepAliveRequest;
@@ -59,16 +61,16 @@ public final class EtcdServices implements AutoCloseable {
    *
    * @param store keys and leases, without restriction of permissions
    * @param cluster members
+   * @param upgrades the cluster version
    * @param logins users, their passwords and tokens
    * @param currency says when clients may be authorised against them
    */
   public record Stores(
-      MetadataStore store, ClusterStore cluster, Logins logins, Currency currency) {
-    /** Creates stores that are always current. */
-    public Stores(MetadataStore store, ClusterStore cluster, Logins logins) {
-      this(store, cluster, logins, Currency.ALWAYS);
-    }
-  }
+      MetadataStore store,
+      ClusterStore cluster,
+      Upgrades upgrades,
+      Logins logins,
+      Currency currency) {}
 
   /** Wait for stores that are new enough to authorise clients. */
   @FunctionalInterface
@@ -154,7 +156,8 @@ public final class EtcdServices implements AutoCloseable {
             cluster(),
             new AuthService(stores.logins()).definition(methods),
             locks.lock(),
-            mirror())) {
+            mirror(),
+            upgrade())) {
       all.add(ServerInterceptors.intercept(service, open));
     }
     // Services with streams of large responses.
@@ -298,6 +301,21 @@ public final class EtcdServices implements AutoCloseable {
         service,
         MirrorGrpc.getChangeMethod(),
         admin((caller, request, timeout) -> callers.store(caller).mirror(request, timeout)));
+    return service.build();
+  }
+
+  private ServerServiceDefinition upgrade() {
+    ServerServiceDefinition.Builder service =
+        ServerServiceDefinition.builder(UpgradeGrpc.SERVICE_NAME);
+    Upgrades upgrades = stores.upgrades();
+    methods.add(
+        service,
+        UpgradeGrpc.getStatusMethod(),
+        admin((caller, request, timeout) -> upgrades.status(timeout)));
+    methods.add(
+        service,
+        UpgradeGrpc.getFinalizeUpgradeMethod(),
+        change((caller, request, timeout) -> upgrades.finalizeUpgrade(timeout)));
     return service.build();
   }
 

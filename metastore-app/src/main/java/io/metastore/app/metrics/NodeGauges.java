@@ -1,6 +1,7 @@
 package io.metastore.app.metrics;
 
 import io.metastore.app.version.Versions;
+import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberListRequest;
 import io.metastore.core.watch.WatchStatistics;
@@ -128,6 +129,7 @@ public final class NodeGauges {
     gauges.storage();
     gauges.store();
     gauges.identity();
+    gauges.clusterVersion();
   }
 
   private void consensus() {
@@ -236,6 +238,21 @@ public final class NodeGauges {
         .labelNames("version")
         .register(registry)
         .setLabelValues(Versions.metastore());
+  }
+
+  private void clusterVersion() {
+    gauge(
+        "metastore_cluster_version",
+        "The cluster version, as far as this member has applied the log.",
+        () -> node.upgrades().version());
+    gauge(
+        "metastore_cluster_version_supported_min",
+        "The oldest cluster version that this member supports.",
+        ClusterVersion.OLDEST::number);
+    gauge(
+        "metastore_cluster_version_supported_max",
+        "The newest cluster version that this member supports.",
+        ClusterVersion.NEWEST::number);
   }
 
   private void constant(String name, String help, String label, String value) {

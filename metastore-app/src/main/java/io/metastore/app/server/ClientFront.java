@@ -229,7 +229,8 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
   private static EtcdServices services(
       Node node, Logins logins, Limits limits, CallMetrics metrics) {
     return new EtcdServices(
-        new EtcdServices.Stores(node.store(), node.cluster(), logins, node::whenCurrent),
+        new EtcdServices.Stores(
+            node.store(), node.cluster(), node.upgrades(), logins, node::whenCurrent),
         () -> node.consensus().learner(),
         () -> node.consensus().hasLeader(),
         limits.electionTimeout(),

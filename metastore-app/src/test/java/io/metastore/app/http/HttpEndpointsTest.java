@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.app.TestServer;
+import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.MemberAddRequest;
 import java.time.Duration;
@@ -166,6 +167,9 @@ final class HttpEndpointsTest {
             "metastore_backlog_bytes{name=\"proposals\"} 5.0",
             "metastore_backlog_limit_bytes{name=\"proposals\"} 10.0",
             "metastore_backlog_bytes{name=\"replies\"} 0.0",
+            "metastore_cluster_version 2.0",
+            "metastore_cluster_version_supported_min " + (double) ClusterVersion.OLDEST.number(),
+            "metastore_cluster_version_supported_max " + (double) ClusterVersion.NEWEST.number(),
             "metastore_storage{name=\"block_cache_bytes\"} 11.0")) {
       assertTrue(lines.contains(line), line);
     }

@@ -106,6 +106,18 @@ public final class ServerProcess implements AutoCloseable {
     return launch(command, environment, folder, clientPort, flags);
   }
 
+  /** Starts a server of the distribution in a folder, without waiting for it. */
+  static ServerProcess launchRelease(Path release, Path folder, int clientPort, String... flags)
+      throws IOException {
+    return launch(
+        List.of(release.resolve("bin/metastore").toString(), "serve"),
+        // For a distribution without a runtime.
+        Map.of("JAVA_HOME", System.getProperty("java.home")),
+        folder,
+        clientPort,
+        flags);
+  }
+
   /** Starts an etcd server instead of MetaStore, without waiting for it. */
   public static ServerProcess launchEtcd(Path folder, int clientPort, String... flags)
       throws IOException {

@@ -95,6 +95,12 @@ class DocumentedProgramsTest {
     assertEquals(scripts, List.copyOf(blocks("docs/migration.md").keySet()));
   }
 
+  @Test
+  void scriptForUpgradesIsInTheManual() throws IOException {
+    assertEquals(
+        List.of("examples/upgrade/upgrade.sh"), List.copyOf(blocks("docs/upgrading.md").keySet()));
+  }
+
   /** A reader of an old number would not get what this build was tried with. */
   @Test
   void examplesUseTheVersionsOfThisBuild() throws IOException {

@@ -1,0 +1,221 @@
+package io.metastore.app;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.metastore.core.member.ClusterVersion;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Upgrade of a cluster of the previous release to this build, by the script of docs/upgrading.md,
+ * under load and with authentication. {@code .ci/previous-release} builds that release; {@code
+ * -Dmetastore.it.previous-release=<folder>} names a distribution of it instead.
+ */
+@Order(0)
+final class RollingUpgradeIT {
+  private static final Path PREVIOUS =
+      Path.of(System.getProperty("metastore.it.previous-release", "../target/previous-release"))
+          .toAbsolutePath();
+  private static final Path SCRIPT = Path.of("../examples/upgrade/upgrade.sh").toAbsolutePath();
+  private static final String LOGIN =
+      "--user=" + FailoverClient.USER + ":" + FailoverClient.PASSWORD;
+
+  private static final String VERSION = "metastore_cluster_version";
+  private static final int EXIT_NOT_STARTED = 2;
+  private static final int ATTEMPTS_MAX = 5;
+  private static final Pattern TOO_SLOW =
+      Pattern.compile("no answer|does not answer|timed out|leader");
+
+  /** Stands in for ssh and systemd: passes its arguments to the test, and waits for it. */
+  private static final String RESTART = "#!/bin/sh\nprintf '%s\\n' \"$1\" \"$2\"\nread -r done\n";
+
+  @TempDir private Path temp;
+
+  @Test
+  void clusterRollsForwardAndBackUntilItIsFinalized() throws Exception {
+    assumeTrue(
+        Files.isExecutable(PREVIOUS.resolve("bin/metastore")),
+        () ->
+            PREVIOUS.normalize()
+                + " is missing; .ci/previous-release builds it if the repository has its history");
+    Installed.require(Path.of("/usr/bin/curl"), "curl");
+    try (MixedCluster cluster = new MixedCluster(temp)) {
+      try {
+        found(cluster);
+        try (UpgradeLoad load = new UpgradeLoad(cluster.ports(), cluster.root())) {
+          new Upgrade(cluster, load).run();
+        }
+      } catch (Exception | AssertionError e) {
+        System.out.println(cluster.logs());
+        throw e;
+      }
+    }
+  }
+
+  private static void found(MixedCluster cluster) throws IOException {
+    for (int i = 0; i < MixedCluster.MEMBERS; i++) {
+      cluster.launch(i, PREVIOUS);
+    }
+    for (int i = 0; i < MixedCluster.MEMBERS; i++) {
+      cluster.awaitReady(i);
+    }
+    cluster.enableAuthentication();
+    cluster.purgeLogs();
+  }
+
+  /** Steps of the test, in their order. */
+  private final class Upgrade {
+    private final MixedCluster cluster;
+    private final UpgradeLoad load;
+    private final Path current;
+    private final List<String> urls;
+    private final long startNanos = System.nanoTime();
+
+    Upgrade(MixedCluster cluster, UpgradeLoad load) throws IOException {
+      this.cluster = cluster;
+      this.load = load;
+      this.current = Command.home();
+      this.urls = List.of(cluster.url(0), cluster.url(1), cluster.url(2));
+    }
+
+    void run() throws Exception {
+      Command backup = script("backup", "before.snapshot", LOGIN);
+      assertEquals(0, backup.exitCode(), backup::toString);
+      newMemberWithoutDataRejoinsOldOnes();
+      oldMemberJoinsNewOnes();
+      // One directory was made by this build, and one by the previous release.
+      roll(PREVIOUS, 0, 1);
+      check("all members are taken back");
+      roll(current, 0, 1, 2);
+      check("all members are upgraded");
+      finalizeUpgrade();
+      load.finish(cluster.root());
+      assertFalse(cluster.logs().contains("differs"), "members have found a difference");
+    }
+
+    private void newMemberWithoutDataRejoinsOldOnes() throws Exception {
+      cluster.stop(0);
+      cluster.loseData(0);
+      cluster.launch(0, current);
+      cluster.awaitReady(0);
+      assertTrue(cluster.hasSnapshot(0));
+      check("a new member has the snapshot of an old leader");
+      cluster.lead(0);
+      check("a new member leads two old ones");
+    }
+
+    private void oldMemberJoinsNewOnes() throws Exception {
+      roll(current, 1);
+      check("two members are new");
+      cluster.replace(2);
+      cluster.launch(2, PREVIOUS);
+      cluster.awaitReady(2);
+      assertTrue(cluster.hasSnapshot(2));
+      check("an old member has the snapshot of a new leader");
+      cluster.lead(2);
+      check("an old member leads two new ones");
+      Command refused = finalizeByScript();
+      assertEquals(1, refused.exitCode(), refused::toString);
+      assertTrue(
+          refused.errors().contains(urls.get(2) + " runs a release without"), refused::toString);
+      assertTrue(refused.errors().contains("is not supported by n2: restart"), refused::toString);
+    }
+
+    private void finalizeUpgrade() throws Exception {
+      assertEquals(ClusterVersion.OLDEST.number(), cluster.metric(0, VERSION));
+      Command finalized = finalizeByScript();
+      assertEquals(0, finalized.exitCode(), finalized::toString);
+      check("the upgrade is finalized");
+      for (int i = 0; i < MixedCluster.MEMBERS; i++) {
+        assertEquals(ClusterVersion.NEWEST.number(), cluster.metric(i, VERSION));
+      }
+      cluster.stop(1);
+      ServerProcess old = cluster.launch(1, PREVIOUS);
+      assertEquals(EXIT_NOT_STARTED, old.exitCode());
+      assertTrue(old.errors().contains("this release reads format 2"), old.errors());
+      cluster.launch(1, current);
+      cluster.awaitReady(1);
+      check("the previous release has refused a directory, and left it intact");
+    }
+
+    /** Repeats the step if a member was too slow, as its user would. */
+    private Command finalizeByScript() throws Exception {
+      Command run = script("finalize", LOGIN);
+      for (int i = 1;
+          i < ATTEMPTS_MAX && run.exitCode() != 0 && TOO_SLOW.matcher(run.errors()).find();
+          i++) {
+        run = script("finalize", LOGIN);
+      }
+      System.out.print(run.errors() + run.output());
+      return run;
+    }
+
+    private void check(String state) {
+      load.awaitProgress();
+      cluster.checkMembers();
+      System.out.println(
+          Duration.ofNanos(System.nanoTime() - startNanos).toSeconds() + " s: " + state);
+    }
+
+    private Map<String, String> environment() {
+      return Map.of(
+          "PATH", current.resolve("bin") + ":/usr/bin:/bin",
+          // The member that is upgraded last is asked first.
+          "ENDPOINTS", String.join(",", urls.reversed()),
+          "RESTART", temp.resolve("restart").toString());
+    }
+
+    private Command script(String... arguments) throws Exception {
+      List<String> command = new ArrayList<>(List.of(SCRIPT.toString()));
+      command.addAll(List.of(arguments));
+      return Command.run(temp, environment(), command.toArray(String[]::new));
+    }
+
+    /** Lets the script restart members. The processes stay those of the test. */
+    private void roll(Path release, int... members) throws Exception {
+      Path restart = Files.writeString(temp.resolve("restart"), RESTART);
+      Files.setPosixFilePermissions(restart, PosixFilePermissions.fromString("rwx------"));
+      List<String> command =
+          new ArrayList<>(List.of(SCRIPT.toString(), "roll", release.toString()));
+      for (int member : members) {
+        command.add(urls.get(member));
+      }
+      Process script =
+          Command.prepare(temp, environment(), command.toArray(String[]::new))
+              .redirectErrorStream(true)
+              .start();
+      try (BufferedReader requests = script.inputReader();
+          Writer answers = script.outputWriter()) {
+        for (int member : members) {
+          assertEquals(urls.get(member), requests.readLine());
+          assertEquals(release.toString(), requests.readLine());
+          load.awaitProgress();
+          cluster.stop(member);
+          cluster.launch(member, release);
+          answers.write("\n");
+          answers.flush();
+        }
+        assertEquals(List.of(), requests.lines().toList());
+        assertEquals(0, script.waitFor());
+      } finally {
+        script.descendants().forEach(ProcessHandle::destroy);
+        script.destroy();
+      }
+    }
+  }
+}

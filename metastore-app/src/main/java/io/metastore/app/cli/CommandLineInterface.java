@@ -184,8 +184,8 @@ public final class CommandLineInterface {
     if (e instanceof IOException failure) {
       String reason = FileErrors.describe(failure);
       command.getErr().println("metastore: " + reason);
-      if (failure instanceof BackupException) {
-        return DATA;
+      if (failure instanceof BackupException refusal) {
+        return refusal.isNewerFormat() ? USAGE : DATA;
       }
       if (failure instanceof FileAlreadyExistsException) {
         return USAGE;

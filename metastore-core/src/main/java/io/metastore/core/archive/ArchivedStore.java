@@ -99,6 +99,9 @@ public final class ArchivedStore implements AutoCloseable {
           return snapshot.intact();
         }
       } catch (BackupException e) {
+        if (e.isNewerFormat()) {
+          throw e;
+        }
         LOG.warn("a snapshot is damaged, an older one is used: {}", e.getMessage());
         damage = Optional.of(e);
       }
@@ -139,6 +142,9 @@ public final class ArchivedStore implements AutoCloseable {
         try {
           piece = LogPiece.read(next.get().path(), this);
         } catch (BackupException e) {
+          if (e.isNewerFormat()) {
+            throw e;
+          }
           // Another member may have written the same entries. Those before the damage were checked.
           damage = e.getMessage() + "; ";
           flush();

@@ -77,7 +77,7 @@ public final class StoreWriter implements BackupSink, AutoCloseable {
    */
   public static void requireSupported(BackupHeader header) throws BackupException {
     if (header.getVersion().getNumber() > ClusterVersion.NEWEST.number()) {
-      throw new BackupException(
+      throw BackupException.newerFormat(
           "the backup is of a later release: "
               + ClusterVersion.misfit(header.getVersion()).orElseThrow());
     }

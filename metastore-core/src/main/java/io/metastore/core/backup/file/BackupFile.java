@@ -18,7 +18,6 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 
 /** Backup in MetaStore's own format; see the package's description. */
 public final class BackupFile implements BackupSource {
@@ -58,12 +57,9 @@ public final class BackupFile implements BackupSource {
   }
 
   private static BlockReader blocks(Path file, InputStream in) throws IOException {
-    byte[] start = in.readNBytes(START.length);
-    if (!Arrays.equals(start, START)) {
+    if (!FirstLine.read(file, in, START)) {
       throw new BackupException(
-          isOne(start)
-              ? file + " has a format that this release does not read: use the one that wrote it"
-              : file + " is not a backup of MetaStore");
+          file + " is not a backup of MetaStore, or is damaged at its beginning");
     }
     return new BlockReader(file.toString(), in, START.length);
   }

@@ -12,7 +12,6 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -68,7 +67,7 @@ public record LogPiece(LogPieceHeader header, LogPosition end) {
    */
   public static LogPiece read(Path file, Entries entries) throws IOException {
     try (InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)) {
-      if (!Arrays.equals(in.readNBytes(START.length), START)) {
+      if (!FirstLine.read(file, in, START)) {
         throw new BackupException(file + " is not a part of a log, or is damaged at its beginning");
       }
       try (BlockReader blocks = new BlockReader(file.toString(), in, START.length)) {

@@ -26,6 +26,9 @@
  *   block END         nothing
  * </pre>
  *
+ * <p>In a later version the second line must be {@code release=} with the first release that reads
+ * the file. Earlier releases name that one in their refusal.
+ *
  * <p>{@link io.metastore.core.backup.file.BackupFile} and {@link
  * io.metastore.core.backup.file.LogPiece} read and write files. Everything runs on the caller's
  * thread; memory does not grow with the file.

@@ -8,13 +8,40 @@ package io.metastore.api.storage;
 public final class StorageException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
+  private final boolean newerFormat;
+
   /** Creates a failure without a cause. */
   public StorageException(String message) {
+    this(message, false);
+  }
+
+  private StorageException(String message, boolean newerFormat) {
     super(message);
+    this.newerFormat = newerFormat;
   }
 
   /** Creates a failure with a cause. */
   public StorageException(String message, Throwable cause) {
     super(message, cause);
+    this.newerFormat = false;
+  }
+
+  /**
+   * Creates the refusal of intact data that a newer release has written.
+   *
+   * @param problem names the file and its format
+   * @param release first release that reads the data; empty if the data does not say
+   */
+  public static StorageException newerFormat(String problem, String release) {
+    return new StorageException(
+        problem
+            + ", which needs a newer release: use "
+            + (release.isEmpty() ? "the one that wrote it" : "MetaStore " + release + " or later"),
+        true);
+  }
+
+  /** Returns true if the data is not damaged, but needs a newer release. */
+  public boolean isNewerFormat() {
+    return newerFormat;
   }
 }

@@ -1,5 +1,6 @@
 package io.metastore.raft.options;
 
+import io.metastore.api.storage.StorageException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -45,6 +46,9 @@ public final class FileErrors {
 
   /** Returns the kind of a refusal that a failure of the disk or of the data causes. */
   public static StartException.Kind kind(Throwable failure) {
+    if (failure instanceof StorageException refusal && refusal.isNewerFormat()) {
+      return StartException.Kind.SETTING;
+    }
     // An engine in native code has exceptions of its own, with the system's text.
     return isDiskFailure(failure) || saysFull(describeRootCause(failure))
         ? StartException.Kind.DISK

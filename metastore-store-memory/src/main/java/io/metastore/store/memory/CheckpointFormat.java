@@ -18,6 +18,9 @@ import java.util.zip.CRC32C;
  * is the CRC32C of the block's number, counted from 0, and its body. It finds a damaged block, and
  * also one that is missing, doubled or out of place. A file without its end block was never
  * finished.
+ *
+ * <p>In a later version the magic must be followed by the line {@code release=} with the first
+ * release that reads it. Earlier releases name that one in their refusal.
  */
 final class CheckpointFormat {
   /** "MSIMAGE" and the version of the format. */

@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Reader and verifier of a {@linkplain CheckpointFormat checkpoint file}. Not thread-safe. */
@@ -21,6 +23,9 @@ final class CheckpointReader {
   /** Advice for a member of a cluster, whose peers have the lost data, and for a single server. */
   static final String DAMAGE_ADVICE =
       "; replace this member by an empty one, which its peers fill, or restore a backup";
+
+  private static final Pattern RELEASE = Pattern.compile("release=(\\p{Graph}+)\n");
+  private static final int RELEASE_BYTES_MAX = 128;
 
   private static final Map<String, Keyspace> KEYSPACES = new HashMap<>();
 
@@ -62,8 +67,15 @@ final class CheckpointReader {
   }
 
   private Contents read() throws IOException {
-    if (in.readLong() != CheckpointFormat.MAGIC) {
-      throw damaged(file, "it is not a checkpoint file of this version", null);
+    long magic = in.readLong();
+    if (magic > CheckpointFormat.MAGIC && magic <= (CheckpointFormat.MAGIC | 0xFF)) {
+      Matcher release =
+          RELEASE.matcher(new String(in.readNBytes(RELEASE_BYTES_MAX), StandardCharsets.US_ASCII));
+      throw StorageException.newerFormat(
+          file + " has format " + (magic & 0xFF), release.lookingAt() ? release.group(1) : "");
+    }
+    if (magic != CheckpointFormat.MAGIC) {
+      throw damaged(file, "it is not a checkpoint file", null);
     }
     while (readBlock()) {
       blocks++;
@@ -124,11 +136,7 @@ final class CheckpointReader {
     String text = new String(name, StandardCharsets.US_ASCII);
     Keyspace keyspace = KEYSPACES.get(text);
     if (keyspace == null) {
-      throw new StorageException(
-          file
-              + " has keyspace "
-              + text
-              + ", which this release does not know; open it with the release that wrote it");
+      throw StorageException.newerFormat(file + " has keyspace " + text, "");
     }
     return keyspace;
   }

@@ -89,7 +89,8 @@ final class MemoryEngineTest {
     byte[] content = Files.readAllBytes(file);
     content[7]++;
     Files.write(file, content);
-    assertTrue(refusal().contains("this version"), refusal());
+    assertEquals(
+        file + " has format 2, which needs a newer release: use the one that wrote it", refusal());
   }
 
   /** A later release may have more keyspaces than the release that wrote the checkpoint file. */

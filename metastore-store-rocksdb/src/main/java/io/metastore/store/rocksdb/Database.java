@@ -89,11 +89,7 @@ final class Database implements AutoCloseable {
     }
     unknown.remove(new String(RocksDB.DEFAULT_COLUMN_FAMILY, StandardCharsets.UTF_8));
     if (!unknown.isEmpty()) {
-      throw new StorageException(
-          directory
-              + " has keyspaces "
-              + unknown
-              + ", which this release does not know; open it with the release that wrote it");
+      throw StorageException.newerFormat(directory + " has keyspaces " + unknown, "");
     }
   }
 

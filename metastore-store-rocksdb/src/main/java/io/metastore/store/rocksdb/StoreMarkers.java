@@ -11,6 +11,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +26,10 @@ final class StoreMarkers {
   private static final String MARKER = "ENGINE";
   private static final String NEW_MARKER = "ENGINE.new";
   private static final byte[] CONTENT = "rocksdb 1\n".getBytes(StandardCharsets.US_ASCII);
+
+  // A later format must name the first release that reads it in its second line.
+  private static final Pattern NEWER =
+      Pattern.compile("rocksdb ([2-9]|[1-9]\\d+)\n(?:release=(\\p{Graph}+)\n)?");
 
   private StoreMarkers() {}
 
@@ -39,10 +46,7 @@ final class StoreMarkers {
       if (Files.exists(directory.resolve(MARKER))) {
         byte[] content = Files.readAllBytes(directory.resolve(MARKER));
         if (!Arrays.equals(content, CONTENT)) {
-          throw new StorageException(
-              directory.resolve(MARKER)
-                  + " is damaged or of a later release"
-                  + RocksDbErrors.DAMAGE_ADVICE);
+          throw unknown(directory.resolve(MARKER), content);
         }
         return false;
       }
@@ -58,6 +62,15 @@ final class StoreMarkers {
             + MARKER
             + " is missing); name the engine that wrote it, or an empty directory; if the file is lost"
             + RocksDbErrors.DAMAGE_ADVICE.substring(1));
+  }
+
+  private static StorageException unknown(Path marker, byte[] content) {
+    Matcher newer = NEWER.matcher(new String(content, StandardCharsets.US_ASCII));
+    return newer.lookingAt()
+        ? StorageException.newerFormat(
+            marker + " has format " + newer.group(1),
+            Objects.requireNonNullElse(newer.group(2), ""))
+        : new StorageException(marker + " is damaged" + RocksDbErrors.DAMAGE_ADVICE);
   }
 
   /**

@@ -66,6 +66,8 @@
               <compilerArgs combine.children="append">
                 <!-- Clients of the simulation take locks. -->
                 <arg>--add-exports=io.metastore.core/io.metastore.core.lock=io.metastore.raft</arg>
+                <!-- Backups of earlier releases are restored. -->
+                <arg>--add-exports=io.metastore.core/io.metastore.core.backup.file=io.metastore.raft</arg>
               </compilerArgs>
             </configuration>
           </execution>
@@ -75,7 +77,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- For the simulation, which suspends code without a thread. -->
-          <argLine>${argLine} --add-exports=java.base/jdk.internal.vm=ALL-UNNAMED</argLine>
+          <argLine>${argLine} --add-exports=java.base/jdk.internal.vm=ALL-UNNAMED --add-exports=io.metastore.core/io.metastore.core.backup.file=io.metastore.raft</argLine>
         </configuration>
       </plugin>
     </plugins>

@@ -1,6 +1,7 @@
 package io.metastore.raft;
 
 import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.format.FormatMigration;
 import io.metastore.raft.membership.ClusterProbe;
 import io.metastore.raft.membership.MemberIdentity;
 import io.metastore.raft.membership.RestoredCluster;
@@ -23,6 +24,7 @@ final class StartingDirectory {
       throws StartException, InterruptedException {
     try {
       ClusterProbe probe = new ClusterProbe(unidentified);
+      FormatMigration.run(options);
       SoleMember.prepare(options, probe);
       Path path = options.member().dataDirectory();
       DataDirectory.Identity identity = MemberIdentity.identity(options, probe::ask);

@@ -65,13 +65,13 @@ public final class StoreMeta {
   /**
    * Returns a view of the engine's contents, after opening it or after a batch. The caller must
    * close it.
+   *
+   * @throws io.metastore.api.storage.StorageException if the store is damaged or of a newer release
    */
   public static PublishedView publish(StorageEngine engine) {
     StorageView view = engine.view();
     try {
-      StoreState state =
-          view.get(Keyspace.META, STATE_KEY).map(StoreState::decode).orElseGet(StoreState::empty);
-      return new PublishedView(state, view);
+      return new PublishedView(StoreFormat.state(view), view);
     } catch (RuntimeException e) {
       view.close();
       throw e;

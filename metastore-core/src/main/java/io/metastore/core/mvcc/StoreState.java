@@ -32,7 +32,9 @@ public record StoreState(
   /** In {@link #alarms}: the store is a mirror that cannot be read, because a part is missing. */
   public static final int PARTIAL = 1 << 31;
 
-  private static final byte FORMAT = 5;
+  /** First byte of the stored form, which is the format of the whole store. */
+  static final byte FORMAT = 5;
+
   private static final int BYTES = 1 + 5 * Long.BYTES + Integer.BYTES;
 
   /** Returns the state of an empty store. */
@@ -66,15 +68,13 @@ public record StoreState(
   /**
    * Decodes the stored form.
    *
-   * @throws StorageException if it is damaged, or was written by a release with another format
+   * @throws StorageException if it is damaged or has another format
    */
   public static StoreState decode(byte[] encoded) {
     ByteBuffer in = ByteBuffer.wrap(encoded);
     if (encoded.length != BYTES || in.get() != FORMAT) {
       throw new StorageException(
-          "the store's state record is damaged or was written by another release: "
-              + encoded.length
-              + " bytes");
+          "the store's state record is damaged: " + encoded.length + " bytes");
     }
     return new StoreState(
         in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getInt());

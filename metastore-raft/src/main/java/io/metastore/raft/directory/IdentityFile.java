@@ -1,5 +1,6 @@
 package io.metastore.raft.directory;
 
+import io.metastore.api.storage.StorageException;
 import io.metastore.raft.directory.DataDirectory.Identity;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.file.SealedFile;
@@ -7,25 +8,45 @@ import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
  * Content of the file with the identity of a data directory's owner, and the directory's format.
+ * Every later format must keep the file's checksum and the keys {@code format} and {@code release}.
  *
  * @param format format of the directory
- * @param release first release that reads the format; empty for {@link #INITIAL_FORMAT}
+ * @param release first release that reads the format; empty up to {@link #INITIAL_FORMAT}
+ * @param migrating true if the directory has format 1 and some files are replaced already
  */
-record IdentityFile(Identity identity, int format, String release) {
-  /** Format of a directory until its member raises it. */
-  static final int INITIAL_FORMAT = 2;
+public record IdentityFile(Identity identity, int format, String release, boolean migrating) {
+  /** Format of a new or migrated directory, until its member raises it. */
+  public static final int INITIAL_FORMAT = 2;
 
   /** Highest format that this release reads. */
   static final int FORMAT_MAX = 3;
+
+  // Not a number, so that the releases of both formats refuse the directory and leave it alone.
+  private static final String MIGRATING = "1-to-2";
+
+  // This format has no checksum. No damaged file of a later format has exactly these lines.
+  private static final Pattern FORMAT_1 =
+      Pattern.compile(
+          "format=1\\Rcluster-id=HEX\\Rmember-id=HEX\\Rname=.*\\Rstorage=.*\\R"
+                  .replace("HEX", "\\p{XDigit}{1,16}")
+              + "founders=(?:\\p{XDigit}{1,16}@[^,\\n]*,?)*\\Rlearner=(?:true|false)\\R",
+          Pattern.UNIX_LINES);
+
+  /** Creates the content for a directory that is not being migrated. */
+  IdentityFile(Identity identity, int format, String release) {
+    this(identity, format, release, false);
+  }
 
   /** Returns the content for a new directory. */
   static IdentityFile of(Identity identity) {
@@ -33,32 +54,41 @@ record IdentityFile(Identity identity, int format, String release) {
   }
 
   /**
-   * Reads the file.
+   * Reads the file of a data directory.
    *
    * @throws StartException if the file is damaged or has the format of a newer release
    */
+  public static IdentityFile in(Path directory) throws IOException, StartException {
+    return read(directory.resolve(DataDirectory.IDENTITY_FILE));
+  }
+
+  /** Records durably that an open directory of format 1 can only be migrated from now on. */
+  public static void markMigrating(DataDirectory directory) throws IOException {
+    new IdentityFile(directory.identity(), 1, "", true)
+        .write(directory.path().resolve(DataDirectory.IDENTITY_FILE));
+  }
+
   static IdentityFile read(Path file) throws IOException, StartException {
-    Optional<byte[]> content = SealedFile.read(file);
-    if (content.isEmpty()) {
+    Optional<byte[]> sealed = SealedFile.read(file);
+    String text =
+        new String(
+            sealed.isPresent() ? sealed.get() : Files.readAllBytes(file), StandardCharsets.UTF_8);
+    if (sealed.isEmpty() && !FORMAT_1.matcher(text).matches()) {
       throw StartException.damaged(file + " is damaged");
     }
     Properties properties = new Properties();
-    try (Reader reader = new StringReader(new String(content.get(), StandardCharsets.UTF_8))) {
+    try (Reader reader = new StringReader(text)) {
       properties.load(reader);
     }
-    int format = Integer.parseInt(properties.getProperty("format"));
+    String written = properties.getProperty("format", "");
     String release = properties.getProperty("release", "");
-    if (format > FORMAT_MAX) {
+    boolean migrating = written.equals(MIGRATING);
+    if (!migrating && !written.matches("[1-" + FORMAT_MAX + "]")) {
       throw new StartException(
-          "%s has format %d of a newer release, and this one reads formats up to %d: start %s"
-              .formatted(
-                  file,
-                  format,
-                  FORMAT_MAX,
-                  release.isEmpty()
-                      ? "the release that wrote it"
-                      : "MetaStore " + release + " or later"));
+          String.valueOf(
+              StorageException.newerFormat(file + " has format " + written, release).getMessage()));
     }
+    int format = migrating ? 1 : Integer.parseInt(written);
     Identity identity =
         new Identity(
             Long.parseUnsignedLong(properties.getProperty("cluster-id"), 16),
@@ -67,7 +97,7 @@ record IdentityFile(Identity identity, int format, String release) {
             properties.getProperty("storage"),
             founders(properties.getProperty("founders")),
             Boolean.parseBoolean(properties.getProperty("learner")));
-    return new IdentityFile(identity, format, release);
+    return new IdentityFile(identity, format, release, migrating);
   }
 
   private static Map<Long, String> founders(String text) {
@@ -84,7 +114,7 @@ record IdentityFile(Identity identity, int format, String release) {
     String text =
         "format=%s%ncluster-id=%s%nmember-id=%s%nname=%s%nstorage=%s%nfounders=%s%nlearner=%s%n"
             .formatted(
-                format,
+                migrating ? MIGRATING : format,
                 MemberIds.hex(identity.clusterId()),
                 MemberIds.hex(identity.memberId()),
                 escaped(identity.name()),

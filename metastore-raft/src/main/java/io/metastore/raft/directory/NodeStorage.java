@@ -27,6 +27,11 @@ public final class NodeStorage {
    */
   public static StorageEngine open(EngineOptions options, DataDirectory directory)
       throws StartException, IOException {
+    if (directory.format() < IdentityFile.INITIAL_FORMAT) {
+      throw DataDirectory.refused(
+          directory.path(),
+          "has format 1: start the member once with this release, which migrates the directory");
+    }
     Path logFolder = LogFiles.folder(directory.log(), directory.identity().clusterId());
     LogFiles log = LogFiles.read(logFolder);
     long marked = directory.logMark().index();

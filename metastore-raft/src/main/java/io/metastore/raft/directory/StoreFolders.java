@@ -53,6 +53,16 @@ public final class StoreFolders {
             .orElseThrow(() -> StartException.damaged(file + " is damaged")));
   }
 
+  /**
+   * Returns the folder of the current store in a directory of format 1, or during its migration.
+   */
+  public Path formerCurrent() throws IOException, StartException {
+    Path file = directory.resolve(CURRENT_FILE);
+    // That format has only the name in the file, without a checksum.
+    String name = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+    return name.matches(FIRST + "-\\d+") ? directory.resolve(name) : current();
+  }
+
   /** Removes other stores and snapshots, which a crash may have left. */
   public void removeOthers(Path current) throws IOException {
     try (Stream<Path> entries = Files.list(directory)) {

@@ -241,8 +241,7 @@ final class DataDirectoryTest {
     }
     assertEquals(
         path.resolve("identity")
-            + " has format 4 of a newer release, and this one reads formats up to 3:"
-            + " start MetaStore 7.1.0 or later",
+            + " has format 4, which needs a newer release: use MetaStore 7.1.0 or later",
         refused(OWN));
   }
 

@@ -10,6 +10,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /** Directory of an open engine, which holds a lock on a file in it until it closes. Thread-safe. */
 final class LockedDirectory implements AutoCloseable {
   private static final String CHECKPOINT_FILE = "store.checkpoint";
+  // Name of the same file in data directories of format 1.
+  private static final String FORMER_FILE = "store.image";
   private static final String LOCK = "LOCK";
 
   private static final byte[] USED =
@@ -45,6 +48,27 @@ final class LockedDirectory implements AutoCloseable {
     return directory.resolve(CHECKPOINT_FILE);
   }
 
+  /** Returns the checkpoint file of an engine, which may still have its former name. */
+  static Path storedFile(Path directory) {
+    Path former = directory.resolve(FORMER_FILE);
+    return Files.exists(former) && !Files.exists(checkpointFile(directory))
+        ? former
+        : checkpointFile(directory);
+  }
+
+  /**
+   * Gives the checkpoint file today's name, durably. Until then the release that wrote it can open
+   * the directory.
+   */
+  void renameFormerFile() throws IOException {
+    Path stored = storedFile(directory);
+    if (!stored.equals(checkpointFile())) {
+      Files.deleteIfExists(temporaryFile(stored));
+      Files.move(stored, checkpointFile(), StandardCopyOption.ATOMIC_MOVE);
+      sync(directory);
+    }
+  }
+
   /** Returns the temporary file that is written before it replaces {@code file}. */
   static Path temporaryFile(Path file) {
     return file.resolveSibling(file.getFileName() + ".tmp");
@@ -60,7 +84,7 @@ final class LockedDirectory implements AutoCloseable {
     if (!Files.isDirectory(directory)) {
       throw new StorageException(directory + " is not a directory; create it or name another");
     }
-    if (!Files.exists(checkpointFile(directory)) && !isUnused(directory)) {
+    if (!Files.exists(storedFile(directory)) && !isUnused(directory)) {
       throw new StorageException(
           directory
               + " is not empty and holds no store of storage engine memory ("
@@ -125,11 +149,13 @@ final class LockedDirectory implements AutoCloseable {
     if (!Files.exists(directory)) {
       return true;
     }
-    String unfinished = temporaryFile(checkpointFile(directory)).getFileName().toString();
+    Set<Path> unfinished =
+        Set.of(
+            temporaryFile(checkpointFile(directory)),
+            temporaryFile(directory.resolve(FORMER_FILE)));
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.toList()) {
-        String name = file.getFileName().toString();
-        boolean left = name.equals(unfinished) || (name.equals(LOCK) && Files.size(file) == 0);
+        boolean left = unfinished.contains(file) || (file.endsWith(LOCK) && Files.size(file) == 0);
         if (!left) {
           return false;
         }

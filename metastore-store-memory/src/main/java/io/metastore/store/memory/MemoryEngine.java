@@ -30,7 +30,7 @@ final class MemoryEngine implements StorageEngine {
   private MemoryEngine(LockedDirectory directory, Contents contents) throws IOException {
     this.directory = directory;
     this.contents = contents;
-    this.checkpointBytes = Files.size(directory.checkpointFile());
+    this.checkpointBytes = Files.size(LockedDirectory.storedFile(directory.path()));
   }
 
   static MemoryEngine open(Path path) {
@@ -56,8 +56,9 @@ final class MemoryEngine implements StorageEngine {
 
   private static MemoryEngine open(LockedDirectory directory) throws IOException {
     Contents contents;
-    if (Files.exists(directory.checkpointFile())) {
-      contents = CheckpointReader.read(directory.checkpointFile());
+    Path stored = LockedDirectory.storedFile(directory.path());
+    if (Files.exists(stored)) {
+      contents = CheckpointReader.read(stored);
       Files.deleteIfExists(LockedDirectory.temporaryFile(directory.checkpointFile()));
     } else {
       // Written at once, so that a store that lost this file is not taken for an empty one.
@@ -93,6 +94,7 @@ final class MemoryEngine implements StorageEngine {
     checkpointLock.lock();
     try {
       checkOpen();
+      directory.renameFormerFile();
       Contents flushed = contents;
       if (flushed.edit() != flushedEdit) {
         CheckpointWriter.write(flushed, directory.checkpointFile());

@@ -49,7 +49,7 @@ public final class LogFiles {
 
   // Names of Ratis' files.
   static final String CURRENT = "current";
-  private static final String META = "raft-meta";
+  static final String META = "raft-meta";
   static final String CONFIGURATION = "raft-meta.conf";
   private static final Set<String> FILES_OF_UNUSED = Set.of(META, META + ".tmp", "in_use.lock");
 
@@ -113,8 +113,13 @@ public final class LogFiles {
     if (Files.exists(folder.resolve(CONFIGURATION))) {
       requireWhole(folder.resolve(CONFIGURATION));
     }
+    return readSegments(folder);
+  }
+
+  /** Reads only the segments in a folder. A missing folder has none. */
+  static LogFiles readSegments(Path folder) throws IOException, StartException {
     List<LogSegmentFile> files;
-    try (Stream<Path> paths = Files.list(folder)) {
+    try (Stream<Path> paths = Files.exists(folder) ? Files.list(folder) : Stream.empty()) {
       files =
           paths
               .flatMap(path -> LogSegmentFile.of(path).stream())
@@ -202,6 +207,11 @@ public final class LogFiles {
     try (FileChannel names = FileChannel.open(member.resolve(CURRENT), StandardOpenOption.READ)) {
       names.force(true);
     }
+  }
+
+  /** Returns the segments, in their order. */
+  List<LogSegmentFile> segments() {
+    return files;
   }
 
   /** Returns the index after the last entry. */

@@ -77,6 +77,11 @@ record LogSegmentFile(Path path, long first, long last) {
 
   /** Creates an open segment with entries, durably except for its name in the folder. */
   static void create(Path folder, List<LogEntryProto> entries) throws IOException {
+    write(folder.resolve("log_inprogress_" + entries.getFirst().getIndex()), entries);
+  }
+
+  /** Creates a segment file with entries, durably except for its name in the folder. */
+  static void write(Path path, List<LogEntryProto> entries) throws IOException {
     ByteArrayOutputStream file = new ByteArrayOutputStream();
     file.writeBytes(HEADER);
     for (LogEntryProto entry : entries) {
@@ -88,7 +93,6 @@ record LogSegmentFile(Path path, long first, long last) {
       file.writeBytes(
           ByteBuffer.allocate(CHECKSUM_BYTES).putInt((int) checksum.getValue()).array());
     }
-    Path path = folder.resolve("log_inprogress_" + entries.getFirst().getIndex());
     Files.write(path, file.toByteArray(), StandardOpenOption.CREATE_NEW);
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
       channel.force(true);

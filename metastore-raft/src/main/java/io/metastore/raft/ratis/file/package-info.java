@@ -5,7 +5,8 @@
  *
  * <p>Used by one thread, before Ratis opens the files.
  *
- * <p>This package may use {@code options}. Its refusals name the file, the offset and the remedy.
+ * <p>This package may use {@code options} and {@code core.apply}. Its refusals name the file, the
+ * offset and the remedy.
  */
 @NullMarked
 package io.metastore.raft.ratis.file;

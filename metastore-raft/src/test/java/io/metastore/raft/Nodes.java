@@ -198,7 +198,7 @@ public final class Nodes {
   }
 
   /** Flushes a member's engine, and purges its log up to the flushed entry. */
-  static void flushAndPurge(Node node) {
+  public static void flushAndPurge(Node node) {
     NodeParts parts = ((RaftNode) node).parts();
     parts.flusher.flush();
     parts.log.purge(parts.flusher.flushed().appliedIndex());

@@ -1,0 +1,171 @@
+package io.metastore.raft.explorer;
+
+import com.google.protobuf.ByteString;
+import io.metastore.core.message.KeyValue;
+import io.metastore.core.message.PutRequest;
+import io.metastore.core.message.PutResponse;
+import io.metastore.core.message.RangeRequest;
+import io.metastore.core.message.RangeResponse;
+import io.metastore.testkit.history.Action;
+import io.metastore.testkit.history.HistoryRecorder;
+import io.metastore.testkit.history.LinearizabilityChecker;
+import io.metastore.testkit.history.Outcome;
+import io.metastore.testkit.history.RecordedOperation;
+import io.metastore.testkit.history.Verdict;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Clients that call random members. They read and write a few shared keys, whose history must be
+ * linearizable, and create keys that nobody writes again, which must all be there in the end.
+ *
+ * <p>Thread-safe.
+ */
+final class Clients {
+  private static final int CLIENTS = 4;
+  private static final Duration TIMEOUT = Duration.ofMillis(400);
+
+  /** Writes with an unknown outcome make the check of a key slow, so keys are used briefly. */
+  private static final int CALLS_PER_KEY = 60;
+
+  private static final String ONCE = "once/";
+
+  private final Stage stage;
+  private final Cluster cluster;
+  private final Duration timeout;
+  private final HistoryRecorder history = new HistoryRecorder();
+  private final AtomicInteger calls = new AtomicInteger();
+  // The revision of each acknowledged key.
+  private final Map<String, Long> created = new ConcurrentHashMap<>();
+  private final List<Thread> threads = new CopyOnWriteArrayList<>();
+  private volatile boolean stopped;
+
+  Clients(Stage stage, Cluster cluster) {
+    this.stage = stage;
+    this.cluster = cluster;
+    this.timeout = stage.scaled(TIMEOUT);
+  }
+
+  void start() {
+    for (int i = 1; i <= CLIENTS; i++) {
+      String name = "c" + i;
+      threads.add(stage.tasks.fork(() -> run(name)));
+    }
+  }
+
+  void stop() throws InterruptedException {
+    stopped = true;
+    for (Thread thread : threads) {
+      thread.join();
+    }
+  }
+
+  private void run(String client) throws InterruptedException {
+    Dice dice = new Dice(stage.plan.seed(), client);
+    while (!stopped) {
+      stage.sleep(dice.between(5, 80));
+      List<Run> runs = cluster.serving();
+      if (runs.isEmpty()) {
+        continue;
+      }
+      Run any = dice.oneOf(runs);
+      Run run = dice.chance(0.3) ? cluster.leader().orElse(any) : any;
+      int call = calls.incrementAndGet();
+      String key = "shared/" + call / CALLS_PER_KEY;
+      String caller = client + " at " + run.name();
+      if (dice.chance(0.35)) {
+        create(run, ONCE + call);
+      } else if (dice.chance(0.45)) {
+        write(caller, run, key, "v" + call);
+      } else {
+        read(caller, run, key);
+      }
+    }
+  }
+
+  private void create(Run run, String key) throws InterruptedException {
+    put(run, key, "v").value().ifPresent(done -> created.put(key, done.getHeader().getRevision()));
+  }
+
+  private void write(String caller, Run run, String key, String value) throws InterruptedException {
+    HistoryRecorder.Running running = history.begin(caller, key, new Action.Put(value));
+    Result<PutResponse> result = put(run, key, value);
+    running.end(
+        result.value().isPresent() ? new Outcome.Written() : new Outcome.Unknown(result.failure()));
+  }
+
+  private Result<PutResponse> put(Run run, String key, String value) throws InterruptedException {
+    Result<PutResponse> result =
+        Result.of(run, node -> node.store().put(putOf(key, value), timeout), timeout);
+    result.value().ifPresent(done -> stage.trace.count("acknowledged writes"));
+    return result;
+  }
+
+  static PutRequest putOf(String key, String value) {
+    return PutRequest.newBuilder()
+        .setKey(ByteString.copyFromUtf8(key))
+        .setValue(ByteString.copyFromUtf8(value))
+        .build();
+  }
+
+  /** Returns a linearizable request for all keys. */
+  static RangeRequest.Builder everything() {
+    ByteString zero = ByteString.copyFrom(new byte[] {0});
+    return RangeRequest.newBuilder().setKey(zero).setRangeEnd(zero);
+  }
+
+  private void read(String caller, Run run, String key) throws InterruptedException {
+    RangeRequest request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
+    HistoryRecorder.Running running = history.begin(caller, key, new Action.Get());
+    Result<RangeResponse> result =
+        Result.of(run, node -> node.store().range(request, timeout), timeout);
+    running.end(
+        result
+            .value()
+            .<Outcome>map(found -> outcome(found.getKvsList(), key))
+            .orElse(new Outcome.Failed(result.failure())));
+  }
+
+  private static Outcome outcome(List<KeyValue> found, String key) {
+    return new Outcome.Read(
+        found.stream()
+            .filter(kv -> kv.getKey().toStringUtf8().equals(key))
+            .map(kv -> kv.getValue().toStringUtf8())
+            .findFirst());
+  }
+
+  /**
+   * Checks what the clients have seen. They must have stopped.
+   *
+   * @param data all keys, from a linearizable read after the stop
+   */
+  void check(List<KeyValue> data) {
+    Map<String, KeyValue> byKey = new HashMap<>();
+    data.forEach(kv -> byKey.put(kv.getKey().toStringUtf8(), kv));
+    created.forEach(
+        (key, revision) -> {
+          KeyValue kv = byKey.getOrDefault(key, KeyValue.getDefaultInstance());
+          if (kv.getModRevision() != revision || kv.getVersion() != 1) {
+            stage.trace.violation(
+                Invariant.DURABILITY,
+                "%s was acknowledged at revision %d, and has version %d at revision %d"
+                    .formatted(key, revision, kv.getVersion(), kv.getModRevision()));
+          }
+        });
+    for (String key :
+        history.operations().stream().map(RecordedOperation::key).distinct().toList()) {
+      history.begin("the end", key, new Action.Get()).end(outcome(data, key));
+    }
+    switch (LinearizabilityChecker.check(history.operations())) {
+      case Verdict.Linearizable linearizable -> stage.trace.count("linearizable histories");
+      case Verdict.Undecided undecided -> stage.trace.count("undecided histories");
+      case Verdict.Violation violation ->
+          stage.trace.violation(Invariant.LINEARIZABILITY, violation.explanation());
+    }
+  }
+}

@@ -1,0 +1,183 @@
+package io.metastore.raft.explorer;
+
+import io.metastore.raft.directory.StoreFolders;
+import io.metastore.raft.options.ClusterOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** All members that a schedule has had, also removed ones, and their network. Thread-safe. */
+final class Cluster implements AutoCloseable {
+  /** Most members that a schedule has in all. */
+  static final int MEMBERS_MAX = 8;
+
+  private static final int LEARNERS_MAX = 2;
+
+  private final Stage stage;
+  private final Path folder;
+  private final List<Integer> ports;
+  private final Network network;
+  private final List<Member> members = new CopyOnWriteArrayList<>();
+
+  /**
+   * Creates a cluster without members.
+   *
+   * @param ports two for each member
+   */
+  Cluster(Stage stage, Path folder, List<Integer> ports) {
+    this.stage = stage;
+    this.folder = folder;
+    this.ports = List.copyOf(ports);
+    this.network = new Network(stage);
+  }
+
+  /** Creates the founders without starting them. */
+  void found() throws IOException {
+    for (int i = 0; i < stage.plan.founders(); i++) {
+      members.add(create());
+    }
+    members.forEach(member -> member.configure(options(members, false)));
+  }
+
+  /** Creates a member that joins the others when it starts. One thread at a time may call this. */
+  Member newcomer() throws IOException {
+    Member member = create();
+    ClusterOptions joining =
+        options(Stream.concat(members.stream(), Stream.of(member)).toList(), true);
+    // The earlier ones too, because all members that they know may be removed.
+    members.stream().skip(stage.plan.founders()).forEach(earlier -> earlier.configure(joining));
+    member.configure(joining);
+    members.add(member);
+    return member;
+  }
+
+  /**
+   * Makes a founder of a restored cluster join it, if it has founded another one. That happens if
+   * it starts without its directory and reaches no other founder: its options do not name the
+   * backup.
+   */
+  void retrieve(Member member) {
+    long clusterId = member.firstClusterId();
+    if (stage.plan.origin() == Plan.Origin.ONE_BACKUP
+        && member
+            .run()
+            .flatMap(Run::status)
+            .filter(own -> own.clusterId() != clusterId)
+            .isPresent()) {
+      with(
+          member,
+          () -> {
+            stage.trace.event(member.name() + " is in another cluster, and is made to join");
+            member.stop();
+            member.replaceDirectory(Optional.empty());
+            member.configure(options(members, true));
+          });
+    }
+  }
+
+  private Member create() throws IOException {
+    int index = members.size();
+    String name = "n" + (index + 1);
+    Member member =
+        new Member(
+            stage, name, folder.resolve(name), ports.get(2 * index), ports.get(2 * index + 1));
+    network.add(member);
+    return member;
+  }
+
+  private ClusterOptions options(List<Member> known, boolean joining) {
+    return new ClusterOptions(
+        known.stream().collect(Collectors.toMap(Member::name, member -> List.of(member.url()))),
+        "seed-" + stage.plan.seed(),
+        joining,
+        /* forceNew= */ false,
+        stage.plan.preVote(),
+        stage.plan.strict(),
+        LEARNERS_MAX);
+  }
+
+  /** Starts a member on another thread, unless it runs or another thread has it. */
+  void start(Member member) {
+    if (member.run().isEmpty()) {
+      with(
+          member,
+          () -> {
+            member.stop();
+            member.start();
+          });
+    }
+  }
+
+  /** Takes a member and runs code on another thread. Does nothing if the member is taken. */
+  void with(Member member, Tasks.Body code) {
+    if (member.take()) {
+      stage.tasks.fork(
+          () -> {
+            try {
+              code.run();
+            } finally {
+              member.release();
+            }
+          });
+    }
+  }
+
+  Network network() {
+    return network;
+  }
+
+  List<Member> members() {
+    return List.copyOf(members);
+  }
+
+  List<Member> founders() {
+    return members().subList(0, stage.plan.founders());
+  }
+
+  /** Returns the members that have started once, and have not ended because they were removed. */
+  List<Member> present() {
+    return members.stream().filter(member -> member.id() != 0 && !member.hasLeft()).toList();
+  }
+
+  /** Returns a member that was to be added, and has never started. */
+  Optional<Member> unlisted() {
+    return members.stream().skip(stage.plan.founders()).filter(m -> m.id() == 0).findFirst();
+  }
+
+  /** Returns the runs that clients can call. */
+  List<Run> serving() {
+    return members.stream()
+        .flatMap(member -> member.run().stream())
+        .filter(run -> run.node().isPresent())
+        .toList();
+  }
+
+  /** Returns the run of the latest leader, which may have been deposed since. */
+  Optional<Run> leader() {
+    return stage.logs.latestLeader().flatMap(network::member).flatMap(Member::run);
+  }
+
+  /** Ends all threads and members, and deletes their files. */
+  @Override
+  public void close() throws IOException {
+    members.forEach(member -> member.run().ifPresent(Run::abandon));
+    try {
+      network.close();
+      stage.tasks.close();
+    } finally {
+      members.forEach(member -> member.run().ifPresent(Run::abandon));
+      try (ExecutorService closing = Executors.newVirtualThreadPerTaskExecutor()) {
+        members.forEach(member -> closing.execute(member::stop));
+      }
+      // Again, for a member that was being added.
+      network.close();
+      StoreFolders.delete(folder);
+    }
+  }
+}

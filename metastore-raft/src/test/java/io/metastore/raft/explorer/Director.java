@@ -1,0 +1,204 @@
+package io.metastore.raft.explorer;
+
+import io.metastore.core.consensus.ConsensusStatus;
+import io.metastore.raft.Nodes;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+
+/**
+ * Chooses the steps of a schedule and carries them out. Most come at random times. Others follow a
+ * {@link Moment} at once, and prefer the member that it belongs to.
+ *
+ * <p>Thread-safe. Only {@link #run} blocks.
+ */
+final class Director implements Moment.Listener {
+  private static final int STEPS = 24;
+
+  /** Moments cause faults, and faults cause moments. Without a limit there would be no commit. */
+  private static final int REACTIONS_MAX = 16;
+
+  private static final int POLLS_MAX = 30;
+  private static final String ALL = "all";
+
+  private final Stage stage;
+  private final Cluster cluster;
+  private final Losses losses;
+  private final Operator operator;
+  private final AtomicInteger reactions = new AtomicInteger();
+
+  Director(Stage stage, Cluster cluster) {
+    this.stage = stage;
+    this.cluster = cluster;
+    this.losses = new Losses(stage, cluster);
+    this.operator = new Operator(stage, cluster, losses);
+  }
+
+  /** Takes all steps. */
+  void run() throws InterruptedException {
+    Dice pace = new Dice(stage.plan.seed(), "pace");
+    for (int i = 0; i < STEPS; i++) {
+      stage.sleep(pace.between(30, 600));
+      if (pace.chance(0.5)) {
+        awaitCommit();
+      }
+      cluster.unlisted().ifPresent(cluster::start);
+      take(stage.choices.at("step", dice -> step(dice, victim(dice))));
+    }
+    stage.sleep(2 * Plan.ELECTION.toMillis());
+  }
+
+  /** Gives the cluster some time to work again. Faults that only pile up show little. */
+  private void awaitCommit() throws InterruptedException {
+    long before = stage.logs.committedIndex();
+    for (int i = 0; i < POLLS_MAX && stage.logs.committedIndex() == before; i++) {
+      stage.sleep(Plan.HEARTBEAT.toMillis());
+    }
+  }
+
+  @Override
+  public void at(Moment moment, String member) {
+    take(
+        stage.choices.at(
+            member + " " + moment,
+            dice ->
+                dice.chance(stage.plan.momentRate()) && reactions.incrementAndGet() <= REACTIONS_MAX
+                    ? step(dice, dice.chance(0.7) ? member : victim(dice))
+                    : Decision.NONE));
+  }
+
+  private String victim(Dice dice) {
+    String any = anyone(dice);
+    return dice.chance(0.5) ? stage.logs.latestLeader().orElse(any) : any;
+  }
+
+  private String anyone(Dice dice) {
+    List<Member> present = cluster.present();
+    return dice.oneOf(present.isEmpty() ? cluster.members() : present).name();
+  }
+
+  private Decision step(Dice dice, String member) {
+    Fault fault = dice.oneOf(stage.plan.faults());
+    String verb = fault.verb();
+    long millis = dice.between(100, 1500);
+    String other = anyone(dice);
+    String group = dice.chance(0.3) && !other.equals(member) ? member + "," + other : member;
+    return switch (fault) {
+      case ISOLATE -> Decision.of(verb, group, millis + 2 * Plan.ELECTION.toMillis());
+      case CUT, MISROUTE ->
+          other.equals(member) ? Decision.NONE : Decision.of(verb, member, other, millis);
+      case SHAKE -> Decision.of(verb, member, millis / 3);
+      case STALL, STOP -> Decision.of(verb, member, millis);
+      case CRASH, KILL, LOSE, ROLL_BACK ->
+          Decision.of(verb, dice.chance(0.25) ? member + "," + ALL : group, millis / 2);
+      case REMOVE -> Decision.of(verb, member);
+      case TRANSFER -> Decision.of(verb, other);
+      case PROMOTE -> among(dice, verb, Director::isLearner);
+      case REVIVE -> among(dice, verb, Member::hasLeft);
+      case ADD_VOTER, ADD_LEARNER, PURGE -> Decision.of(verb);
+    };
+  }
+
+  private static boolean isLearner(Member member) {
+    return member.run().flatMap(Run::status).filter(ConsensusStatus::learner).isPresent();
+  }
+
+  private Decision among(Dice dice, String verb, Predicate<Member> suitable) {
+    List<Member> members = cluster.members().stream().filter(suitable).toList();
+    return members.isEmpty() ? Decision.NONE : Decision.of(verb, dice.oneOf(members).name());
+  }
+
+  private void take(Decision step) {
+    if (step.equals(Decision.NONE)) {
+      return;
+    }
+    Fault fault = Fault.of(step.verb());
+    switch (fault) {
+      case ADD_VOTER, ADD_LEARNER ->
+          stage.tasks.fork(() -> operator.add(fault == Fault.ADD_LEARNER));
+      case PURGE -> cluster.serving().forEach(run -> stage.tasks.fork(() -> purge(run)));
+      default -> named(step.word(1)).forEach(member -> take(fault, member, step));
+    }
+  }
+
+  /** Returns the members in an argument. In a replay some of them may not exist. */
+  private List<Member> named(String names) {
+    List<String> listed = List.of(names.split(",", -1));
+    return cluster.members().stream()
+        .filter(member -> listed.contains(ALL) || listed.contains(member.name()))
+        .toList();
+  }
+
+  private void take(Fault fault, Member member, Decision step) {
+    switch (fault) {
+      case ISOLATE -> isolate(member, named(step.word(1)), step.millis());
+      case CUT -> stage.links.cut(member.name(), step.word(2), step.millis());
+      case MISROUTE ->
+          named(step.word(2))
+              .forEach(
+                  target ->
+                      stage.tasks.fork(
+                          () -> cluster.network().misroute(member, target, step.millis())));
+      case SHAKE -> member.run().ifPresent(run -> run.pauses().shake(step.millis()));
+      case STALL -> member.run().ifPresent(run -> run.pauses().stall(step.millis()));
+      case CRASH, KILL, STOP, LOSE, ROLL_BACK -> {
+        // Those that fail together with the first one keep their data, and come back one by one.
+        boolean first = (step.word(1) + ",").startsWith(member.name() + ",");
+        Fault own = first || fault == Fault.KILL ? fault : Fault.CRASH;
+        long factor = first ? 1 : new Dice(stage.plan.seed(), step + member.name()).between(1, 4);
+        cluster.with(member, () -> restart(own, member, factor * step.millis()));
+      }
+      case PROMOTE -> stage.tasks.fork(() -> operator.promote(member));
+      case REMOVE -> stage.tasks.fork(() -> operator.remove(member));
+      case TRANSFER -> stage.tasks.fork(() -> operator.transferTo(member));
+      case REVIVE -> cluster.start(member);
+      case ADD_VOTER, ADD_LEARNER, PURGE -> throw new IllegalArgumentException(step.toString());
+    }
+  }
+
+  private void isolate(Member member, List<Member> side, long millis) {
+    for (Member other : cluster.members()) {
+      if (!side.contains(other)) {
+        stage.links.cut(member.name(), other.name(), millis);
+        stage.links.cut(other.name(), member.name(), millis);
+      }
+    }
+  }
+
+  /** Ends a member and starts it again. A loss that is not allowed now is a crash. */
+  private void restart(Fault fault, Member member, long downMillis)
+      throws IOException, InterruptedException {
+    Optional<Member.Copy> copy =
+        fault == Fault.ROLL_BACK ? losses.copyFor(member) : Optional.empty();
+    boolean loses = (fault == Fault.LOSE || copy.isPresent()) && losses.lose(member);
+    if (fault == Fault.STOP) {
+      member.stop();
+    } else {
+      member.crash(fault != Fault.KILL);
+    }
+    stage.trace.event(member.name() + " is down");
+    if (loses) {
+      member.replaceDirectory(copy);
+      losses.replaced(member);
+      String what = copy.isPresent() ? "rolled back" : "lost";
+      stage.trace.event("the directory of " + member.name() + " is " + what);
+      stage.trace.count("directories " + what);
+    }
+    stage.links.delay(downMillis);
+    member.start();
+  }
+
+  private void purge(Run run) {
+    try {
+      // An empty store has the index 0 without having entry 0.
+      run.node()
+          .filter(node -> node.storeStatistics().revision() > 1)
+          .ifPresent(Nodes::flushAndPurge);
+    } catch (RuntimeException e) {
+      // The member may be closing, or replacing its store.
+      stage.trace.event(run.name() + " does not purge its log: " + e);
+    }
+  }
+}

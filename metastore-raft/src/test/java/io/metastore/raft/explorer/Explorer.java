@@ -1,0 +1,27 @@
+package io.metastore.raft.explorer;
+
+import java.util.List;
+
+/**
+ * The explorer as a program, which exits with 1 if an invariant is violated. {@link ExplorerTest}
+ * takes the same system properties:
+ *
+ * <pre>
+ *   metastore.seed                  seed of the first schedule
+ *   metastore.explorer.seconds      time after which no further schedule begins; 45
+ *   metastore.explorer.patience     seconds within which members must catch up; 90
+ *   metastore.explorer.keep-going   true to go on after a violation
+ *   metastore.explorer.traces       folder for the traces of violations; target/explorer
+ *   metastore.explorer.replay       trace whose decisions are repeated until one run fails
+ * </pre>
+ */
+public final class Explorer {
+  private Explorer() {}
+
+  /** Explores, and prints the report on the first violation. */
+  public static void main(String[] arguments) throws Exception {
+    List<String> reports = new ProbedClasses().explore(System.getProperties());
+    reports.stream().findFirst().ifPresent(System.out::println);
+    System.exit(reports.isEmpty() ? 0 : 1);
+  }
+}

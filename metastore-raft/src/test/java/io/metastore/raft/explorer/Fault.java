@@ -1,0 +1,45 @@
+package io.metastore.raft.explorer;
+
+import java.util.Locale;
+
+/** Kinds of steps of a schedule. Not all are faults in the strict sense. */
+enum Fault {
+  /** Messages between some members and the others are held. */
+  ISOLATE,
+  /** Messages from one member to another are held. */
+  CUT,
+  /** The address of one member leads to another. */
+  MISROUTE,
+  /** The threads of a member pause where they leave locks. */
+  SHAKE,
+  /** A member's disk syncs nothing. */
+  STALL,
+  /** Members lose their power, and with it the part of the log that is not synced. */
+  CRASH,
+  /** The processes of members end at once; their files keep what was written. */
+  KILL,
+  /** A member is closed. */
+  STOP,
+  /** Members crash, and the first of them starts with an empty directory. */
+  LOSE,
+  /** Members crash, and the first of them starts with an earlier copy of its directory. */
+  ROLL_BACK,
+  ADD_VOTER,
+  ADD_LEARNER,
+  PROMOTE,
+  REMOVE,
+  /** A member that has ended because it was removed starts again. */
+  REVIVE,
+  /** The leader is asked to transfer its leadership. */
+  TRANSFER,
+  /** All members flush their stores and purge their logs, so that slow ones need snapshots. */
+  PURGE;
+
+  String verb() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  static Fault of(String verb) {
+    return valueOf(verb.toUpperCase(Locale.ROOT).replace('-', '_'));
+  }
+}

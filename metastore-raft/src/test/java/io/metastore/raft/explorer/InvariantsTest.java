@@ -1,0 +1,157 @@
+package io.metastore.raft.explorer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** The explorer's invariants notice what they forbid, and allow what Raft allows. */
+class InvariantsTest {
+  private static final Voters THREE = new Voters(Set.of("n1", "n2", "n3"), Set.of());
+  private static final Position FIRST = new Position(1, 0);
+  private static final Position SECOND = new Position(1, 1);
+
+  private final Trace trace = new Trace();
+  private final LogInvariants logs = new LogInvariants(trace);
+  private final Promises promises = new Promises("n2", trace);
+
+  /** Makes n1 the leader of term 1, with two entries that only it has. */
+  private void lead() {
+    elect("n1", 1, Position.NONE, "n2");
+    logs.appended("n1", FIRST, 0, Position.NONE, Optional.of(THREE));
+    logs.appended("n1", SECOND, 1, FIRST, Optional.empty());
+    logs.synced("n1", SECOND);
+  }
+
+  private void elect(String member, long term, Position last, String voter) {
+    logs.voted(voter, term, member);
+    logs.elected(member, term, last, THREE, 0);
+  }
+
+  private void commitWith(String follower) {
+    logs.synced(follower, SECOND);
+    logs.leaderCommits("n1", 1, List.of(FIRST, SECOND));
+  }
+
+  private void assertViolated(Invariant... expected) {
+    assertEquals(Set.of(expected), trace.violations().keySet());
+  }
+
+  @Test
+  void aChangeOfTheLeaderViolatesNothing() {
+    lead();
+    commitWith("n2");
+    elect("n2", 2, SECOND, "n3");
+    logs.requireCommitted("n3", "applies", SECOND);
+    assertViolated();
+  }
+
+  @Test
+  void aSecondLeaderOfATermIsNoticed() {
+    lead();
+    elect("n3", 1, SECOND, "n2");
+    assertViolated(Invariant.ONE_LEADER);
+  }
+
+  @Test
+  void theVoteOfAStrangerElectsNobody() {
+    elect("n1", 1, Position.NONE, "n4");
+    assertViolated(Invariant.ELECTION_QUORUM);
+  }
+
+  @Test
+  void theCopyOfALearnerCommitsNothing() {
+    lead();
+    commitWith("n4");
+    assertViolated(Invariant.COMMIT_QUORUM);
+  }
+
+  @Test
+  void aLeaderWithoutAnEntryIsNoticedAlsoIfTheCommitComesLater() {
+    lead();
+    elect("n3", 2, FIRST, "n2");
+    assertViolated();
+    commitWith("n2");
+    assertViolated(Invariant.LEADER_COMPLETENESS);
+  }
+
+  @Test
+  void aLeaderWithoutACommittedEntryIsNoticed() {
+    lead();
+    commitWith("n2");
+    elect("n3", 2, FIRST, "n2");
+    assertViolated(Invariant.LEADER_COMPLETENESS);
+  }
+
+  @Test
+  void anEntryWithAnotherPredecessorIsNoticed() {
+    logs.appended("n1", new Position(3, 2), 7, SECOND, Optional.empty());
+    logs.appended("n2", new Position(3, 2), 7, new Position(2, 1), Optional.empty());
+    assertViolated(Invariant.LOG_MATCHING);
+  }
+
+  @Test
+  void anEntryWithOtherContentsIsNoticed() {
+    lead();
+    logs.appended("n2", SECOND, 2, FIRST, Optional.empty());
+    assertViolated(Invariant.LOG_MATCHING);
+  }
+
+  @Test
+  void aFollowerThatCommitsFirstIsNoticed() {
+    lead();
+    logs.requireCommitted("n2", "commits", FIRST);
+    assertViolated(Invariant.EQUAL_ENTRIES);
+  }
+
+  @Test
+  void aConfirmationMayLeaveAfterAVoteThatRespectsIt() {
+    promises.votes(2, "n3", SECOND);
+    promises.confirms(1, 1, SECOND);
+    assertViolated();
+  }
+
+  @Test
+  void aVoteThatIgnoresAConfirmationIsNoticed() {
+    promises.votes(2, "n3", FIRST);
+    promises.confirms(1, 1, SECOND);
+    assertViolated(Invariant.NO_OLD_CONFIRMATION);
+  }
+
+  @Test
+  void aVoteMayIgnoreWhatALaterLeaderHasReplaced() {
+    promises.confirms(1, 1, SECOND);
+    promises.hears(2);
+    promises.votes(3, "n3", FIRST);
+    assertViolated();
+  }
+
+  @Test
+  void aRequestThatArrivesAfterAVoteMustBeRefused() {
+    promises.votes(2, "n3", SECOND);
+    promises.confirms(1, promises.term(), Position.NONE);
+    assertViolated(Invariant.NO_OLD_CONFIRMATION);
+  }
+
+  @Test
+  void aVoteBindsTheNextDirectoryOnlyIfItHasElected() {
+    lead();
+    promises.votes(1, "n1", Position.NONE);
+    promises.votes(2, "n2", FIRST);
+    Promises next = promises.afterLoss(logs);
+    next.votes(2, "n3", FIRST);
+    assertViolated();
+    next.votes(1, "n3", FIRST);
+    assertViolated(Invariant.ONE_VOTE);
+  }
+
+  @Test
+  void aCommittedEntryBindsTheNextDirectory() {
+    lead();
+    commitWith("n2");
+    promises.afterLoss(logs).votes(2, "n3", FIRST);
+    assertViolated(Invariant.NO_FORGOTTEN_ENTRY);
+  }
+}

@@ -1,0 +1,129 @@
+package io.metastore.raft.explorer;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * What held messages wait for: the ends of cuts, and later terms. Every wait ends with {@link
+ * #heal}. Thread-safe.
+ */
+final class Links {
+  private record Link(String from, String to) {}
+
+  private final int tempo;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition changed = lock.newCondition();
+
+  // All guarded by the lock.
+  private final Map<Link, Long> cutUntilNanos = new HashMap<>();
+  private final Map<String, Long> terms = new HashMap<>();
+  private final List<String> awaited = new ArrayList<>();
+  private boolean healed;
+
+  /**
+   * Creates links that are all open.
+   *
+   * @param tempo factor for all times
+   */
+  Links(int tempo) {
+    this.tempo = tempo;
+  }
+
+  void cut(String from, String to, long millis) {
+    long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis * tempo);
+    locked(() -> cutUntilNanos.merge(new Link(from, to), until, Math::max));
+  }
+
+  boolean isCut(String from, String to) {
+    return locked(() -> cutNanos(from, to) > 0);
+  }
+
+  private long cutNanos(String from, String to) {
+    Long until = cutUntilNanos.get(new Link(from, to));
+    return healed || until == null ? 0 : until - System.nanoTime();
+  }
+
+  void awaitOpen(String from, String to) throws InterruptedException {
+    lock.lock();
+    try {
+      for (long nanos = cutNanos(from, to); nanos > 0; nanos = cutNanos(from, to)) {
+        long unused = changed.awaitNanos(nanos);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Returns the latest term in a request from or to a member. */
+  long term(String member) {
+    return locked(() -> terms.getOrDefault(member, 0L));
+  }
+
+  /** Notes a term of a member. Returns true if it is a later one, for which a message waits. */
+  boolean reach(String member, long term) {
+    return locked(
+        () -> {
+          if (term <= terms.getOrDefault(member, 0L)) {
+            return false;
+          }
+          terms.put(member, term);
+          changed.signalAll();
+          return awaited.contains(member);
+        });
+  }
+
+  /** Waits until a member reaches a later term than the given one, for a limited time. */
+  void awaitTermAfter(String member, long term, long millisMax) throws InterruptedException {
+    lock.lock();
+    awaited.add(member);
+    try {
+      await(() -> terms.getOrDefault(member, 0L) > term, millisMax);
+    } finally {
+      awaited.remove(member);
+      lock.unlock();
+    }
+  }
+
+  /** Waits for a time. */
+  void delay(long millis) throws InterruptedException {
+    lock.lock();
+    try {
+      await(() -> false, millis);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void await(BooleanSupplier condition, long millisMax) throws InterruptedException {
+    long nanos = TimeUnit.MILLISECONDS.toNanos(millisMax * tempo);
+    while (nanos > 0 && !healed && !condition.getAsBoolean()) {
+      nanos = changed.awaitNanos(nanos);
+    }
+  }
+
+  void heal() {
+    lock.lock();
+    try {
+      healed = true;
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private <T> T locked(Supplier<T> code) {
+    lock.lock();
+    try {
+      return code.get();
+    } finally {
+      lock.unlock();
+    }
+  }
+}

@@ -1,0 +1,111 @@
+package io.metastore.raft.explorer;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Limits within which MetaStore promises to survive lost and rolled-back directories.
+ *
+ * <ul>
+ *   <li>Members that have lost data and have not caught up are never a majority of the voters.
+ *   <li>The others have met the member before. Else its next start looks like its first.
+ *   <li>After the copy to which it goes back, the member has started and met all others.
+ * </ul>
+ *
+ * <p>Thread-safe.
+ */
+final class Losses {
+  private static final int VOTERS_MIN = 2;
+
+  private final Stage stage;
+  private final Cluster cluster;
+  private final Guarded guarded = new Guarded();
+
+  // Both guarded. A member has caught up when it has applied an entry after its index here.
+  private final Map<Member, Long> losses = new HashMap<>();
+  private boolean foundersHaveMet;
+
+  Losses(Stage stage, Cluster cluster) {
+    this.stage = stage;
+    this.cluster = cluster;
+  }
+
+  /** Returns true, and counts the loss, if a member may lose its directory now. */
+  boolean lose(Member member) {
+    return guarded.get(
+        () -> {
+          foundersHaveMet |=
+              stage.plan.origin() != Plan.Origin.TWO_BACKUPS
+                  && cluster.founders().stream().allMatch(one -> isKnown(one, cluster.founders()));
+          Set<Member> lost = lost();
+          lost.add(member);
+          boolean allowed =
+              foundersHaveMet
+                  && isKnown(member, cluster.present())
+                  && 2 * lost.size() <= voters().size();
+          if (allowed) {
+            losses.put(member, Long.MAX_VALUE);
+          }
+          return allowed;
+        });
+  }
+
+  /** Called when the data is gone, before the member starts again. */
+  void replaced(Member member) {
+    guarded.run(() -> losses.put(member, stage.logs.highestIndex()));
+  }
+
+  /** Returns the newest copy of a member's directory that all others can tell from the present. */
+  Optional<Member.Copy> copyFor(Member member) {
+    return member.copies().reversed().stream()
+        .filter(
+            copy ->
+                cluster.present().stream()
+                    .allMatch(
+                        other -> other.equals(member) || other.hasMet(member, copy.run() + 1)))
+        .findFirst();
+  }
+
+  /** Returns true, and counts the member out, if its removal may be requested now. */
+  boolean remove(Member member) {
+    return guarded.get(
+        () -> {
+          Set<Member> voters = voters();
+          voters.remove(member);
+          boolean allowed = voters.size() >= Math.max(VOTERS_MIN, 2 * lost().size());
+          if (allowed) {
+            member.askRemoval();
+          }
+          return allowed;
+        });
+  }
+
+  private static boolean isKnown(Member member, List<Member> others) {
+    return others.stream().allMatch(other -> other.equals(member) || other.knows(member));
+  }
+
+  /** Returns the members that are voters whatever becomes of the changes that are under way. */
+  private Set<Member> voters() {
+    Set<String> committed = stage.logs.committedVoters();
+    return cluster.members().stream()
+        .filter(member -> committed.contains(member.name()) && !member.isRemovalAsked())
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  private Set<Member> lost() {
+    losses
+        .entrySet()
+        .removeIf(
+            loss ->
+                loss.getKey()
+                    .run()
+                    .filter(run -> run.appliedIndex() > loss.getValue())
+                    .isPresent());
+    return new HashSet<>(losses.keySet());
+  }
+}

@@ -1,0 +1,128 @@
+package io.metastore.raft.explorer;
+
+import io.metastore.raft.ratis.RatisIds;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Proxy between the members. Each member advertises a port of it, and listens on another one.
+ * Thread-safe.
+ */
+final class Network implements AutoCloseable {
+  private record Detour(Member target, long untilNanos) {}
+
+  private final Stage stage;
+  private final Map<String, Member> members = new ConcurrentSkipListMap<>();
+  private final Map<String, Detour> detours = new ConcurrentHashMap<>();
+  private final Queue<ServerSocket> ports = new ConcurrentLinkedQueue<>();
+  private final Map<Connection, Member> addressees = new ConcurrentHashMap<>();
+
+  Network(Stage stage) {
+    this.stage = stage;
+  }
+
+  /** Opens the advertised port of a member. */
+  void add(Member member) throws IOException {
+    ServerSocket port = new ServerSocket();
+    ports.add(port);
+    port.setReuseAddress(true);
+    port.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), member.url().getPort()));
+    members.put(member.name(), member);
+    stage.introduce(member.url().getAuthority(), member.name());
+    stage.tasks.fork(() -> accept(port, member));
+  }
+
+  List<String> names() {
+    return List.copyOf(members.keySet());
+  }
+
+  Optional<Member> member(String name) {
+    return Optional.ofNullable(members.get(name));
+  }
+
+  private void accept(ServerSocket port, Member addressee) throws IOException {
+    try {
+      while (true) {
+        Socket socket = port.accept();
+        stage.tasks.fork(() -> serve(socket, addressee));
+      }
+    } catch (SocketException e) {
+      if (!port.isClosed()) {
+        throw e;
+      }
+    }
+  }
+
+  private void serve(Socket near, Member addressee) throws InterruptedException {
+    try (near) {
+      near.setTcpNoDelay(true);
+      byte[] greeting = new byte[Packet.GREETING_BYTES];
+      new DataInputStream(near.getInputStream()).readFully(greeting);
+      long id = ByteBuffer.wrap(greeting).getLong(Packet.GREETING_BYTES - Long.BYTES);
+      // A member that joins has no id before it has asked for it.
+      Optional<Member> from = member(stage.name(RatisIds.peer(id).toString()));
+      Optional<Run> sender = from.flatMap(Member::run);
+      Optional<Run> receiver = target(addressee).run();
+      if (receiver.isEmpty() || (from.isPresent() && sender.isEmpty())) {
+        return;
+      }
+      try (Connection connection = new Connection(stage, this, sender, receiver.get(), greeting)) {
+        addressees.put(connection, addressee);
+        try {
+          connection.relay(near);
+        } finally {
+          addressees.remove(connection);
+        }
+      }
+    } catch (IOException ended) {
+      // Either member may end a connection at any time.
+    }
+  }
+
+  private Member target(Member addressee) {
+    Detour detour = detours.get(addressee.name());
+    return detour != null && stage.choices.isOpen() && detour.untilNanos() - System.nanoTime() > 0
+        ? detour.target()
+        : addressee;
+  }
+
+  /** Lets the address of a member lead to another one for a time. Its connections end twice. */
+  void misroute(Member addressee, Member target, long millis) throws InterruptedException {
+    long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis * stage.tempo);
+    detours.put(addressee.name(), new Detour(target, until));
+    disconnect(addressee);
+    stage.links.delay(millis + 1);
+    disconnect(addressee);
+  }
+
+  private void disconnect(Member addressee) {
+    addressees.forEach(
+        (connection, member) -> {
+          if (member.equals(addressee)) {
+            connection.close();
+          }
+        });
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (ServerSocket port : ports) {
+      port.close();
+    }
+    addressees.keySet().forEach(Connection::close);
+  }
+}

@@ -1,0 +1,99 @@
+package io.metastore.raft.explorer;
+
+import io.metastore.core.consensus.ConsensusStatus;
+import io.metastore.core.member.ClusterStore;
+import io.metastore.core.message.MemberAddRequest;
+import io.metastore.core.message.MemberPromoteRequest;
+import io.metastore.core.message.MemberRemoveRequest;
+import io.metastore.core.message.MoveLeaderRequest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+
+/**
+ * Requests that change the members or the leader. Each goes to the latest leader, once, and may
+ * fail like any other. Thread-safe; the methods block.
+ */
+final class Operator {
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+  private static final int PRESENT_MAX = 5;
+
+  private final Stage stage;
+  private final Cluster cluster;
+  private final Losses losses;
+  private final Semaphore adding = new Semaphore(1);
+
+  Operator(Stage stage, Cluster cluster, Losses losses) {
+    this.stage = stage;
+    this.cluster = cluster;
+    this.losses = losses;
+  }
+
+  /** Adds a member and starts it. One whose addition was refused is taken for the next one. */
+  void add(boolean learner) throws IOException, InterruptedException {
+    if (!adding.tryAcquire()) {
+      return;
+    }
+    try {
+      Optional<Member> candidate = cluster.unlisted();
+      if (candidate.isEmpty()
+          && cluster.present().size() < PRESENT_MAX
+          && cluster.members().size() < Cluster.MEMBERS_MAX) {
+        candidate = Optional.of(cluster.newcomer());
+      }
+      if (candidate.isPresent()) {
+        Member member = candidate.get();
+        MemberAddRequest request =
+            MemberAddRequest.newBuilder()
+                .addPeerURLs(member.url().toString())
+                .setIsLearner(learner)
+                .build();
+        ask("addition", member, api -> api.memberAdd(request, TIMEOUT));
+        cluster.start(member);
+      }
+    } finally {
+      adding.release();
+    }
+  }
+
+  void promote(Member member) throws InterruptedException {
+    var request = MemberPromoteRequest.newBuilder().setID(member.id()).build();
+    ask("promotion", member, api -> api.memberPromote(request, TIMEOUT));
+  }
+
+  void remove(Member member) throws InterruptedException {
+    if (losses.remove(member)) {
+      var request = MemberRemoveRequest.newBuilder().setID(member.id()).build();
+      ask("removal", member, api -> api.memberRemove(request, TIMEOUT));
+    }
+  }
+
+  void transferTo(Member member) throws InterruptedException {
+    var request = MoveLeaderRequest.newBuilder().setTargetID(member.id()).build();
+    ask("transfer", member, api -> api.moveLeader(request, TIMEOUT));
+  }
+
+  private <T> void ask(
+      String what, Member member, Function<ClusterStore, CompletableFuture<T>> call)
+      throws InterruptedException {
+    // An operator waits for a leader, so that fewer steps are wasted.
+    while (stage.choices.isOpen() && leader().isEmpty()) {
+      stage.links.delay(Plan.HEARTBEAT.toMillis());
+    }
+    Optional<Run> leader = leader();
+    if (leader.isPresent()) {
+      Result<T> result = Result.of(leader.get(), node -> call.apply(node.cluster()), TIMEOUT);
+      stage.trace.event(what + " of " + member.name() + ": " + result);
+      result.value().ifPresent(done -> stage.trace.count(what + "s"));
+    }
+  }
+
+  private Optional<Run> leader() {
+    return cluster
+        .leader()
+        .filter(run -> run.status().filter(ConsensusStatus::isLeader).isPresent());
+  }
+}

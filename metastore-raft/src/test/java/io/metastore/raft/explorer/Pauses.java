@@ -1,0 +1,81 @@
+package io.metastore.raft.explorer;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Pauses of the threads and of the disk of one run of a member. Threads pass thousands of places
+ * each second, so they pause only while the member is shaken. Thread-safe.
+ */
+final class Pauses {
+  /**
+   * Monitors are few, and guard Ratis' term, vote and role. Other locks are left far more often.
+   */
+  private static final double MONITOR_RATE = 0.5;
+
+  private static final double LOCK_RATE = 0.05;
+  private static final double DISK_RATE = 0.02;
+
+  private final Stage stage;
+  private final String member;
+  private volatile long shakenUntilNanos = System.nanoTime();
+  private volatile long stalledUntilNanos = System.nanoTime();
+
+  Pauses(Stage stage, String member) {
+    this.stage = stage;
+    this.member = member;
+  }
+
+  void shake(long millis) {
+    shakenUntilNanos =
+        Math.max(
+            shakenUntilNanos,
+            System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis * stage.tempo));
+  }
+
+  void stall(long millis) {
+    stalledUntilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis * stage.tempo);
+  }
+
+  /** Ends the shaking and the stall. */
+  void end() {
+    shakenUntilNanos = System.nanoTime();
+    stalledUntilNanos = System.nanoTime();
+  }
+
+  /** Called by a thread that has left a monitor or another lock at a place in the code. */
+  void lockLeft(String place, boolean monitor) {
+    if (shakenUntilNanos - System.nanoTime() > 0) {
+      pause(place, monitor ? MONITOR_RATE : LOCK_RATE, monitor ? 30 : 2);
+    }
+  }
+
+  /** Called before a file is synced. */
+  void syncing() {
+    pause("disk", DISK_RATE, 2);
+    while (stalledUntilNanos - System.nanoTime() > 0 && stage.choices.isOpen() && sleep(5)) {}
+  }
+
+  private void pause(String place, double rate, long millisMin) {
+    Decision pause =
+        stage.choices.at(
+            member + " " + place,
+            dice ->
+                dice.chance(rate)
+                    ? Decision.of("pause", dice.between(millisMin, 300))
+                    : Decision.NONE);
+    if (!pause.equals(Decision.NONE)) {
+      boolean unused = sleep(pause.millis());
+    }
+  }
+
+  /** Returns false if the thread is interrupted, which the member's code must still see. */
+  private boolean sleep(long millis) {
+    try {
+      stage.sleep(millis);
+      return true;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+}

@@ -1,0 +1,76 @@
+package io.metastore.raft.explorer;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * What a seed decides before its schedule begins: the cluster, and the mix of faults. Each schedule
+ * leaves out some kinds of faults, so that the others meet more often (Groce et al., "Swarm
+ * Testing", 2012).
+ *
+ * @param early true if the faults begin before the first election
+ * @param strict true if the leader refuses changes of members that could cost the majority
+ * @param messageRate probability that an ordinary message is disturbed
+ * @param leakRate probability that a request on a cut link gets through at the next term
+ * @param momentRate probability that a {@link Moment} causes a fault
+ * @param faults kinds of faults; a kind that is listed twice is twice as likely
+ */
+record Plan(
+    long seed,
+    int founders,
+    Origin origin,
+    boolean early,
+    boolean preVote,
+    boolean readLeases,
+    boolean strict,
+    boolean authentication,
+    double messageRate,
+    double leakRate,
+    double momentRate,
+    List<Fault> faults) {
+
+  static final Duration HEARTBEAT = Duration.ofMillis(30);
+  static final Duration ELECTION = Duration.ofMillis(150);
+
+  /** Time for what must happen in the end. A healthy cluster needs a second or two. */
+  static final Duration PATIENCE =
+      Duration.ofSeconds(Long.getLong("metastore.explorer.patience", 90));
+
+  /** Where the founders' data directories come from. */
+  enum Origin {
+    EMPTY,
+    ONE_BACKUP,
+    /** The last founder has another backup than the others, with the same keys. */
+    TWO_BACKUPS
+  }
+
+  static Plan of(long seed) {
+    Dice dice = new Dice(seed, "plan");
+    Origin origin =
+        dice.chance(0.8)
+            ? Origin.EMPTY
+            : dice.oneOf(List.of(Origin.ONE_BACKUP, Origin.TWO_BACKUPS));
+    boolean early = origin == Origin.TWO_BACKUPS || dice.chance(0.2);
+    List<Fault> faults = new ArrayList<>(Collections.nCopies(3, Fault.ISOLATE));
+    for (Fault fault : Fault.values()) {
+      if (dice.chance(0.6)) {
+        faults.addAll(Collections.nCopies((int) dice.between(1, 4), fault));
+      }
+    }
+    return new Plan(
+        seed,
+        dice.oneOf(List.of(3, 3, 3, 3, 4, 5)),
+        origin,
+        early,
+        /* preVote= */ dice.chance(0.75),
+        /* readLeases= */ dice.chance(0.25),
+        /* strict= */ dice.chance(0.5),
+        /* authentication= */ !early && dice.chance(0.3),
+        dice.oneOf(List.of(0.002, 0.01, 0.03)),
+        dice.oneOf(List.of(0.0, 0.5, 1.0, 1.0)),
+        dice.oneOf(List.of(0.1, 0.25, 0.5)),
+        List.copyOf(faults));
+  }
+}

@@ -1,0 +1,81 @@
+package io.metastore.raft.explorer;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URL;
+import java.util.Enumeration;
+import java.util.List;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Loader of a second copy of all classes outside the JDK, in which those of Ratis' server and of
+ * this module have {@linkplain Probing probes}. Other tests in the JVM keep the original classes.
+ */
+final class ProbedClasses extends ClassLoader {
+  private static final String HERE = "io.metastore.raft.explorer.";
+  private static final List<String> PROBED =
+      List.of("io.metastore.raft.", "org.apache.ratis.server.", "org.apache.ratis.util.AtomicFile");
+
+  static {
+    registerAsParallelCapable();
+  }
+
+  private final ClassLoader source = ProbedClasses.class.getClassLoader();
+  private final Set<String> found = ConcurrentHashMap.newKeySet();
+
+  ProbedClasses() {
+    super("explorer", ClassLoader.getPlatformClassLoader());
+  }
+
+  /** Runs an {@link Exploration} with settings on this thread, and returns its reports. */
+  @SuppressWarnings("unchecked") // The copy's own types do not exist outside of it.
+  List<String> explore(Properties settings) throws Exception {
+    Thread thread = Thread.currentThread();
+    ClassLoader before = thread.getContextClassLoader();
+    thread.setContextClassLoader(this);
+    List<String> reports;
+    try {
+      Object exploration =
+          loadClass(HERE + "Exploration").getConstructor(Properties.class).newInstance(settings);
+      reports = ((Callable<List<String>>) exploration).call();
+    } finally {
+      thread.setContextClassLoader(before);
+    }
+    Set<String> missing = Probing.required();
+    missing.removeAll(found);
+    if (!missing.isEmpty()) {
+      throw new IllegalStateException("this release of Ratis needs other probes than " + missing);
+    }
+    return reports;
+  }
+
+  @Override
+  protected Class<?> findClass(String name) throws ClassNotFoundException {
+    try (InputStream in = source.getResourceAsStream(name.replace('.', '/') + ".class")) {
+      if (in == null) {
+        throw new ClassNotFoundException(name);
+      }
+      byte[] bytes = in.readAllBytes();
+      if (!name.startsWith(HERE) && PROBED.stream().anyMatch(name::startsWith)) {
+        bytes = Probing.rewrite(bytes, found);
+      }
+      return defineClass(name, bytes, 0, bytes.length);
+    } catch (IOException e) {
+      throw new ClassNotFoundException(name, e);
+    }
+  }
+
+  @Override
+  protected @Nullable URL findResource(String name) {
+    return source.getResource(name);
+  }
+
+  @Override
+  protected Enumeration<URL> findResources(String name) throws IOException {
+    return source.getResources(name);
+  }
+}

@@ -1,0 +1,188 @@
+package io.metastore.raft.explorer;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIndex;
+
+/**
+ * Calls that {@link Probing} puts into the classes of Ratis and of the product. They pause threads,
+ * and report changes of state to the invariants. Public for those classes only. Thread-safe.
+ */
+public final class Probes {
+  /** Request that a thread handles although its term is over, and what it has changed so far. */
+  private record Stale(Run run, String request, long configuration, Set<String> changes) {}
+
+  /** Run that a thread works for. Threads inherit it from the one that starts the member. */
+  private static final ThreadLocal<Optional<Run>> CURRENT =
+      new InheritableThreadLocal<>() {
+        @Override
+        protected Optional<Run> initialValue() {
+          return Optional.empty();
+        }
+      };
+
+  private static final ThreadLocal<Optional<Stale>> STALE =
+      ThreadLocal.withInitial(Optional::empty);
+
+  /** Runs by their servers and logs, which threads of shared pools also use. */
+  private static final Map<Object, Run> OWNERS = new ConcurrentHashMap<>();
+
+  private Probes() {}
+
+  static void enter(Run run) {
+    CURRENT.set(Optional.of(run));
+  }
+
+  static void leave() {
+    CURRENT.remove();
+  }
+
+  static void forget(Run run) {
+    OWNERS.values().removeIf(run::equals);
+  }
+
+  private static Optional<Run> owner(Object part) {
+    return Optional.ofNullable(OWNERS.get(part)).filter(run -> !run.isGone());
+  }
+
+  /** Follows each release of a lock or monitor. */
+  public static void lockLeft(String place, boolean monitor) {
+    CURRENT.get().filter(Run::isOn).ifPresent(run -> run.pauses().lockLeft(place, monitor));
+  }
+
+  /** Replaces each sync of a file or folder, except the log's. */
+  public static void force(FileChannel file, boolean metadata) throws IOException {
+    CURRENT.get().filter(Run::isOn).ifPresent(run -> run.pauses().syncing());
+    file.force(metadata);
+  }
+
+  /** Replaces the sync of the log. */
+  public static void forceLog(FileChannel file, boolean metadata) throws IOException {
+    force(file, metadata);
+    long bytes = file.position();
+    CURRENT.get().ifPresent(run -> run.disk().synced(bytes));
+  }
+
+  /** Precedes the opening of the log's newest file. */
+  public static void opening(File file, boolean append) {
+    CURRENT.get().ifPresent(run -> run.disk().opened(file.toPath(), append ? file.length() : 0));
+  }
+
+  /** Follows the write of an entry to the log's file. */
+  public static void written(Object stream, Object entry) {
+    CURRENT.get().ifPresent(run -> run.disk().written(Position.of((LogEntryProto) entry)));
+  }
+
+  /** Precedes the start of a server. */
+  public static void starting(Object server) {
+    CURRENT
+        .get()
+        .ifPresent(
+            run -> {
+              OWNERS.put(server, run);
+              run.stage().introduce(((Division) server).getId().toString(), run.name());
+            });
+  }
+
+  /** Follows the opening of a log, whose entries are all on the disk. */
+  public static void opened(Object opened) throws IOException {
+    Optional<Run> run = CURRENT.get();
+    if (run.isPresent()) {
+      OWNERS.put(opened, run.get());
+      new LogEvents(run.get()).opened((RaftLog) opened);
+    }
+  }
+
+  /** Precedes the addition of an entry to a log. */
+  public static void appending(Object log, Object entry) {
+    changing("log");
+    owner(log).ifPresent(run -> new LogEvents(run).appending((RaftLog) log, (LogEntryProto) entry));
+  }
+
+  /** Replaces the increase of a log's commit index, which happens under the log's lock. */
+  public static boolean commit(
+      RaftLogIndex commitIndex,
+      long index,
+      Consumer<Object> logger,
+      Object log,
+      long term,
+      boolean leads) {
+    changing("commit index");
+    owner(log).ifPresent(run -> new LogEvents(run).committing((RaftLog) log, index, term, leads));
+    return commitIndex.updateIncreasingly(index, logger);
+  }
+
+  /** Precedes the application of an entry. */
+  public static void applying(Object server, Object entry) {
+    owner(server).ifPresent(run -> new LogEvents(run).applying((LogEntryProto) entry));
+  }
+
+  /** Precedes the change from a candidate to a leader, under the server's monitor. */
+  public static void elected(Object server) {
+    owner(server).ifPresent(run -> new LogEvents(run).elected((Division) server));
+  }
+
+  /** Precedes the handling of a request of a leader or candidate. */
+  public static void handling(Object server, Object request) {
+    Division division = (Division) server;
+    long now = division.getInfo().getCurrentTerm();
+    long term =
+        switch (request) {
+          case AppendEntriesRequestProto append -> append.getLeaderTerm();
+          case InstallSnapshotRequestProto notice -> notice.getLeaderTerm();
+          case RequestVoteRequestProto vote -> vote.getPreVote() ? now : vote.getCandidateTerm();
+          default -> throw new IllegalArgumentException(request.getClass().getName());
+        };
+    STALE.set(
+        owner(server)
+            .filter(run -> term < now)
+            .map(
+                run ->
+                    new Stale(
+                        run,
+                        "%s of term %d in term %d"
+                            .formatted(request.getClass().getSimpleName(), term, now),
+                        division.getRaftConf().getLogEntryIndex(),
+                        new TreeSet<>())));
+  }
+
+  /** Precedes each change of a part of a server's state. */
+  public static void changing(String part) {
+    STALE.get().ifPresent(stale -> stale.changes().add(part));
+  }
+
+  /** Follows the handling of a request. */
+  public static void handled(Object server) {
+    STALE.get().ifPresent(stale -> check(stale, (Division) server));
+    STALE.remove();
+  }
+
+  private static void check(Stale stale, Division division) {
+    Trace trace = stale.run().stage().trace;
+    trace.count("requests of earlier terms");
+    if (!stale.changes().isEmpty()) {
+      trace.violation(
+          Invariant.REJECTED_CHANGES_NOTHING,
+          "%s changes %s for a %s; its configuration was that of index %d and is that of %d"
+              .formatted(
+                  stale.run().name(),
+                  stale.changes(),
+                  stale.request(),
+                  stale.configuration(),
+                  division.getRaftConf().getLogEntryIndex()));
+    }
+  }
+}

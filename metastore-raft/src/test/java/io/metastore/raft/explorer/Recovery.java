@@ -1,0 +1,112 @@
+package io.metastore.raft.explorer;
+
+import io.metastore.core.message.KeyValue;
+import io.metastore.core.message.MemberListRequest;
+import io.metastore.core.message.RangeRequest;
+import io.metastore.core.message.RangeResponse;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * Wait for a cluster without faults: it takes a write, and every member in its list has the same
+ * keys up to that write. Members that are down are started. For one thread.
+ */
+final class Recovery {
+  private static final Duration TIMEOUT = Duration.ofSeconds(4);
+
+  private final Stage stage;
+  private final Cluster cluster;
+  private String obstacle = "";
+  private List<KeyValue> data = List.of();
+  private int attempts;
+
+  Recovery(Stage stage, Cluster cluster) {
+    this.stage = stage;
+    this.cluster = cluster;
+  }
+
+  /** Returns all keys; empty after a violation, or if the machine is too slow. */
+  Optional<List<KeyValue>> await() throws Exception {
+    boolean ended = stage.expect(() -> stage.trace.isViolated() || isComplete(), this::report);
+    return ended && !stage.trace.isViolated() ? Optional.of(data) : Optional.empty();
+  }
+
+  private String report() {
+    return cluster.members().stream()
+        .map(member -> member.name() + " " + member.run().flatMap(Run::status))
+        .collect(Collectors.joining(", ", obstacle + "; ", ""));
+  }
+
+  private boolean isComplete() throws InterruptedException {
+    cluster.members().forEach(cluster::retrieve);
+    cluster.members().stream().filter(member -> !member.hasLeft()).forEach(cluster::start);
+    List<Run> runs = cluster.serving();
+    if (runs.isEmpty()) {
+      return blocked("no member runs");
+    }
+    Run run = cluster.leader().orElse(runs.get(attempts++ % runs.size()));
+    var put = Result.of(run, node -> node.store().put(Clients.putOf("end", "v"), TIMEOUT), TIMEOUT);
+    if (put.value().isEmpty()) {
+      return blocked(run.name() + " takes no write: " + put);
+    }
+    MemberListRequest request = MemberListRequest.newBuilder().setLinearizable(true).build();
+    var list = Result.of(run, node -> node.cluster().memberList(request, TIMEOUT), TIMEOUT);
+    if (list.value().isEmpty()) {
+      return blocked(run.name() + " lists no members: " + list);
+    }
+    Set<String> urls = new HashSet<>();
+    list.value().get().getMembersList().forEach(member -> urls.addAll(member.getPeerURLsList()));
+    return haveEqualData(
+        cluster.members().stream()
+            .filter(member -> urls.contains(member.url().toString()))
+            .toList(),
+        put.value().get().getHeader().getRevision());
+  }
+
+  private boolean haveEqualData(List<Member> members, long revision) throws InterruptedException {
+    RangeRequest request = Clients.everything().setSerializable(true).setRevision(revision).build();
+    Map<List<KeyValue>, String> versions = new HashMap<>();
+    for (Member member : members) {
+      Optional<Run> run = member.run();
+      if (run.isEmpty()) {
+        return blocked(member.name() + " does not run");
+      }
+      Result<RangeResponse> read = read(run.get(), request);
+      if (read.value().isEmpty()) {
+        return blocked(member.name() + " lacks revision " + revision + ": " + read);
+      }
+      data = read.value().get().getKvsList();
+      versions.put(data, member.name());
+    }
+    if (versions.size() != 1) {
+      stage.trace.violation(
+          Invariant.CATCH_UP, versions.values() + " differ at revision " + revision);
+    }
+    return true;
+  }
+
+  /** Reads a revision. A slow member gets some time, because the next attempt writes a new one. */
+  private static Result<RangeResponse> read(Run run, RangeRequest request)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    while (true) {
+      var read = Result.of(run, node -> node.store().range(request, TIMEOUT), TIMEOUT);
+      if (read.value().isPresent() || !run.isOn() || System.nanoTime() - deadline > 0) {
+        return read;
+      }
+      TimeUnit.MILLISECONDS.sleep(Plan.HEARTBEAT.toMillis());
+    }
+  }
+
+  private boolean blocked(String reason) {
+    obstacle = reason;
+    return false;
+  }
+}

@@ -1,0 +1,182 @@
+package io.metastore.raft.explorer;
+
+import io.metastore.api.error.MetastoreException;
+import io.metastore.core.consensus.ConsensusStatus;
+import io.metastore.raft.Node;
+import io.metastore.raft.options.NodeOptions;
+import io.metastore.raft.options.StartException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * One run of a member, from its start to its end.
+ *
+ * <p>Threads cannot be killed, so a crash has three steps. The run is switched off: the network no
+ * longer carries its frames, and no sync finishes. Then an image of its directory is taken, after
+ * which the run is gone: nothing that it does counts. At last it is closed, and the image replaces
+ * what it has written.
+ *
+ * <p>Thread-safe.
+ */
+final class Run {
+  private final Stage stage;
+  private final String name;
+  private final int number;
+  private final NodeOptions options;
+  private final Memory memory;
+  private final Pauses pauses;
+  private final LogDisk disk;
+  private final CompletableFuture<Node> node = new CompletableFuture<>();
+  private volatile boolean on = true;
+  private volatile boolean gone;
+  private volatile long appliedIndex = -1;
+
+  /**
+   * Creates a run without starting it.
+   *
+   * @param number 1 for the member's first run
+   */
+  Run(Stage stage, int number, NodeOptions options, Memory memory) {
+    this.stage = stage;
+    this.name = options.member().name();
+    this.number = number;
+    this.options = options;
+    this.memory = memory;
+    this.pauses = new Pauses(stage, name);
+    this.disk = new LogDisk(entry -> stage.logs.synced(name, entry));
+  }
+
+  /** Starts the node. A member that joins waits for an answer of the cluster. */
+  Node start() throws StartException, InterruptedException {
+    Probes.enter(this);
+    try {
+      Node started = Node.start(options);
+      node.complete(started);
+      return started;
+    } finally {
+      Probes.leave();
+    }
+  }
+
+  /** Returns the node, unless it is still starting or is switched off. */
+  Optional<Node> node() {
+    return on && node.isDone() ? Optional.of(node.join()) : Optional.empty();
+  }
+
+  /** Returns the node's view of the cluster, if it runs. */
+  Optional<ConsensusStatus> status() {
+    return node().map(Node::consensus);
+  }
+
+  /** Calls the node, so that the threads that it starts for the call belong to this run. */
+  <T> CompletableFuture<T> call(Function<Node, CompletableFuture<T>> call) {
+    Probes.enter(this);
+    try {
+      return node()
+          .map(call)
+          .orElseGet(() -> CompletableFuture.failedFuture(new IOException(name + " is down")));
+    } catch (MetastoreException e) {
+      return CompletableFuture.failedFuture(e);
+    } finally {
+      Probes.leave();
+    }
+  }
+
+  /** Takes the run off the network, and stops its disk. */
+  void switchOff() {
+    on = false;
+    disk.switchOff();
+  }
+
+  /**
+   * Returns the files of a run that is switched off.
+   *
+   * @param powerLost true to leave out the part of the log that is not synced
+   */
+  Image image(boolean powerLost) throws IOException {
+    Image written = Image.of(options.member().dataDirectory());
+    gone = true;
+    Image left = powerLost ? disk.withoutUnsynced(written) : written;
+    if (!left.isEqualTo(written)) {
+      stage.trace.count("crashes that lost writes");
+    }
+    return left;
+  }
+
+  /** Ends the run without a look at what it leaves. */
+  void abandon() {
+    switchOff();
+    gone = true;
+    disk.release();
+  }
+
+  /** Closes the node. A run that is still on can hand over its leadership. */
+  void close() {
+    pauses.end();
+    if (!on) {
+      abandon();
+    }
+    Probes.enter(this);
+    try {
+      if (node.isDone()) {
+        node.join().close();
+      }
+    } catch (IllegalStateException e) {
+      stage.trace.event(name + " is not closed cleanly: " + e + ", " + e.getCause());
+      stage.trace.count("unclean closes");
+    } finally {
+      Probes.leave();
+      abandon();
+      Probes.forget(this);
+    }
+  }
+
+  /** Notes that this run has answered another one. */
+  void met(Run other) {
+    memory.met().merge(other.name, other.number, Math::max);
+  }
+
+  void applied(long index) {
+    appliedIndex = index;
+  }
+
+  /** Returns the index of the last entry that this run has applied from its log. */
+  long appliedIndex() {
+    return appliedIndex;
+  }
+
+  InetSocketAddress address() {
+    return options.member().peerListen().orElseThrow();
+  }
+
+  Stage stage() {
+    return stage;
+  }
+
+  String name() {
+    return name;
+  }
+
+  Promises promises() {
+    return memory.promises();
+  }
+
+  Pauses pauses() {
+    return pauses;
+  }
+
+  LogDisk disk() {
+    return disk;
+  }
+
+  boolean isOn() {
+    return on;
+  }
+
+  boolean isGone() {
+    return gone;
+  }
+}

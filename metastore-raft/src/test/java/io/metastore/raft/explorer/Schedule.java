@@ -1,0 +1,107 @@
+package io.metastore.raft.explorer;
+
+import io.metastore.raft.options.StartException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** One cluster from its founding through its faults to the last check. For one thread. */
+final class Schedule {
+  private final Stage stage;
+  private final Plan plan;
+  private final Cluster cluster;
+  private final Path backup;
+  private final Path otherBackup;
+
+  private Schedule(Stage stage, Cluster cluster, Backups backups) {
+    this.stage = stage;
+    this.plan = stage.plan;
+    this.cluster = cluster;
+    boolean earlier = new Dice(plan.seed(), "backup").chance(0.5);
+    this.backup = earlier ? backups.earlier() : backups.later();
+    this.otherBackup = earlier ? backups.later() : backups.earlier();
+  }
+
+  /**
+   * Runs a schedule. Its outcome is in the stage's trace.
+   *
+   * @param folder for the members' directories; deleted at the end
+   */
+  static void run(Stage stage, Path folder, List<Integer> ports, Backups backups) throws Exception {
+    try (Cluster cluster = new Cluster(stage, Files.createDirectory(folder), ports)) {
+      try {
+        new Schedule(stage, cluster, backups).run();
+      } finally {
+        stage.choices.setOpen(false);
+        stage.links.heal();
+      }
+    }
+  }
+
+  private void run() throws Exception {
+    stage.tasks.fork(stage.slowness::run);
+    found();
+    Director director = new Director(stage, cluster);
+    stage.listen(director);
+    stage.choices.setOpen(plan.early());
+    cluster.members().forEach(cluster::start);
+    if (!plan.early() && !prepare()) {
+      return;
+    }
+    stage.choices.setOpen(true);
+    Clients clients = new Clients(stage, cluster);
+    clients.start();
+    if (plan.authentication()) {
+      stage.tasks.fork(new Stranger(stage, cluster)::run);
+    }
+    director.run();
+    stage.choices.setOpen(false);
+    stage.links.heal();
+    stage.trace.event("the faults end");
+    clients.stop();
+    if (plan.origin() == Plan.Origin.TWO_BACKUPS) {
+      restoreAgain(cluster.founders().getLast());
+    }
+    new Recovery(stage, cluster).await().ifPresent(clients::check);
+  }
+
+  private void found() throws IOException, StartException {
+    cluster.found();
+    if (plan.origin() != Plan.Origin.EMPTY) {
+      for (Member member : cluster.founders()) {
+        boolean odd =
+            plan.origin() == Plan.Origin.TWO_BACKUPS && member.equals(cluster.founders().getLast());
+        Backups.restore(member, odd ? otherBackup : backup);
+      }
+    }
+  }
+
+  /** Waits for a working cluster that n1 leads, so that a replay begins in the same state. */
+  private boolean prepare() throws Exception {
+    if (new Recovery(stage, cluster).await().isEmpty()) {
+      return false;
+    }
+    if (plan.authentication()
+        && !stage.expect(
+            () -> Stranger.lockOut(cluster), () -> "authentication is not turned on")) {
+      return false;
+    }
+    new Operator(stage, cluster, new Losses(stage, cluster))
+        .transferTo(cluster.members().getFirst());
+    return true;
+  }
+
+  /** Gives the founder with the wrong backup the right one, as its operator would. */
+  private void restoreAgain(Member member) throws Exception {
+    if (!stage.expect(member::take, () -> member.name() + " hangs in its start or end")) {
+      return;
+    }
+    member.crash(false);
+    member.replaceDirectory(Optional.empty());
+    Backups.restore(member, backup);
+    stage.trace.event(member.name() + " is restored from the backup of the others");
+    member.release();
+  }
+}

@@ -1,0 +1,84 @@
+package io.metastore.raft.explorer;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** What all parts of one schedule share. Thread-safe. */
+final class Stage {
+  static final String TOO_SLOW = "schedules without their last checks on a slow machine";
+
+  final Plan plan;
+
+  /** Factor for all times in timeouts and decisions; more than 1 on a slow machine. */
+  final int tempo;
+
+  final Trace trace = new Trace();
+  final Choices choices;
+  final LogInvariants logs = new LogInvariants(trace);
+  final Links links;
+  final Slowness slowness = new Slowness();
+  final Tasks tasks = new Tasks();
+
+  private final Map<String, String> names = new ConcurrentHashMap<>();
+  private volatile Moment.Listener listener = (moment, member) -> {};
+
+  Stage(Plan plan, int tempo, Optional<List<String>> replayed) {
+    this.tempo = tempo;
+    this.links = new Links(tempo);
+    this.plan = plan;
+    this.choices = new Choices(plan.seed(), replayed, trace);
+  }
+
+  /** Notes the name of the member with an address, or with an id of Ratis. */
+  void introduce(String alias, String name) {
+    names.put(alias, name);
+  }
+
+  /** Returns the name of the member with an address or id; the argument if there is none. */
+  String name(String alias) {
+    return names.getOrDefault(alias, alias);
+  }
+
+  Duration scaled(Duration time) {
+    return time.multipliedBy(tempo);
+  }
+
+  void sleep(long millis) throws InterruptedException {
+    TimeUnit.MILLISECONDS.sleep(millis * tempo);
+  }
+
+  /**
+   * Waits for something that a cluster without faults must do. If it does not happen, that is a
+   * violation, unless the machine was too slow for the timeouts of this schedule.
+   *
+   * @param obstacle returns the reason for the report
+   * @return false if it has not happened
+   */
+  boolean expect(Callable<Boolean> condition, Supplier<String> obstacle) throws Exception {
+    slowness.reset();
+    if (tasks.await(condition)) {
+      return true;
+    }
+    if (slowness.factor() <= tempo) {
+      trace.violation(Invariant.CATCH_UP, obstacle.get());
+    } else {
+      trace.event("too slow by a factor of " + slowness.factor() + ": " + obstacle.get());
+      trace.count(TOO_SLOW);
+    }
+    return false;
+  }
+
+  void listen(Moment.Listener value) {
+    listener = value;
+  }
+
+  void moment(Moment moment, String member) {
+    listener.at(moment, member);
+  }
+}

@@ -28,7 +28,8 @@ final class ProbedClasses extends ClassLoader {
   private final Set<String> found = ConcurrentHashMap.newKeySet();
 
   ProbedClasses() {
-    super("explorer", ClassLoader.getPlatformClassLoader());
+    // Not the platform's loader, which would find the originals in their modules.
+    super("explorer", null);
   }
 
   /** Runs an {@link Exploration} with settings on this thread, and returns its reports. */
@@ -55,6 +56,9 @@ final class ProbedClasses extends ClassLoader {
 
   @Override
   protected Class<?> findClass(String name) throws ClassNotFoundException {
+    if (name.startsWith("java.") || name.startsWith("javax.")) {
+      return getPlatformClassLoader().loadClass(name);
+    }
     try (InputStream in = source.getResourceAsStream(name.replace('.', '/') + ".class")) {
       if (in == null) {
         throw new ClassNotFoundException(name);

@@ -116,6 +116,7 @@ class InvariantsTest {
   @Test
   void aVoteThatIgnoresAConfirmationIsNoticed() {
     promises.votes(2, "n3", FIRST);
+    promises.hears(2);
     promises.confirms(1, 1, SECOND);
     assertViolated(Invariant.NO_OLD_CONFIRMATION);
   }

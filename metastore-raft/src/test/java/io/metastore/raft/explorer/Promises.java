@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -17,7 +18,12 @@ import java.util.TreeSet;
  * <p>Thread-safe.
  */
 final class Promises {
-  private record Vote(String candidate, Position last) {}
+  /**
+   * Vote for a candidate whose log ends at an entry.
+   *
+   * @param heardTerm term of the latest leader that may have shortened the voter's log before
+   */
+  private record Vote(String candidate, Position last, long heardTerm) {}
 
   /** Entry in an earlier directory that was committed in a term, or before. */
   private record Lost(Position entry, long term) {}
@@ -78,7 +84,9 @@ final class Promises {
     guarded.run(
         () -> {
           term = Math.max(term, voteTerm);
-          Vote first = votes.computeIfAbsent(voteTerm, none -> new Vote(candidate, last));
+          long heardTerm = Objects.requireNonNullElse(heard.floor(voteTerm), 0L);
+          Vote first =
+              votes.computeIfAbsent(voteTerm, none -> new Vote(candidate, last, heardTerm));
           String earlier = inherited.getOrDefault(voteTerm, first.candidate());
           if (!earlier.equals(candidate)) {
             trace.violation(
@@ -122,8 +130,7 @@ final class Promises {
   }
 
   private void compare(long leaderTerm, Position entry, long voteTerm, Vote vote) {
-    boolean mayBeTruncated = !heard.subSet(leaderTerm, false, voteTerm, true).isEmpty();
-    if (vote.last().isBefore(entry) && !mayBeTruncated) {
+    if (vote.last().isBefore(entry) && vote.heardTerm() <= leaderTerm) {
       trace.violation(
           Invariant.NO_OLD_CONFIRMATION,
           "%s confirms %s in term %d, and votes in term %d for %s, whose log ends at %s"

@@ -21,6 +21,7 @@ class LogBoundaryTest {
       cluster.awaitPublished();
       String away = cluster.follower();
       put(cluster.node(away), "before", "v");
+      long last = ((RaftNode) cluster.node(away)).parts().views.state().appliedIndex();
       cluster.stop(away);
       // The next term begins a segment of the log.
       String restarted = cluster.leader();
@@ -28,7 +29,10 @@ class LogBoundaryTest {
       put(cluster.start(restarted), "after", "v");
       for (Node node : cluster.nodes()) {
         assertEquals(List.of("after", "before"), keys(node));
-        Nodes.flushAndPurge(node);
+        NodeParts parts = ((RaftNode) node).parts();
+        parts.flusher.flush();
+        parts.log.purge(last);
+        assertEquals(last + 1, parts.ratis.division().getRaftLog().getStartIndex());
       }
 
       assertTrue(cluster.start(away).awaitReady(TIMEOUT));

@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.server.impl.CaughtUpFollowers;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -131,7 +132,10 @@ final class Heartbeats {
         .metrics()
         .heartbeatAnswered(RatisIds.member(sender.getFollowerId()), System.nanoTime() - sentNanos);
     if (reply.getResult() == AppendResult.NOT_LEADER) {
-      sender.onFollowerTerm(reply.getTerm());
+      if (!sender.onFollowerTerm(reply.getTerm())
+          && reply.getTerm() > sender.getServer().getInfo().getCurrentTerm()) {
+        CaughtUpFollowers.stepDown(sender.getLeaderState(), reply.getTerm());
+      }
       return false;
     }
     if (reply.getResult() == AppendResult.INCONSISTENCY) {

@@ -12,10 +12,12 @@ import io.metastore.raft.backup.StoppedMember;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backup of a member that does not run. */
@@ -58,5 +60,19 @@ class StoppedMemberTest {
     }
     assertEquals(List.of("a", "b", "c"), keys(crashed, engine));
     assertEquals(List.of("a", "b", "c"), keys(crashed, engine));
+  }
+
+  @Test
+  void noBackupIsMadeOfALogWhoseCommittedEntriesAreUnknown() throws Exception {
+    Path crashed = temp.resolve("crashed");
+    try (TestCluster cluster = TestCluster.start(temp.resolve("cluster"), "memory", 2)) {
+      put(cluster.node("n1"), "a", "1");
+      DataCopies.copy(cluster.data("n1"), crashed);
+    }
+    // As after a migration from format 1.
+    Files.delete(crashed.resolve("log-mark"));
+    StartException refusal = assertThrows(StartException.class, () -> keys(crashed, "memory"));
+    assertTrue(
+        String.valueOf(refusal.getMessage()).contains("--force-new-cluster"), refusal::toString);
   }
 }

@@ -8,6 +8,7 @@ import io.metastore.core.backup.StoreSource;
 import io.metastore.core.member.MemberTable;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.directory.LogMark;
 import io.metastore.raft.directory.NodeStorage;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.StartException;
@@ -76,7 +77,16 @@ public final class StoppedMember implements AutoCloseable {
       throws StartException, IOException {
     try {
       StateMachine store = StateMachine.open(engine, LocalProposals.NONE);
-      LogReplay.apply(directory, store, lastCommitted(directory, store));
+      long committed = lastCommitted(directory, store);
+      if (committed == LogMark.NONE
+          && LogReplay.hasCommandsAfter(directory, store.state().appliedIndex())) {
+        throw new StartException(
+            "data-dir",
+            directory.path().toString(),
+            "does not say which entries of its log are committed: start the member once with a"
+                + " majority, or with --force-new-cluster");
+      }
+      LogReplay.apply(directory, store, committed);
       return new StoppedMember(directory, engine, store, store.acquire());
     } catch (IOException | RuntimeException | StartException e) {
       engine.close();

@@ -9,10 +9,23 @@ import io.metastore.raft.ratis.file.LogFiles;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Application of a member's log to its store while the member does not run. Stateless. */
 public final class LogReplay {
   private LogReplay() {}
+
+  /** Returns true if the log has a command after an index. */
+  public static boolean hasCommandsAfter(DataDirectory directory, long index)
+      throws IOException, StartException {
+    AtomicBoolean found = new AtomicBoolean();
+    LogFiles.read(LogFiles.folder(directory.log(), directory.identity().clusterId()))
+        .forEach(
+            index + 1,
+            Long.MAX_VALUE,
+            entry -> found.compareAndSet(false, entry.hasStateMachineLogEntry()));
+    return found.get();
+  }
 
   /**
    * Applies the entries that the store does not have.

@@ -158,7 +158,14 @@ final class NodeParts {
     ownBarrier = new ReadBarrier(log, 1, requestTimeout(), NodeMetrics.NONE);
     currency = newCurrency();
     startup =
-        new Startup(options, directory.path(), currency, views, log, new RatisLogReader(ratis));
+        new Startup(
+            options,
+            directory.path(),
+            currency,
+            views,
+            log,
+            new RatisLogReader(ratis),
+            ratis::isIntact);
     membership =
         new Membership(
             options, directory.identity(), new RatisMembership(ratis), consensus, views, peers);
@@ -247,7 +254,7 @@ final class NodeParts {
   CompletableFuture<PeerResponse> askForSnapshot(
       PeerAddress address, PeerRequest.Builder request, Duration timeout) {
     if (request.hasSnapshotBegin()) {
-      currency.fellBehind();
+      startup.fellBehind();
     }
     return peers.ask(address, request, timeout);
   }

@@ -18,6 +18,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +42,7 @@ final class Startup implements AutoCloseable {
   static final String JOINED = "joined";
 
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(10);
+  private static final Duration READY_INTERVAL = Duration.ofMillis(100);
 
   private final NodeOptions options;
   private final Path joined;
@@ -47,22 +50,30 @@ final class Startup implements AutoCloseable {
   private final PublishedViews views;
   private final RatisRaftLog log;
   private final LogReader entries;
+  private final BooleanSupplier intact;
+  private final AtomicBoolean behind = new AtomicBoolean();
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
 
-  /** Creates the task without starting it. */
+  /**
+   * Creates the task without starting it.
+   *
+   * @param intact false while the member is known to have lost entries
+   */
   Startup(
       NodeOptions options,
       Path dataDirectory,
       Currency currency,
       PublishedViews views,
       RatisRaftLog log,
-      LogReader entries) {
+      LogReader entries,
+      BooleanSupplier intact) {
     this.options = options;
     this.joined = dataDirectory.resolve(JOINED);
     this.currency = currency;
     this.views = views;
     this.log = log;
     this.entries = entries;
+    this.intact = intact;
   }
 
   /** Returns a future of the member's readiness; see {@link Node#ready}. */
@@ -70,19 +81,34 @@ final class Startup implements AutoCloseable {
     return ready.copy();
   }
 
-  /** Runs until the member is ready. */
+  /** Records that the member needs a snapshot, so that a restart does not trust its store. */
+  void fellBehind() {
+    currency.fellBehind();
+    behind.set(true);
+  }
+
+  /** Runs until interrupted. */
   void run() throws InterruptedException {
     if (Files.exists(joined)) {
       serveUntilLeader();
     }
-    while (!currency.isConfirmed()) {
-      TaskScope.pause(LOOK_INTERVAL.toNanos());
+    boolean recorded = false;
+    while (true) {
+      if (behind.getAndSet(false)) {
+        recordJoin(false);
+        recorded = false;
+      }
+      if (currency.isConfirmed()) {
+        if (!recorded) {
+          recordJoin(true);
+          recorded = true;
+        }
+        if (!ready.isDone() && isPublished()) {
+          ready.complete(null);
+        }
+      }
+      TaskScope.pause((ready.isDone() ? READY_INTERVAL : LOOK_INTERVAL).toNanos());
     }
-    recordJoin();
-    while (!isPublished() || !currency.isConfirmed()) {
-      TaskScope.pause(LOOK_INTERVAL.toNanos());
-    }
-    ready.complete(null);
   }
 
   private void serveUntilLeader() throws InterruptedException {
@@ -91,7 +117,10 @@ final class Startup implements AutoCloseable {
     long checkedIndex = Long.MIN_VALUE;
     while (!log.status().hasLeader() && !currency.isConfirmed()) {
       long applied = views.state().appliedIndex();
-      if (System.nanoTime() - missedAt >= 0 && applied != checkedIndex) {
+      if (!intact.getAsBoolean()) {
+        checkedIndex = Long.MIN_VALUE;
+        currency.acceptWithoutLeader(false);
+      } else if (System.nanoTime() - missedAt >= 0 && applied != checkedIndex) {
         checkedIndex = applied;
         currency.acceptWithoutLeader(hasNoCommandAfter(applied));
       }
@@ -115,9 +144,11 @@ final class Startup implements AutoCloseable {
     }
   }
 
-  private void recordJoin() {
+  private void recordJoin(boolean caughtUp) {
     try {
-      if (Files.notExists(joined)) {
+      if (!caughtUp) {
+        Files.deleteIfExists(joined);
+      } else if (Files.notExists(joined)) {
         // Not synced: without the file, the next start only waits for a leader.
         Files.createFile(joined);
       }
@@ -125,7 +156,7 @@ final class Startup implements AutoCloseable {
       LOG.atWarn()
           .addKeyValue("name", options.member().name())
           .addKeyValue("because", e.toString())
-          .log("cannot record the join; after a restart, all clients wait for a leader");
+          .log("cannot record whether this member has caught up");
     }
   }
 

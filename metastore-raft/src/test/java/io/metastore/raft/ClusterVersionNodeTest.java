@@ -23,6 +23,7 @@ import io.metastore.core.mvcc.PublishedView;
 import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.StartException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,14 +41,17 @@ class ClusterVersionNodeTest {
   @TempDir private Path temp;
 
   /** Stops a member, and gives its store another version. */
-  private static void stopWith(TestCluster cluster, String name, VersionRecord version)
-      throws Exception {
+  private static void stopWith(
+      TestCluster cluster, String name, VersionRecord version, byte[]... deleted) throws Exception {
     cluster.stop(name);
     try (StorageEngine store =
         new EngineOptions(Nodes.provider("memory"), Map.of())
             .open(cluster.data(name).resolve("store"))) {
       WriteBatch batch = new WriteBatch();
       batch.put(Keyspace.MEMBER, new byte[] {3}, version.toByteArray());
+      for (byte[] key : deleted) {
+        batch.delete(Keyspace.MEMBER, key);
+      }
       store.commit(batch);
       store.flush();
     }
@@ -127,6 +131,22 @@ class ClusterVersionNodeTest {
           String.valueOf(
               assertThrows(BackupException.class, () -> restore.run(later, 0)).getMessage());
       assertTrue(refusal.contains("MetaStore 9.9 or later"), refusal);
+    }
+  }
+
+  @Test
+  void aUsedStoreWithoutMembersKeepsItsVersion() throws Exception {
+    try (TestCluster cluster = TestCluster.start(temp, "memory", 1)) {
+      get(cluster.node("n1").ready());
+      byte[] own =
+          ByteBuffer.allocate(1 + Long.BYTES)
+              .put((byte) 0)
+              .putLong(cluster.node("n1").consensus().memberId())
+              .array();
+      stopWith(cluster, "n1", ClusterVersion.V2.record(), own);
+      Node again = cluster.start("n1");
+      get(again.ready());
+      assertEquals(2, again.upgrades().version());
     }
   }
 

@@ -90,7 +90,10 @@ final class CurrencyTest {
   @Test
   void aMemberThatAsksForASnapshotIsNotCurrentUntilItHasCaughtUp() throws Exception {
     try (TestCluster cluster = ready()) {
-      RaftNode behind = (RaftNode) cluster.node(cluster.follower());
+      String name = cluster.follower();
+      RaftNode behind = (RaftNode) cluster.node(name);
+      Path joined = cluster.data(name).resolve(Startup.JOINED);
+      get(behind.ready());
       cluster.isolate(behind);
       TestCluster.until("no leader", () -> !behind.consensus().hasLeader());
       assertTrue(behind.whenCurrent(TIMEOUT).isDone(), "a member that is only cut off");
@@ -102,9 +105,11 @@ final class CurrencyTest {
                   PeerRequest.newBuilder().setSnapshotBegin(PeerNothing.getDefaultInstance()),
                   TIMEOUT);
       CompletableFuture<Void> waiting = behind.whenCurrent(TIMEOUT);
+      TestCluster.until("a restart would not trust the store", () -> Files.notExists(joined));
       assertFalse(waiting.isDone());
       cluster.heal();
       get(waiting);
+      TestCluster.until("it has caught up again", () -> Files.exists(joined));
       behind.parts().views.distrust(true);
       assertEquals(ErrorCode.CORRUPT, refusal(behind.whenCurrent(TIMEOUT)));
     }

@@ -37,6 +37,9 @@ class LostDirectoryTest {
   private TestCluster start(int members) throws Exception {
     TestCluster cluster = TestCluster.start(temp.resolve("cluster"), "memory", members);
     cluster.awaitPublished();
+    for (Node node : cluster.nodes()) {
+      get(node.ready());
+    }
     return cluster;
   }
 
@@ -160,6 +163,9 @@ class LostDirectoryTest {
       rollBack(cluster, "n2");
       cluster.start("n2");
       assertFalse(cluster.start("n3").awaitReady(ELECTIONS));
+      awaitMet(cluster, "n2", "n3");
+      // Nor does it authorise clients against its old store.
+      TestCluster.until("clients wait", () -> !cluster.node("n2").whenCurrent(TIMEOUT).isDone());
 
       cluster.start("n1");
       assertAllHave(cluster, "acknowledged");

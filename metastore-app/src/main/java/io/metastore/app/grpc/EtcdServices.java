@@ -26,6 +26,8 @@ import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.DefragmentResponse;
 import io.metastore.core.message.LeaseKeepAliveRequest;
 import io.metastore.core.message.LeaseKeepAliveResponse;
+import io.metastore.core.message.MemberListRequest;
+import io.metastore.core.message.MemberListResponse;
 import io.metastore.core.message.MoveLeaderRequest;
 import io.metastore.core.message.MoveLeaderResponse;
 import io.metastore.core.message.SnapshotRequest;
@@ -239,10 +241,16 @@ public final class EtcdServices implements AutoCloseable {
         service,
         ClusterGrpc.getMemberPromoteMethod(),
         change((caller, request, timeout) -> cluster.as(caller).memberPromote(request, timeout)));
+    UnaryMethod.Action<MemberListRequest, MemberListResponse> list =
+        (caller, request, timeout) -> cluster.memberList(request, timeout);
+    UnaryMethod.Action<MemberListRequest, MemberListResponse> current =
+        methods.callers().requiringLinearizably(Permissions::requireUser, list);
     methods.add(
         service,
         ClusterGrpc.getMemberListMethod(),
-        user((caller, request, timeout) -> cluster.memberList(request, timeout)));
+        user(
+            (caller, request, timeout) ->
+                (request.getLinearizable() ? current : list).start(caller, request, timeout)));
     return service.build();
   }
 
@@ -311,7 +319,7 @@ public final class EtcdServices implements AutoCloseable {
     methods.add(
         service,
         UpgradeGrpc.getStatusMethod(),
-        admin((caller, request, timeout) -> upgrades.status(timeout)));
+        change((caller, request, timeout) -> upgrades.status(timeout)));
     methods.add(
         service,
         UpgradeGrpc.getFinalizeUpgradeMethod(),

@@ -1,5 +1,6 @@
 package io.metastore.raft.directory;
 
+import io.metastore.core.member.ClusterVersion;
 import io.metastore.raft.options.RaftLogOptions;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.file.SealedFile;
@@ -150,7 +151,10 @@ public final class RestoredDirectory implements AutoCloseable {
         parent.force(true);
       }
     }
-    IdentityFile.of(identity).write(path.resolve(DataDirectory.IDENTITY_FILE));
+    // A restored cluster has the newest version, which earlier releases must not start on.
+    ClusterVersion version = ClusterVersion.NEWEST;
+    new IdentityFile(identity, version.directoryFormat(), version.release())
+        .write(path.resolve(DataDirectory.IDENTITY_FILE));
     complete = true;
     Files.delete(path.resolve(MARKER));
   }

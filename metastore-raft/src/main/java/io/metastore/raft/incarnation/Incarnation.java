@@ -49,6 +49,8 @@ public final class Incarnation {
   // Written under the lock. Not admitted until this run has begun.
   private volatile IncarnationState state = IncarnationState.getDefaultInstance();
 
+  private volatile boolean beganBlank;
+
   private Incarnation(@Nullable Path file, IncarnationState stored) {
     this.file = file;
     this.stored = stored;
@@ -85,6 +87,7 @@ public final class Incarnation {
    * @param founders members that are known to have founded the cluster of such a log
    */
   public void begin(boolean blank, List<Long> founders) throws IOException {
+    beganBlank = blank;
     if (stored.getRunsCount() > 0) {
       change(none -> withRun(stored, next(stored.getRunsList().getLast())));
     } else {
@@ -132,6 +135,11 @@ public final class Incarnation {
     if (!state.getAdmitted() && !state.getClusterUsed()) {
       change(now -> now.toBuilder().setClusterUsed(true).build());
     }
+  }
+
+  /** Returns true if the log was never used when this run began. */
+  public boolean beganBlank() {
+    return beganBlank;
   }
 
   /** Returns true if this member may take part in Raft. */

@@ -54,6 +54,9 @@ public interface ClusterLog {
    */
   boolean isLeaderReady();
 
+  /** Returns true if the log was never used when this member started. */
+  boolean isNew();
+
   /** Returns the time since this member's last change of role, in milliseconds. */
   long roleMillis();
 

@@ -150,8 +150,10 @@ final class OwnMembership {
       throw new RemovedException(identity.name(), identity.memberId(), identity.clusterId());
     }
     boolean settled = own.isPresent();
-    // The version comes first: a cluster with members is no longer new.
-    if (members.isEmpty() && log.isLeaderReady() && isDone(upgrades.found(founders(), CALL_MAX))) {
+    // The version comes first. A used log without members may be of an earlier release.
+    if (members.isEmpty()
+        && log.isLeaderReady()
+        && (!log.isNew() || isDone(upgrades.found(founders(), CALL_MAX)))) {
       propose(
           MemberCommand.newBuilder()
               .setBootstrap(

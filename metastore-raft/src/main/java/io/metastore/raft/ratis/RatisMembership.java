@@ -112,6 +112,11 @@ public final class RatisMembership implements ClusterLog {
   }
 
   @Override
+  public boolean isNew() {
+    return ratis.incarnation().beganBlank();
+  }
+
+  @Override
   public long roleMillis() {
     return ratis.division().getInfo().getRoleInfoProto().getRoleElapsedTimeMs();
   }

@@ -258,6 +258,16 @@ public final class RatisServer implements AutoCloseable {
     return leases;
   }
 
+  /** Returns false while this member is known to lack entries that it may have confirmed. */
+  public boolean isIntact() {
+    Incarnation own = incarnation();
+    return own.isAdmitted() && !own.isBelowFloor(RatisStanding.last(division()));
+  }
+
+  Incarnation incarnation() {
+    return peers().settings().member().incarnation();
+  }
+
   boolean hasPeerPort() {
     return options.member().peerListen().isPresent();
   }

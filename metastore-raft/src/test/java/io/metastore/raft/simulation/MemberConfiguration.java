@@ -49,6 +49,11 @@ record MemberConfiguration(Cluster cluster, int number, MemberLog log) implement
   }
 
   @Override
+  public boolean isNew() {
+    return true;
+  }
+
+  @Override
   public boolean hasPeerPort() {
     return true;
   }

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  * Limits within which MetaStore promises to survive lost and rolled-back directories.
  *
  * <ul>
- *   <li>Members that have lost data and have not caught up are never a majority of the voters.
+ *   <li>Members that have lost data and have not caught up are a minority, or one of two voters.
  *   <li>The others have met the member before. Else its next start looks like its first.
  *   <li>After the copy to which it goes back, the member has started and met all others.
  * </ul>
@@ -47,7 +47,7 @@ final class Losses {
           boolean allowed =
               foundersHaveMet
                   && isKnown(member, cluster.present())
-                  && 2 * lost.size() <= voters().size();
+                  && survives(lost.size(), voters().size());
           if (allowed) {
             losses.put(member, Long.MAX_VALUE);
           }
@@ -77,12 +77,16 @@ final class Losses {
         () -> {
           Set<Member> voters = voters();
           voters.remove(member);
-          boolean allowed = voters.size() >= Math.max(VOTERS_MIN, 2 * lost().size());
+          boolean allowed = voters.size() >= VOTERS_MIN && survives(lost().size(), voters.size());
           if (allowed) {
             member.askRemoval();
           }
           return allowed;
         });
+  }
+
+  private static boolean survives(int lost, int voters) {
+    return 2 * lost < voters || (lost == 1 && voters == 2);
   }
 
   private static boolean isKnown(Member member, List<Member> others) {

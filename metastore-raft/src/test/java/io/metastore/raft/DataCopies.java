@@ -5,8 +5,11 @@ import io.metastore.testkit.storage.TestThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** Copies of a running node's directory, which are like the files after a crash. */
@@ -18,12 +21,28 @@ final class DataCopies {
    * is never ahead of the log.
    */
   static void copy(Path from, Path to) throws IOException {
-    try (Stream<Path> files = Files.walk(from)) {
-      for (Path file :
-          files
-              .sorted(Comparator.comparing(f -> !f.equals(from) && !f.endsWith("log-mark")))
-              .toList()) {
-        Files.copy(file, to.resolve(from.relativize(file).toString()));
+    Files.copy(from, to);
+    List<Path> entries;
+    try (Stream<Path> listed = Files.list(from)) {
+      entries = listed.sorted(Comparator.comparing(entry -> !entry.endsWith("log-mark"))).toList();
+    }
+    for (Path entry : entries) {
+      Path target = to.resolve(entry.getFileName().toString());
+      if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
+        copy(entry, target);
+      } else {
+        copyFile(entry, target);
+      }
+    }
+  }
+
+  private static void copyFile(Path from, Path to) throws IOException {
+    try {
+      Files.copy(from, to);
+    } catch (NoSuchFileException e) {
+      // A running node renames such a file at any time.
+      if (!from.toString().endsWith(".tmp")) {
+        throw e;
       }
     }
   }

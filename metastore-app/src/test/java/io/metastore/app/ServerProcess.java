@@ -70,7 +70,7 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /** Waits until the log contains a text. */
-  void awaitLine(String text) throws Exception {
+  public void awaitLine(String text) throws Exception {
     await(() -> errors().contains(text), "log " + text);
   }
 

@@ -178,7 +178,7 @@ final class AuthorityRotationIT {
     }
     KeyFiles old = client("authority", "old");
     for (ServerProcess member : members.values()) {
-      member.awaitServing();
+      member.awaitLine("ready to serve client requests");
       load.add(
           new SteadyCalls("https://" + member.endpoint(), folder.resolve("authority/ca.crt"), old));
     }

@@ -8,6 +8,7 @@ package io.metastore.api.storage;
 public final class StorageException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
+  /** True if a newer release has written the data. */
   private final boolean newerFormat;
 
   /** Creates a failure without a cause. */

@@ -160,6 +160,23 @@ class ClusterSnapshotTest {
     }
   }
 
+  @Test
+  void aMemberThatEndsDuringASnapshotStartsAgainInTheSameProcess() throws Exception {
+    try (TestCluster cluster = TestCluster.start(temp, "memory", 1)) {
+      Node first = cluster.node("n1");
+      fillLog(first);
+      purge(cluster);
+      var unused = ClusterMembersTest.add(first, cluster.reserve("n2"), true);
+      CompletableFuture<Node> second = new CompletableFuture<>();
+      Runnable endApplying = () -> ((RaftNode) second.join()).parts().applyLoop.close();
+      second.complete(cluster.join("n2", HookedProvider.restoring("memory", endApplying)));
+      TestCluster.until("it has ended", () -> second.join().terminated().isDone());
+      cluster.stop("n2");
+
+      assertTrue(cluster.join("n2").awaitReady(TIMEOUT));
+    }
+  }
+
   /** Without the log after the snapshot, the new member would need another one, and so on. */
   @Test
   void aNewMemberNeedsOneSnapshotHoweverMuchIsWrittenMeanwhile() throws Exception {

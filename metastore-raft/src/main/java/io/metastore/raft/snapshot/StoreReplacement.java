@@ -96,10 +96,17 @@ public final class StoreReplacement {
    * @throws ExecutionException if the node stops before that
    */
   public StoreState install() throws IOException, ExecutionException, InterruptedException {
-    SnapshotInstaller.Installed snapshot =
-        installer.take().orElseThrow(() -> new IOException("no snapshot was received"));
-    applyLoop.swapEngine(() -> replaceBy(snapshot, StoreFolders::delete)).get();
-    return snapshot.state();
+    CompletableFuture<Optional<StoreState>> installed = new CompletableFuture<>();
+    // Taken on the apply thread: if that has ended, the installer must still close the store.
+    applyLoop
+        .swapEngine(
+            () -> {
+              Optional<SnapshotInstaller.Installed> snapshot = installer.take();
+              snapshot.ifPresent(taken -> replaceBy(taken, StoreFolders::delete));
+              installed.complete(snapshot.map(SnapshotInstaller.Installed::state));
+            })
+        .get();
+    return installed.get().orElseThrow(() -> new IOException("no snapshot was received"));
   }
 
   /**

@@ -1,6 +1,6 @@
 package io.metastore.raft;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.metastore.raft.membership.ClusterLog;
 import io.metastore.raft.ratis.RatisIds;
@@ -10,10 +10,11 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import org.apache.ratis.server.raftlog.segmented.LogWorkers;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** The removal of one of two members, while the leader's disk has not got it. */
+/** The removal of a member, while the disk of another one has not got it. */
 class UnflushedChangeTest {
   @TempDir private Path temp;
 
@@ -41,40 +42,42 @@ class UnflushedChangeTest {
     return !member.configuration().getPreviousPeers().isEmpty();
   }
 
-  @Test
-  void theMemberThatIsRemovedNeverHasTheLongerLog() throws Exception {
+  /** Removes a follower while the disk of a member that stays is held. */
+  @ParameterizedTest(name = "{0} members, the leader''s disk: {1}")
+  @CsvSource({"2, true", "3, true", "3, false"})
+  void theMemberThatIsRemovedNeverHasTheLongerLog(int members, boolean ofLeader) throws Exception {
     CompletableFuture<Void> released = new CompletableFuture<>();
-    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 2)) {
+    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", members)) {
       cluster.awaitPublished();
       String leads = cluster.leader();
+      String leaves = cluster.other(leads);
+      RaftNode held = (RaftNode) cluster.node(ofLeader ? leads : cluster.other(leads, leaves));
       RatisServer leader = ((RaftNode) cluster.node(leads)).parts().ratis;
-      RatisServer other = ((RaftNode) cluster.node(cluster.other(leads))).parts().ratis;
-      long id = cluster.node(leads).consensus().memberId();
-      long follower = cluster.node(cluster.other(leads)).consensus().memberId();
+      RatisServer leaving = ((RaftNode) cluster.node(leaves)).parts().ratis;
+      long id = cluster.node(leaves).consensus().memberId();
       ClusterLog log = new RatisMembership(leader);
-      ClusterLog.Configuration both = log.configuration();
+      ClusterLog.Configuration all = log.configuration();
+      long before = leader.division().getRaftLog().getNextIndex() - 1;
       try {
-        holdLog(id, released);
+        holdLog(held.consensus().memberId(), released);
         Thread.ofVirtual()
             .start(
                 new FutureTask<>(
                     () -> {
-                      log.change(
-                          both, both.members().stream().filter(m -> m.getID() == id).toList());
+                      log.change(all, all.members().stream().filter(m -> m.getID() != id).toList());
                       return id;
                     }));
         TestCluster.until("the leader has the change", () -> isChanging(leader));
-        int heartbeats = cluster.figures(leads).answers(follower);
+        int heartbeats = cluster.figures(leads).answers(id);
         TestCluster.until(
-            "time has passed", () -> cluster.figures(leads).answers(follower) > heartbeats + 10);
-        assertTrue(
-            other.division().getRaftLog().getNextIndex() - 1
-                <= leader.division().getRaftLog().getFlushIndex());
+            "time has passed", () -> cluster.figures(leads).answers(id) > heartbeats + 10);
+
+        assertEquals(members, leaving.configuration().getCurrentPeers().size());
       } finally {
         released.complete(null);
       }
       TestCluster.until(
-          "the other one has it", () -> other.configuration().getCurrentPeers().size() == 1);
+          "the change is done", () -> leader.configuration().getLogEntryIndex() > before + 1);
     }
   }
 }

@@ -24,7 +24,7 @@ import java.util.Set;
  * <p><b>Rejoining.</b> Otherwise an earlier incarnation may have voted and confirmed entries. Each
  * such promise went to a candidate or a leader. The answers cover all of them if they come from all
  * other voters, or from a majority with the leader of the latest term. The member then acts as if
- * it had voted in their latest term, and had their longest log:
+ * it had voted in their latest term, and had the longest log of a voter:
  *
  * <pre>
  *   n1  term 7, last entry (7, 90)     n2 follows term 7. It never votes in a term up to 7, nor
@@ -109,22 +109,26 @@ record AdmissionRules(long self, Set<Long> founders) {
     for (Introduction anchor : answers.values()) {
       Map<Long, Introduction> related = new HashMap<>(answers);
       related.values().removeIf(a -> States.areFoundedApart(anchor.getState(), a.getState()));
-      if (anchor.getState().getAdmitted() && covers(own, related)) {
-        return Optional.of(promises(related));
+      LogStanding newest = newest(own, related);
+      Admitted promises = promises(newest, related);
+      if (anchor.getState().getAdmitted() && covers(newest, related, promises.term())) {
+        return Optional.of(promises);
       }
     }
     return Optional.empty();
   }
 
-  private boolean covers(Introduction own, Map<Long, Introduction> answers) {
-    LogStanding newest =
-        answers.values().stream()
-            .filter(answer -> answer.getState().getAdmitted())
-            .map(Introduction::getLog)
-            .filter(log -> log.getVotersCount() > 0)
-            .max(Comparator.comparing(LogStanding::getLast, States.LOG_ORDER))
-            .orElse(own.getLog());
-    long term = promises(answers).term();
+  /** Returns the latest log that names its voters. */
+  private static LogStanding newest(Introduction own, Map<Long, Introduction> answers) {
+    return answers.values().stream()
+        .filter(answer -> answer.getState().getAdmitted())
+        .map(Introduction::getLog)
+        .filter(log -> log.getVotersCount() > 0)
+        .max(Comparator.comparing(LogStanding::getLast, States.LOG_ORDER))
+        .orElse(own.getLog());
+  }
+
+  private boolean covers(LogStanding newest, Map<Long, Introduction> answers, long term) {
     boolean leader =
         answers.values().stream()
             .filter(answer -> answer.getState().getAdmitted())
@@ -146,19 +150,33 @@ record AdmissionRules(long self, Set<Long> founders) {
         || (leader && isMajority(intact, voters.size()));
   }
 
-  private static Admitted promises(Map<Long, Introduction> answers) {
+  private static Admitted promises(LogStanding newest, Map<Long, Introduction> answers) {
     long term = 0;
     LastEntry floor = LastEntry.getDefaultInstance();
     List<MemberIncarnation> incarnations = List.of();
-    for (Introduction answer : answers.values()) {
+    for (Map.Entry<Long, Introduction> member : answers.entrySet()) {
+      Introduction answer = member.getValue();
       IncarnationState state = answer.getState();
       if (state.getAdmitted()) {
         term = Math.max(term, Math.max(answer.getLog().getTerm(), state.getSpentTerm()));
-        floor = States.later(floor, States.later(answer.getLog().getLast(), state.getFloor()));
+        if (mayVote(member.getKey(), answer.getLog(), newest)) {
+          floor = States.later(floor, States.later(answer.getLog().getLast(), state.getFloor()));
+        }
         incarnations = States.union(incarnations, state.getFoundersList());
       }
     }
     return new Admitted(term, floor, incarnations);
+  }
+
+  /**
+   * Returns false for a learner and for a member that has left. Voters have every committed entry,
+   * and no candidate may ever have what only such a member has.
+   */
+  private static boolean mayVote(long member, LogStanding log, LogStanding newest) {
+    // A follower of an earlier release names no voters, and may be ahead of all that do.
+    return log.getVotersCount() == 0
+        || newest.getVotersList().contains(member)
+        || newest.getPreviousVotersList().contains(member);
   }
 
   private static boolean isMajority(long members, int voters) {

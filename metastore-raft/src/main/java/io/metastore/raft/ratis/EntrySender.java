@@ -22,7 +22,6 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -30,7 +29,6 @@ import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
-import org.apache.ratis.server.raftlog.segmented.LogWorkers;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,11 +57,15 @@ final class EntrySender extends LogAppenderBase {
   private static final Duration RETRY_INTERVAL_MAX = Duration.ofMillis(250);
   private static final Duration SNAPSHOT_INTERVAL = Duration.ofMillis(100);
 
+  /** Interval at which entries beyond the {@link SendLimit} are tried again. */
+  private static final Duration LIMIT_INTERVAL = Duration.ofMillis(5);
+
   private final PeerServer peers;
   private final long term;
   private final Heartbeats heartbeats;
   private final SnapshotNotices notices;
   private final ConfirmedLog confirmed;
+  private final SendLimit limit;
   private final AtomicLong nextCall = new AtomicLong();
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final AtomicReference<@Nullable SerialConnection> connection = new AtomicReference<>();
@@ -74,13 +76,14 @@ final class EntrySender extends LogAppenderBase {
   // Of the sender's thread: up to where the follower knows that the log is committed.
   private long toldCommitted = RaftLog.INVALID_LOG_INDEX;
   private int failures;
-  private CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
+  private boolean withheld;
 
   EntrySender(
       RaftServer.Division division, LeaderState leader, FollowerInfo follower, PeerServer peers) {
     super(division, leader, follower);
     this.peers = peers;
     this.term = division.getInfo().getCurrentTerm();
+    this.limit = new SendLimit(this, peers.reads());
     this.heartbeats = new Heartbeats(this, peers);
     this.notices = new SnapshotNotices(this, peers, term);
     this.confirmed = new ConfirmedLog(follower, peers.settings().member().incarnation(), term);
@@ -101,7 +104,7 @@ final class EntrySender extends LogAppenderBase {
         signalled = false;
         try {
           if (!send()) {
-            await(peers.settings().silenceMax());
+            await(withheld ? LIMIT_INTERVAL : peers.settings().silenceMax());
           }
           failures = 0;
         } catch (IOException | RuntimeException e) {
@@ -189,36 +192,13 @@ final class EntrySender extends LogAppenderBase {
       entries.add(next);
       next = getRaftLog().get(next.getIndex() + 1);
     }
-    long last = lastToSend(entries);
-    entries.removeIf(entry -> entry.getIndex() > last);
+    long last = limit.lastOf(entries);
+    withheld = entries.removeIf(entry -> entry.getIndex() > last);
     return entries.isEmpty()
         ? Optional.empty()
         : Optional.of(
             getLeaderState()
                 .newAppendEntriesRequestProto(getFollower(), entries, previous, nextCall()));
-  }
-
-  /**
-   * Returns the last entry that the follower may get. While the members change, that is the last
-   * one on the leader's disk. If a member that is being removed had a longer log than the leader
-   * after a crash, it would neither vote nor be a candidate, and of two members none would lead.
-   */
-  private long lastToSend(List<LogEntryProto> entries) {
-    RaftConfiguration now = getServer().getRaftConf();
-    // Ratis appends the entry of a configuration before it uses the configuration.
-    boolean changes =
-        !now.getPreviousPeers().isEmpty()
-            || entries.stream()
-                .anyMatch(entry -> entry.getConfigurationEntry().getOldPeersCount() > 0);
-    if (!changes) {
-      return Long.MAX_VALUE;
-    }
-    long flushed = getRaftLog().getFlushIndex();
-    if (flushed < getRaftLog().getNextIndex() - 1 && written.isDone()) {
-      written = LogWorkers.drained(getServer().getId());
-      var unused = written.thenRun(this::notifyLogAppender);
-    }
-    return flushed;
   }
 
   private void append(AppendEntriesRequestProto request) throws IOException, InterruptedException {

@@ -102,6 +102,23 @@ class AdmissionRulesTest {
   }
 
   @Test
+  void whatOnlyALearnerHasIsNoFloor() {
+    AdmissionRules.Admitted terms =
+        decide(2, Map.of(2L, used(2, 2, 7, 90), 3L, used(3, 2, 7, 95))).orElseThrow();
+
+    assertEquals(entry(7, 90), terms.floor());
+  }
+
+  @Test
+  void whatOnlyALeavingVoterHasIsAFloor() {
+    Introduction.Builder leaving = used(3, 2, 7, 95);
+    leaving.getLogBuilder().addAllPreviousVoters(ids(3));
+
+    assertEquals(
+        entry(7, 95), decide(3, Map.of(2L, used(2, 3, 7, 90), 3L, leaving)).orElseThrow().floor());
+  }
+
+  @Test
   void theConfigurationOfTheLatestLogCounts() {
     assertEquals(Optional.empty(), decide(3, Map.of(2L, used(2, 3, 7, 80), 3L, used(3, 5, 7, 90))));
     Introduction.Builder changing = used(3, 3, 7, 90);

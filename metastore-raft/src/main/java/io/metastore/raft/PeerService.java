@@ -6,7 +6,6 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.core.apply.StateMachine;
 import io.metastore.core.lease.LeaseRenewer;
 import io.metastore.core.member.ClusterVersion;
-import io.metastore.core.message.MemberListRequest;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.task.Failures;
@@ -92,14 +91,8 @@ final class PeerService {
           membership
               .change(request.getMember(), timeout)
               .thenApply(all -> PeerResponse.newBuilder().addAllMembers(all));
-      case MEMBERS ->
-          // A new member that asks a lagging one must find itself in the list.
-          membership
-              .facade()
-              .memberList(MemberListRequest.newBuilder().setLinearizable(true).build(), timeout)
-              .thenApply(all -> PeerResponse.newBuilder().addAllMembers(all.getMembersList()));
-      case JOIN ->
-          CompletableFuture.completedFuture(number(membership.joins(request.getJoin()) ? 1 : 0));
+      case MEMBERS -> membership.members(request, timeout);
+      case JOIN -> CompletableFuture.completedFuture(membership.announced(request.getJoin()));
       case VERSIONS ->
           CompletableFuture.completedFuture(
               PeerResponse.newBuilder().setSupport(ClusterVersion.support(membership.version())));

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.membership.ClusterProbe;
 import io.metastore.raft.membership.MemberIdentity;
 import io.metastore.raft.options.NodeOptions;
@@ -21,10 +22,12 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,6 +89,42 @@ class JoinTest {
           "it has asked", () -> start.isDone() || cluster.figures(lags).barriersFailed() > 0);
       lagging.ignore(Set.of());
       assertEquals(id, get(start).memberId());
+    }
+  }
+
+  @Test
+  void itReachesALeaderThatItsOptionsDoNotName() throws Exception {
+    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 2)) {
+      String leader = cluster.leader();
+      String follower = cluster.other(leader);
+      var unused = ClusterMembersTest.add(cluster.node(leader), cluster.reserve("n3"), true);
+
+      try (Node added = Node.start(cluster.joining("n3", Set.of(follower)))) {
+        assertTrue(added.awaitReady(TIMEOUT));
+      }
+    }
+  }
+
+  @Test
+  void oneOfTwoVotersLearnsItsIdWithoutALeader() throws Exception {
+    try (TestCluster cluster = TestCluster.start(temp, "memory", 2)) {
+      cluster.awaitPublished();
+      Nodes.put(cluster.node("n1"), "a", "v");
+      long id = cluster.node("n2").consensus().memberId();
+      cluster.stop("n1");
+      cluster.stop("n2");
+      StoreFolders.delete(cluster.data("n2"));
+      cluster.start("n1");
+      cluster.reserve("n3");
+      Start stranger = new Start(cluster.joining("n3", Set.of("n1")));
+
+      assertEquals(id, get(new Start(cluster.joining("n2", Set.of("n1")))).memberId());
+      assertThrows(TimeoutException.class, () -> stranger.get(1, TimeUnit.SECONDS));
+      stranger.cancel(true);
+      Node back = cluster.join("n2");
+
+      assertTrue(back.awaitReady(TIMEOUT));
+      assertEquals(List.of("a"), Nodes.keys(back));
     }
   }
 

@@ -2,16 +2,20 @@ package io.metastore.raft.membership;
 
 import io.metastore.core.message.Member;
 import io.metastore.core.message.PeerRequest;
+import io.metastore.core.message.PeerResponse;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.peer.PeerClient;
 import io.metastore.raft.transport.PeerAddress;
 import java.net.URI;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -96,9 +100,8 @@ final class Attendance {
     Map<String, Inquiry.Question<Boolean>> questions = new HashMap<>();
     for (Member member : log.configuration().members()) {
       if (!member.getIsLearner() && member.getID() != self) {
-        String address = URI.create(member.getPeerURLs(0)).getAuthority();
-        questions.put(
-            MemberIds.hex(member.getID()), isWithout(new PeerAddress(member.getID(), address)));
+
+        questions.put(MemberIds.hex(member.getID()), isWithout(address(member)));
       }
     }
     if (!questions.isEmpty() && !removed.isDone()) {
@@ -121,15 +124,28 @@ final class Attendance {
     facade.awaitAnswered();
   }
 
-  /** Announces this member to another one, and asks whether its removal is committed. */
+  /**
+   * Announces this member to another one, and asks whether its removal is committed. The leader
+   * that the other one names is asked too: it may have been added after this member's options.
+   */
   private Inquiry.Question<Boolean> isWithout(PeerAddress member) {
-    return patience ->
-        peers
-                    .ask(member, PeerRequest.newBuilder().setJoin(self), patience)
-                    .get(patience.toMillis(), TimeUnit.MILLISECONDS)
-                    .getNumber()
-                == 1
-            ? Optional.of(true)
-            : Optional.empty();
+    return patience -> {
+      PeerResponse answer = announce(member, patience);
+      if (answer.getNumber() == 0 && answer.getMembersCount() > 0) {
+        answer = announce(address(answer.getMembers(0)), patience);
+      }
+      return answer.getNumber() == 1 ? Optional.of(true) : Optional.empty();
+    };
+  }
+
+  private PeerResponse announce(PeerAddress to, Duration patience)
+      throws ExecutionException, TimeoutException, InterruptedException {
+    return peers
+        .ask(to, PeerRequest.newBuilder().setJoin(self), patience)
+        .get(patience.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private static PeerAddress address(Member member) {
+    return new PeerAddress(member.getID(), URI.create(member.getPeerURLs(0)).getAuthority());
   }
 }

@@ -45,6 +45,13 @@ public interface ClusterLog {
    */
   boolean isMember();
 
+  /**
+   * Returns the voters that share a configuration with this member alone, before or after a change
+   * that is under way. No leader is elected without them, and nothing is committed without this
+   * one.
+   */
+  List<Member> indispensable();
+
   /** Returns true if a change that is under way removes this member. */
   boolean isBeingRemoved();
 

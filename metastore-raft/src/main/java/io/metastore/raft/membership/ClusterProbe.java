@@ -4,6 +4,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.PeerNothing;
 import io.metastore.core.message.PeerRequest;
+import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.VersionRecord;
 import io.metastore.raft.peer.PeerClient;
 import io.metastore.raft.transport.Greeting;
@@ -51,9 +52,9 @@ public final class ClusterProbe {
             .toByteArray();
     try (SerialConnection connection =
         new SerialConnection(PeerAddress.anyMemberAt(address), own, timeout, timeout)) {
-      byte[] answer = connection.ask(RequestKind.QUESTION, question);
+      PeerResponse answer = PeerClient.decode(connection.ask(RequestKind.QUESTION, question));
       return new RunningCluster(
-          connection.peer().cluster(), PeerClient.decode(answer).getMembersList());
+          connection.peer().cluster(), answer.getMembersList(), answer.getPartial());
     } catch (MetastoreException e) {
       // The member has no leader at the moment: the caller may ask again.
       throw new IOException("no answer from " + address, e);

@@ -97,10 +97,15 @@ public final class MemberIdentity {
     Set<String> own = new HashSet<>();
     options.member().advertisePeerUrls().forEach(url -> own.add(url.toString()));
     RunningCluster cluster = probe.ask(member.getFirst().getAuthority(), patience);
-    return cluster.members().stream()
-        .filter(known -> own.equals(new HashSet<>(known.getPeerURLsList())))
-        .findFirst()
-        .map(known -> identity(cluster.id(), known, options));
+    Optional<DataDirectory.Identity> identity =
+        cluster.members().stream()
+            .filter(known -> own.equals(new HashSet<>(known.getPeerURLsList())))
+            .findFirst()
+            .map(known -> identity(cluster.id(), known, options));
+    if (identity.isEmpty() && cluster.partial()) {
+      throw new IOException("it has no leader");
+    }
+    return identity;
   }
 
   private static DataDirectory.Identity identity(

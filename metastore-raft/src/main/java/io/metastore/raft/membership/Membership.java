@@ -7,6 +7,8 @@ import io.metastore.core.member.MemberTable;
 import io.metastore.core.member.Upgrades;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberCommand;
+import io.metastore.core.message.PeerRequest;
+import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.VersionRecord;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.task.TaskScope;
@@ -31,6 +33,7 @@ public final class Membership implements AutoCloseable {
   private final Reconfigurer reconfigurer;
   private final MemberFacade facade;
   private final Attendance attendance;
+  private final JoinAnswers joins;
   private final UpgradeFacade upgrades;
 
   /**
@@ -67,6 +70,7 @@ public final class Membership implements AutoCloseable {
             checks,
             options.metrics());
     attendance = new Attendance(options, self, log, peers, facade);
+    joins = new JoinAnswers(log, consensus, facade, reconfigurer, this::table, this::isRemoved);
   }
 
   private List<Member> table() {
@@ -116,15 +120,14 @@ public final class Membership implements AutoCloseable {
     reconfigurer.wake();
   }
 
-  /**
-   * Records the announcement of another member, which runs and wants to join.
-   *
-   * @return true if that member was removed and its removal is committed. False if this member lags
-   *     behind and knows neither the other one's addition nor its removal
-   */
-  public boolean joins(long member) {
-    reconfigurer.joins(member);
-    return isRemoved(member);
+  /** Answers the question for the members; see {@link JoinAnswers#members}. */
+  public CompletableFuture<PeerResponse.Builder> members(PeerRequest question, Duration timeout) {
+    return joins.members(question, timeout);
+  }
+
+  /** Answers the announcement of another member, which runs and wants to join. */
+  public PeerResponse.Builder announced(long member) {
+    return joins.announced(member);
   }
 
   /** Returns true if a member was removed, and a configuration without it is committed. */

@@ -86,6 +86,17 @@ public final class RatisMembership implements ClusterLog {
   }
 
   @Override
+  public List<Member> indispensable() {
+    RaftConfiguration now = ratis.configuration();
+    return Stream.of(now.getCurrentPeers(), now.getPreviousPeers())
+        .filter(voters -> voters.size() == 2 && contains(voters, List.of()))
+        .flatMap(Collection::stream)
+        .filter(voter -> !voter.getId().equals(ratis.peerId()))
+        .map(voter -> member(voter, false))
+        .toList();
+  }
+
+  @Override
   public boolean isBeingRemoved() {
     RaftConfiguration now = ratis.configuration();
     return contains(now.getPreviousPeers(), now.getPreviousPeers(RaftPeerRole.LISTENER))

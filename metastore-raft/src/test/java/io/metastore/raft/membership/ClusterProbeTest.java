@@ -36,7 +36,7 @@ class ClusterProbeTest {
   void aMemberTellsItsClusterAndTheMembers() throws Exception {
     Member member = Member.newBuilder().setID(1).build();
     assertEquals(
-        new RunningCluster(7, List.of(member)),
+        new RunningCluster(7, List.of(member), false),
         ask(PeerResponse.newBuilder().addMembers(member).build()));
   }
 

@@ -34,6 +34,11 @@ record MemberConfiguration(Cluster cluster, int number, MemberLog log) implement
   }
 
   @Override
+  public List<Member> indispensable() {
+    return List.of();
+  }
+
+  @Override
   public boolean isBeingRemoved() {
     return false;
   }

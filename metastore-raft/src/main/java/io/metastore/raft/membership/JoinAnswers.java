@@ -1,0 +1,73 @@
+package io.metastore.raft.membership;
+
+import io.metastore.core.consensus.Consensus;
+import io.metastore.core.member.ClusterStore;
+import io.metastore.core.message.Member;
+import io.metastore.core.message.MemberListRequest;
+import io.metastore.core.message.PeerRequest;
+import io.metastore.core.message.PeerResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+
+/**
+ * Answers to a member that starts with a new directory in a running cluster. It first asks for the
+ * members, to learn its id, and then announces itself until the leader adds it.
+ *
+ * <p>Thread-safe; nothing blocks.
+ *
+ * @param table returns the members as the newest view has them
+ * @param removed true for a member whose removal is committed
+ */
+record JoinAnswers(
+    ClusterLog log,
+    Consensus consensus,
+    ClusterStore facade,
+    Reconfigurer reconfigurer,
+    Supplier<List<Member>> table,
+    LongPredicate removed) {
+
+  /**
+   * Lists the members as of the question, so that a new member finds itself although this one lags.
+   * That needs a leader. If the member that asks may be the one without which none is elected, it
+   * gets a partial list instead.
+   */
+  CompletableFuture<PeerResponse.Builder> members(PeerRequest question, Duration timeout) {
+    CompletableFuture<PeerResponse.Builder> all =
+        facade
+            .memberList(MemberListRequest.newBuilder().setLinearizable(true).build(), timeout)
+            .thenApply(list -> PeerResponse.newBuilder().addAllMembers(list.getMembersList()));
+    List<Member> needed = log.indispensable().stream().map(this::inTable).toList();
+    // A release that names no versions would take a partial list for all members.
+    if (needed.isEmpty() || !question.hasSupport()) {
+      return all;
+    }
+    return all.orTimeout(timeout.toMillis() / 2, TimeUnit.MILLISECONDS)
+        .exceptionally(
+            noLeader -> PeerResponse.newBuilder().addAllMembers(needed).setPartial(true));
+  }
+
+  /** Records an announcement. The answer names the leader, which the new member may not know. */
+  PeerResponse.Builder announced(long member) {
+    reconfigurer.joins(member);
+    PeerResponse.Builder answer = PeerResponse.newBuilder().setNumber(removed.test(member) ? 1 : 0);
+    if (!consensus.status().isLeader()) {
+      log.configuration()
+          .find(consensus.status().leaderId())
+          .map(this::inTable)
+          .ifPresent(answer::addMembers);
+    }
+    return answer;
+  }
+
+  /** Returns a member of the configuration with its present URLs, if the table has it already. */
+  private Member inTable(Member member) {
+    return table.get().stream()
+        .filter(listed -> listed.getID() == member.getID())
+        .findFirst()
+        .orElse(member);
+  }
+}

@@ -122,6 +122,9 @@ final class Connection implements AutoCloseable {
         stage.moment(Moment.CANDIDATE, from);
       }
     }
+    if (request.kind() == RequestKind.APPEND) {
+      stage.moment(Moment.ENTRIES, from);
+    }
     boolean cut = stage.links.isCut(from, to);
     Decision fate =
         stage.choices.at(

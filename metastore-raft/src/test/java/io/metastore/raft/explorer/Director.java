@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /**
@@ -28,6 +29,8 @@ final class Director implements Moment.Listener {
   private final Losses losses;
   private final Operator operator;
   private final AtomicInteger reactions = new AtomicInteger();
+  // Length of the isolation that waits for the next entries; 0 if there is none.
+  private final AtomicLong deposingMillis = new AtomicLong();
 
   Director(Stage stage, Cluster cluster) {
     this.stage = stage;
@@ -60,6 +63,10 @@ final class Director implements Moment.Listener {
 
   @Override
   public void at(Moment moment, String member) {
+    if (moment == Moment.ENTRIES) {
+      depose(named(member));
+      return;
+    }
     take(
         stage.choices.at(
             member + " " + moment,
@@ -67,6 +74,13 @@ final class Director implements Moment.Listener {
                 dice.chance(stage.plan.momentRate()) && reactions.incrementAndGet() <= REACTIONS_MAX
                     ? step(dice, dice.chance(0.7) ? member : victim(dice))
                     : Decision.NONE));
+  }
+
+  private void depose(List<Member> leader) {
+    long millis = deposingMillis.getAndSet(0);
+    if (millis > 0) {
+      leader.forEach(member -> isolate(member, leader, millis));
+    }
   }
 
   private String victim(Dice dice) {
@@ -87,6 +101,7 @@ final class Director implements Moment.Listener {
     String group = dice.chance(0.3) && !other.equals(member) ? member + "," + other : member;
     return switch (fault) {
       case ISOLATE -> Decision.of(verb, group, millis + 2 * Plan.ELECTION.toMillis());
+      case DEPOSE -> Decision.of(verb, millis + 2 * Plan.ELECTION.toMillis());
       case CUT, MISROUTE ->
           other.equals(member) ? Decision.NONE : Decision.of(verb, member, other, millis);
       case SHAKE -> Decision.of(verb, member, millis / 3);
@@ -118,6 +133,7 @@ final class Director implements Moment.Listener {
     switch (fault) {
       case ADD_VOTER, ADD_LEARNER ->
           stage.tasks.fork(() -> operator.add(fault == Fault.ADD_LEARNER));
+      case DEPOSE -> deposingMillis.set(step.millis());
       case PURGE -> cluster.serving().forEach(run -> stage.tasks.fork(() -> purge(run)));
       default -> named(step.word(1)).forEach(member -> take(fault, member, step));
     }
@@ -154,7 +170,8 @@ final class Director implements Moment.Listener {
       case REMOVE -> stage.tasks.fork(() -> operator.remove(member));
       case TRANSFER -> stage.tasks.fork(() -> operator.transferTo(member));
       case REVIVE -> cluster.start(member);
-      case ADD_VOTER, ADD_LEARNER, PURGE -> throw new IllegalArgumentException(step.toString());
+      case ADD_VOTER, ADD_LEARNER, DEPOSE, PURGE ->
+          throw new IllegalArgumentException(step.toString());
     }
   }
 

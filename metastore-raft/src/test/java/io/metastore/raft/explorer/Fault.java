@@ -6,6 +6,8 @@ import java.util.Locale;
 enum Fault {
   /** Messages between some members and the others are held. */
   ISOLATE,
+  /** Isolates the next leader that sends entries, so that these are the first requests cut off. */
+  DEPOSE,
   /** Messages from one member to another are held. */
   CUT,
   /** The address of one member leads to another. */

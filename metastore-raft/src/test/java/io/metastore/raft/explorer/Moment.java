@@ -6,7 +6,9 @@ enum Moment {
   VOTED,
   ELECTED,
   CONFIGURATION,
-  SNAPSHOT;
+  SNAPSHOT,
+  /** A leader sends entries. That is frequent, so only a fault that waits for it follows. */
+  ENTRIES;
 
   /** Receiver of moments. It runs on the thread of the event and must not block. */
   @FunctionalInterface

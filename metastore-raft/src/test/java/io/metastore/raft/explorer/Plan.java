@@ -53,7 +53,8 @@ record Plan(
             ? Origin.EMPTY
             : dice.oneOf(List.of(Origin.ONE_BACKUP, Origin.TWO_BACKUPS));
     boolean early = origin == Origin.TWO_BACKUPS || dice.chance(0.2);
-    List<Fault> faults = new ArrayList<>(Collections.nCopies(3, Fault.ISOLATE));
+    List<Fault> faults =
+        new ArrayList<>(List.of(Fault.ISOLATE, Fault.ISOLATE, Fault.DEPOSE, Fault.DEPOSE));
     for (Fault fault : Fault.values()) {
       if (dice.chance(0.6)) {
         faults.addAll(Collections.nCopies((int) dice.between(1, 4), fault));

@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.core.message.Member;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.membership.ClusterProbe;
 import io.metastore.raft.membership.MemberIdentity;
+import io.metastore.raft.membership.RunningCluster;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.PortCheck;
 import io.metastore.raft.options.StartException;
@@ -125,6 +127,22 @@ class JoinTest {
 
       assertTrue(back.awaitReady(TIMEOUT));
       assertEquals(List.of("a"), Nodes.keys(back));
+    }
+  }
+
+  @Test
+  void aPartialListNeedsOnlyTheAddress() throws Exception {
+    try (TestCluster cluster = new TestCluster(temp, "memory")) {
+      cluster.reserve("n1");
+      String url = "https://" + cluster.reserve("n2").getAuthority();
+      List<Member> listed = List.of(Member.newBuilder().setID(5).addPeerURLs(url).build());
+
+      DataDirectory.Identity found =
+          MemberIdentity.identity(
+              cluster.joining("n2", Set.of("n1")),
+              (address, timeout) -> new RunningCluster(7, listed, true));
+
+      assertEquals(5, found.memberId());
     }
   }
 

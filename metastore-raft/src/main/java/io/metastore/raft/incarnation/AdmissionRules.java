@@ -118,12 +118,16 @@ record AdmissionRules(long self, Set<Long> founders) {
     return Optional.empty();
   }
 
-  /** Returns the latest log that names its voters. */
+  /**
+   * Returns the latest log of a voter that names the voters. A learner alone may have the first
+   * entry of a leader that was elected during a change, which drops the previous voters too early.
+   */
   private static LogStanding newest(Introduction own, Map<Long, Introduction> answers) {
-    return answers.values().stream()
+    return answers.entrySet().stream()
+        .filter(answer -> isNamed(answer.getKey(), answer.getValue().getLog()))
+        .map(Map.Entry::getValue)
         .filter(answer -> answer.getState().getAdmitted())
         .map(Introduction::getLog)
-        .filter(log -> log.getVotersCount() > 0)
         .max(Comparator.comparing(LogStanding::getLast, States.LOG_ORDER))
         .orElse(own.getLog());
   }
@@ -173,10 +177,12 @@ record AdmissionRules(long self, Set<Long> founders) {
    * and no candidate may ever have what only such a member has.
    */
   private static boolean mayVote(long member, LogStanding log, LogStanding newest) {
-    // A follower of an earlier release names no voters, and may be ahead of all that do.
-    return log.getVotersCount() == 0
-        || newest.getVotersList().contains(member)
-        || newest.getPreviousVotersList().contains(member);
+    // Of an earlier release, a follower names no voters, and a leader omits itself if it leaves.
+    return log.getVotersCount() == 0 || log.getLeads() || isNamed(member, newest);
+  }
+
+  private static boolean isNamed(long voter, LogStanding log) {
+    return log.getVotersList().contains(voter) || log.getPreviousVotersList().contains(voter);
   }
 
   private static boolean isMajority(long members, int voters) {

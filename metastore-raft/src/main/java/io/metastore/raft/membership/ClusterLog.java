@@ -47,8 +47,8 @@ public interface ClusterLog {
 
   /**
    * Returns the voters that share a configuration with this member alone, before or after a change
-   * that is under way. No leader is elected without them, and nothing is committed without this
-   * one.
+   * that is under way. As far as this member knows, no leader is elected without them. There are
+   * none while this member lacks entries that it had.
    */
   List<Member> indispensable();
 

@@ -45,9 +45,10 @@ record JoinAnswers(
     if (needed.isEmpty() || !question.hasSupport()) {
       return all;
     }
-    return all.orTimeout(timeout.toMillis() / 2, TimeUnit.MILLISECONDS)
-        .exceptionally(
-            noLeader -> PeerResponse.newBuilder().addAllMembers(needed).setPartial(true));
+    return all.completeOnTimeout(
+        PeerResponse.newBuilder().addAllMembers(needed).setPartial(true),
+        timeout.toMillis() / 2,
+        TimeUnit.MILLISECONDS);
   }
 
   /** Records an announcement. The answer names the leader, which the new member may not know. */

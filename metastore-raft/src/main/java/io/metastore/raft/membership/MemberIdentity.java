@@ -97,15 +97,22 @@ public final class MemberIdentity {
     Set<String> own = new HashSet<>();
     options.member().advertisePeerUrls().forEach(url -> own.add(url.toString()));
     RunningCluster cluster = probe.ask(member.getFirst().getAuthority(), patience);
-    Optional<DataDirectory.Identity> identity =
-        cluster.members().stream()
-            .filter(known -> own.equals(new HashSet<>(known.getPeerURLsList())))
-            .findFirst()
-            .map(known -> identity(cluster.id(), known, options));
-    if (identity.isEmpty() && cluster.partial()) {
-      throw new IOException("it has no leader");
+    if (cluster.partial()) {
+      return Optional.of(identity(cluster.id(), needed(cluster, options), options));
     }
-    return identity;
+    return cluster.members().stream()
+        .filter(known -> own.equals(new HashSet<>(known.getPeerURLsList())))
+        .findFirst()
+        .map(known -> identity(cluster.id(), known, options));
+  }
+
+  /** Finds this node in a partial list, which may have only the address of a member. */
+  private static Member needed(RunningCluster cluster, NodeOptions options) throws IOException {
+    String own = options.member().advertisePeerUrls().getFirst().getAuthority();
+    return cluster.members().stream()
+        .filter(member -> own.equals(URI.create(member.getPeerURLs(0)).getAuthority()))
+        .findFirst()
+        .orElseThrow(() -> new IOException("it has no leader"));
   }
 
   private static DataDirectory.Identity identity(

@@ -89,7 +89,7 @@ public final class RatisMembership implements ClusterLog {
   public List<Member> indispensable() {
     RaftConfiguration now = ratis.configuration();
     return Stream.of(now.getCurrentPeers(), now.getPreviousPeers())
-        .filter(voters -> voters.size() == 2 && contains(voters, List.of()))
+        .filter(voters -> ratis.isIntact() && voters.size() == 2 && contains(voters, List.of()))
         .flatMap(Collection::stream)
         .filter(voter -> !voter.getId().equals(ratis.peerId()))
         .map(voter -> member(voter, false))

@@ -119,6 +119,26 @@ class AdmissionRulesTest {
   }
 
   @Test
+  void aConfigurationThatOnlyALearnerHasLeavesNoVoterOut() {
+    Introduction.Builder lagging = used(2, 3, 7, 80);
+    Introduction.Builder learner = used(4, 2, 8, 93);
+
+    assertEquals(Optional.empty(), decide(3, Map.of(2L, lagging, 4L, learner)));
+    assertEquals(
+        entry(7, 91),
+        decide(3, Map.of(2L, lagging, 3L, used(3, 3, 7, 91), 4L, learner)).orElseThrow().floor());
+  }
+
+  @Test
+  void aLeaderOfAnEarlierReleaseCountsAlthoughItOmitsItself() {
+    Introduction.Builder leaving = used(3, 2, 7, 91);
+    leaving.getLogBuilder().setLeads(true);
+
+    assertEquals(
+        entry(7, 91), decide(3, Map.of(2L, used(2, 3, 7, 80), 3L, leaving)).orElseThrow().floor());
+  }
+
+  @Test
   void theConfigurationOfTheLatestLogCounts() {
     assertEquals(Optional.empty(), decide(3, Map.of(2L, used(2, 3, 7, 80), 3L, used(3, 5, 7, 90))));
     Introduction.Builder changing = used(3, 3, 7, 90);

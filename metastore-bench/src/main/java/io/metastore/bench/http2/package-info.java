@@ -1,5 +1,5 @@
 /**
- * Client for etcd's gRPC methods over HTTP/2 without encryption, on Netty.
+ * Client for etcd's gRPC methods over HTTP/2, with or without TLS, on Netty.
  *
  * <p>A {@link io.metastore.bench.http2.ConnectionPool} distributes its connections over a few event
  * loops. Any thread may send on a connection. Its event loop alone uses the state of the connection

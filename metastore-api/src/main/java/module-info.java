@@ -3,12 +3,17 @@
  * engines. It depends on the JDK only; the null annotations are needed by compilers, not at run
  * time.
  */
-@SuppressWarnings("deprecation") // the former names of the services
+// The former names of the services are deprecated, and the modules of an export are built later.
+@SuppressWarnings({"deprecation", "module"})
 module io.metastore.api {
   requires static org.jspecify;
 
   exports io.metastore.api;
   exports io.metastore.api.error;
+  exports io.metastore.api.net to
+      io.metastore.app,
+      io.metastore.client,
+      io.metastore.raft;
   exports io.metastore.api.provider;
   exports io.metastore.api.storage;
 

@@ -1,5 +1,6 @@
 package io.metastore.api;
 
+import io.metastore.api.net.HostPort;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,9 +43,7 @@ public record ConnectOptions(
       throw new IllegalArgumentException("at least one endpoint is needed");
     }
     for (URI endpoint : endpoints) {
-      if (!SCHEMES.contains(endpoint.getScheme())
-          || endpoint.getHost() == null
-          || endpoint.getPort() == -1) {
+      if (!SCHEMES.contains(endpoint.getScheme()) || HostPort.in(endpoint).isEmpty()) {
         throw new IllegalArgumentException(
             endpoint + " is not of the form http://host:port or https://host:port");
       }

@@ -1,6 +1,7 @@
 package io.metastore.api;
 
 import io.metastore.api.error.ErrorCode;
+import io.metastore.api.net.HostPort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -165,12 +166,13 @@ public record OpenOptions(
       if (own == null) {
         throw new IllegalArgumentException(name + " is not in " + initialCluster.keySet());
       }
+      HostPort listen = HostPort.of(own);
       Map<String, List<URI>> urls = new HashMap<>();
       initialCluster.forEach((member, url) -> urls.put(member, List.of(url)));
       return new Member(
           name,
           own,
-          new InetSocketAddress(own.getHost(), own.getPort()),
+          new InetSocketAddress(listen.host(), listen.port()),
           urls,
           clusterToken,
           Elections.DEFAULT,

@@ -1,6 +1,7 @@
 package io.metastore.app;
 
 import io.metastore.app.cli.CommandLineInterface;
+import io.metastore.core.tls.ServerNames;
 import java.security.Security;
 import java.util.Locale;
 
@@ -31,6 +32,7 @@ public final class Main {
     }
     Security.setProperty("networkaddress.cache.ttl", ADDRESS_SECONDS);
     Security.setProperty("networkaddress.cache.negative.ttl", NO_ADDRESS_SECONDS);
+    ServerNames.ignoreRequestedNames();
     // Numbers in messages have the same format in every locale.
     Locale.setDefault(Locale.ROOT);
     System.exit(run(args));

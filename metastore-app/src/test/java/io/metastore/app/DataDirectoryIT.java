@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
@@ -101,17 +100,13 @@ final class DataDirectoryIT {
     }
   }
 
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      value = {
-        "--name=other|belongs to member default: use that name, or another data directory",
-        "--storage=rocksdb|was made by engine memory: use that one, or another data directory",
-      })
-  void directoryOfAnotherIsRefused(String flag, String ending) throws Exception {
+  @Test
+  void directoryOfAnotherEngineIsRefused() throws Exception {
     take(Origin.MEMORY);
     assertEquals(
-        "metastore: " + flag + ": FOLDER/data " + ending, refusal(Origin.MEMORY.flag(), flag));
+        "metastore: --storage=rocksdb: FOLDER/data was made by engine memory: use that one, or"
+            + " another data directory",
+        refusal(Origin.MEMORY.flag(), "--storage=rocksdb"));
   }
 
   /**
@@ -120,7 +115,11 @@ final class DataDirectoryIT {
   @Test
   void directoryStaysWithTheClusterThatItWasFoundedFor() throws Exception {
     take(Origin.MEMORY);
-    assertDataIsThere(Origin.MEMORY, "--initial-cluster-token=other");
+    assertDataIsThere(
+        Origin.MEMORY,
+        "--initial-cluster-token=other",
+        "--name=other",
+        "--initial-cluster=gone=http://127.0.0.1:1");
   }
 
   @Test

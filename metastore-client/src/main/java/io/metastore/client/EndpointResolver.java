@@ -6,6 +6,7 @@ import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
 import io.grpc.Status;
 import io.grpc.StatusOr;
+import io.metastore.api.net.HostPort;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.ArrayList;
@@ -61,7 +62,7 @@ final class EndpointResolver extends NameResolver {
     return SCHEME
         + ":///"
         + endpoints.stream()
-            .map(endpoint -> endpoint.getHost() + ":" + endpoint.getPort())
+            .map(endpoint -> HostPort.of(endpoint).toString())
             .collect(Collectors.joining(","));
   }
 

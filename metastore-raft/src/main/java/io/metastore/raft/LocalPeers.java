@@ -3,6 +3,7 @@ package io.metastore.raft;
 import io.metastore.core.tls.TlsException;
 import io.metastore.core.tls.TrustOptions;
 import io.metastore.raft.options.MemberOptions;
+import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.transport.Greeting;
 import io.metastore.raft.transport.LocalPeer;
@@ -26,17 +27,22 @@ final class LocalPeers {
    * @param closing gets the step that closes the certificates
    * @throws StartException if a file cannot be used
    */
-  static LocalPeer open(MemberOptions member, CloseSequence closing) throws StartException {
+  static LocalPeer open(NodeOptions options, CloseSequence closing) throws StartException {
+    LocalPeer peer = open(options.member(), closing);
+    options.cluster().initialCluster().values().forEach(peer.routes()::addUrls);
+    return peer;
+  }
+
+  private static LocalPeer open(MemberOptions member, CloseSequence closing) throws StartException {
     boolean checked =
         member
             .peerTls()
             .filter(tls -> tls.trust().verified() == TrustOptions.Verified.BOTH)
             .isPresent();
     if (!checked) {
-      member
-          .peerListen()
+      member.peerPorts().stream()
           .filter(address -> !address.getAddress().isLoopbackAddress())
-          .ifPresent(LocalPeers::warn);
+          .forEach(LocalPeers::warn);
     }
     if (member.peerTls().isEmpty()) {
       return LocalPeer.unsecured(Greeting.STRANGER);

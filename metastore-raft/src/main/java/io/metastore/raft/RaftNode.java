@@ -17,6 +17,7 @@ import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.directory.NodeStorage;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.NodeOptionsCheck;
+import io.metastore.raft.options.PeerUrls;
 import io.metastore.raft.options.RemovedException;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.peer.PeerHealthLog;
@@ -110,7 +111,7 @@ final class RaftNode implements Node, TestHooks {
 
     parts.applyLoop.start(scope);
     parts.ratis.start(
-        options.member().advertisePeerUrls().getFirst().getAuthority(),
+        PeerUrls.address(options.member().advertisePeerUrls()),
         new RatisStateMachine(
             parts.applyLoop,
             parts.views.state(),
@@ -212,7 +213,7 @@ final class RaftNode implements Node, TestHooks {
   static RaftNode start(NodeOptions options) throws StartException, InterruptedException {
     NodeOptionsCheck.check(options);
     CloseSequence closing = new CloseSequence(options.member().name(), CLOSE_STEP_MAX);
-    LocalPeer unidentified = LocalPeers.open(options.member(), closing);
+    LocalPeer unidentified = LocalPeers.open(options, closing);
     DataDirectory directory = StartingDirectory.open(options, unidentified, closing);
     Greeting greeting =
         new Greeting(directory.identity().clusterId(), directory.identity().memberId());

@@ -10,6 +10,7 @@ import io.metastore.raft.directory.NodeStorage;
 import io.metastore.raft.membership.ClusterProbe;
 import io.metastore.raft.membership.MemberIdentity;
 import io.metastore.raft.options.NodeOptions;
+import io.metastore.raft.options.PeerUrls;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.FoundingLog;
 import java.io.IOException;
@@ -84,7 +85,7 @@ final class SoleMember {
             old.memberId(),
             old.name(),
             old.storage(),
-            Map.of(old.memberId(), options.member().advertisePeerUrls().getFirst().getAuthority()),
+            Map.of(old.memberId(), PeerUrls.address(options.member().advertisePeerUrls())),
             false);
     try (DataDirectory directory = DataDirectory.open(path, options.member().log(), old)) {
       StoreState state = state(options, directory);

@@ -24,6 +24,7 @@ final class StartingDirectory {
       throws StartException, InterruptedException {
     try {
       ClusterProbe probe = new ClusterProbe(unidentified);
+      MemberIdentity.requireNotOfAnother(options);
       FormatMigration.run(options);
       SoleMember.prepare(options, probe);
       Path path = options.member().dataDirectory();
@@ -36,6 +37,7 @@ final class StartingDirectory {
                   ? identity
                   : RestoredCluster.identity(identity, probe));
       closing.add("data directory", directory::close);
+      directory.identity().founders().forEach(unidentified.routes()::addMember);
       return directory;
     } catch (StartException | InterruptedException | RuntimeException e) {
       closing.abandon(e);

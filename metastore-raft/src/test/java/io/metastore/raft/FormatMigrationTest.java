@@ -131,9 +131,19 @@ final class FormatMigrationTest {
   }
 
   @Test
+  void aMemberIsMigratedUnderANewName() throws Exception {
+    Path data = MEMORY.unpack("single/killed", temp.resolve("data"));
+    long id = IdentityFile.in(data).identity().memberId();
+    Node.start(MEMORY.alone(2, data)).close();
+    assertEquals("n2", IdentityFile.in(data).identity().name());
+    assertEquals(id, IdentityFile.in(data).identity().memberId());
+  }
+
+  @Test
   void theDirectoryOfAnotherMemberOrEngineIsNotMigrated() throws Exception {
     Path data = MEMORY.unpack("single/killed", temp.resolve("data"));
-    assertRefusedUnchanged(MEMORY.alone(2, data), "belongs to member n1");
+    Path ofAnother = MEMORY.unpack("cluster/n2", temp.resolve("n2"));
+    assertRefusedUnchanged(MEMORY.alone(1, ofAnother), "belongs to member n2");
     assertRefusedUnchanged(new Fixture("format-1", "rocksdb").alone(1, data), "by engine memory");
   }
 

@@ -1,16 +1,16 @@
 package io.metastore.app.config;
 
+import io.metastore.api.net.HostPort;
+import io.metastore.api.net.Urls;
 import io.metastore.app.config.value.Setting.Refusal;
-import java.net.InetAddress;
 import java.net.URI;
-import java.net.UnknownHostException;
-import java.util.Arrays;
 import java.util.Hashtable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import javax.naming.Context;
 import javax.naming.NamingEnumeration;
 import javax.naming.NamingException;
@@ -35,14 +35,14 @@ record DnsDiscovery(String resolver) {
    *
    * @param suffix suffix of the service; empty for none
    * @param name name of this member
-   * @param own peer URL of this member. Its host need not be the name in the record, but must have
-   *     the same address
+   * @param own peer URLs of this member. The record must have the address of one, by any name
    * @throws Refusal if there are no records, or none for this member
    */
-  Map<String, List<URI>> members(String domain, String suffix, String name, URI own)
+  Map<String, List<URI>> members(String domain, String suffix, String name, List<URI> own)
       throws Refusal {
+    String scheme = Urls.isSecure(own.getFirst()) ? "https" : "http";
     String service =
-        (own.getScheme().equals("https") ? "_etcd-server-ssl" : "_etcd-server")
+        (scheme.equals("https") ? "_etcd-server-ssl" : "_etcd-server")
             + (suffix.isEmpty() ? "" : "-" + suffix)
             + "._tcp."
             + domain;
@@ -51,8 +51,12 @@ record DnsDiscovery(String resolver) {
     Map<String, List<URI>> members = new LinkedHashMap<>();
     int number = 0;
     for (String record : records) {
-      URI url = URI.create(own.getScheme() + "://" + record);
-      if (!members.containsKey(name) && isSame(url, own)) {
+      URI url = URI.create(scheme + "://" + record);
+      if (HostPort.in(url).isEmpty()) {
+        throw new Refusal("has a record that is no host and port, " + record);
+      }
+      if (!members.containsKey(name)
+          && own.stream().anyMatch(mine -> Hosts.SYSTEM.includes(mine, url))) {
         members.put(name, List.of(url));
         continue;
       }
@@ -64,7 +68,7 @@ record DnsDiscovery(String resolver) {
     if (!members.containsKey(name)) {
       throw new Refusal(
           "must have a record for this member, "
-              + own
+              + own.stream().map(URI::toString).collect(Collectors.joining(","))
               + "; those of "
               + service
               + " are "
@@ -102,20 +106,5 @@ record DnsDiscovery(String resolver) {
       throw new Refusal("cannot be looked up: " + service + ": " + e.getMessage());
     }
     return targets;
-  }
-
-  private static boolean isSame(URI url, URI own) {
-    if (url.getPort() != own.getPort()) {
-      return false;
-    }
-    if (url.getHost().equalsIgnoreCase(own.getHost())) {
-      return true;
-    }
-    try {
-      List<InetAddress> addresses = Arrays.asList(InetAddress.getAllByName(own.getHost()));
-      return Arrays.stream(InetAddress.getAllByName(url.getHost())).anyMatch(addresses::contains);
-    } catch (UnknownHostException e) {
-      return false; // a record of a host that does not exist yet is not this one's
-    }
   }
 }

@@ -1,84 +1,145 @@
 package io.metastore.app.config;
 
+import io.metastore.api.net.Urls;
+import io.metastore.app.config.value.ClusterState;
 import io.metastore.app.config.value.Setting;
 import io.metastore.raft.Node;
 import java.net.URI;
 import java.nio.file.Path;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Members of a new cluster, from the settings or from DNS. */
-final class InitialCluster {
-  private InitialCluster() {}
+/**
+ * Members of a new cluster, from the settings or from DNS. Ids are derived from their URLs as the
+ * list spells them, because all members have the same list.
+ *
+ * @param members peer URLs of each member by its name
+ * @param own peer URLs of this member
+ */
+record InitialCluster(Map<String, List<URI>> members, AdvertisedUrls own, List<String> warnings) {
+  /** The peer URL that etcd advertises without a setting, wherever it listens. */
+  private static final URI DEFAULT_OF_ETCD = URI.create("http://localhost:2380");
 
-  /**
-   * Returns the peer URL of each member by its name. Without a setting it is this member alone.
-   *
-   * @param name name of this member
-   * @param advertisePeerUrls peer URL of this member
-   */
-  static Map<String, List<URI>> of(
-      Resolution found, String name, List<URI> advertisePeerUrls, Path dataDirectory)
+  /** Returns the members. Without a setting it is this member alone. */
+  static InitialCluster of(Resolution found, AdvertisedUrls own, Path dataDirectory, Hosts hosts)
       throws ConfigException {
-    return found.present(DiscoverySettings.DISCOVERY_SRV)
-        ? discovered(found, name, advertisePeerUrls, dataDirectory)
-        : listed(found, name, advertisePeerUrls);
-  }
-
-  /** Returns the members that DNS names. Nobody is asked once the member has its data. */
-  private static Map<String, List<URI>> discovered(
-      Resolution found, String name, List<URI> advertisePeerUrls, Path dataDirectory)
-      throws ConfigException {
-    Value domain = found.value(DiscoverySettings.DISCOVERY_SRV);
-    if (found.present(Settings.INITIAL_CLUSTER)) {
-      throw domain.refuse("must not be set together with --initial-cluster");
+    String name = found.get(Settings.NAME);
+    boolean listed = found.present(Settings.INITIAL_CLUSTER);
+    boolean discovered = found.present(DiscoverySettings.DISCOVERY_SRV);
+    if (listed && discovered) {
+      throw found
+          .value(DiscoverySettings.DISCOVERY_SRV)
+          .refuse("must not be set together with --initial-cluster");
     }
     if (Node.hasData(dataDirectory)) {
-      return Map.of(name, advertisePeerUrls);
+      return listed ? atRestart(found, name, own, hosts.impatient()) : alone(name, own, List.of());
     }
+    if (discovered) {
+      return discovered(found, name, own);
+    }
+    return listed ? listed(found, name, own, hosts) : alone(name, own, List.of());
+  }
+
+  private static InitialCluster alone(String name, AdvertisedUrls own, List<String> warnings) {
+    return new InitialCluster(Map.of(name, own.urls()), own, warnings);
+  }
+
+  private static InitialCluster with(
+      Map<String, List<URI>> members, String name, AdvertisedUrls own) {
+    return new InitialCluster(
+        members, own.listedAs(members.getOrDefault(name, own.urls())), List.of());
+  }
+
+  private static InitialCluster discovered(Resolution found, String name, AdvertisedUrls own)
+      throws ConfigException {
     try {
-      return DnsDiscovery.OF_SYSTEM.members(
-          found.get(DiscoverySettings.DISCOVERY_SRV),
-          found.value(DiscoverySettings.DISCOVERY_SRV_NAME).text(),
+      return with(
+          DnsDiscovery.OF_SYSTEM.members(
+              found.get(DiscoverySettings.DISCOVERY_SRV),
+              found.value(DiscoverySettings.DISCOVERY_SRV_NAME).text(),
+              name,
+              own.given() ? own.urls() : own.listen()),
           name,
-          advertisePeerUrls.getFirst());
+          own);
     } catch (Setting.Refusal refusal) {
-      throw domain.refuse(refusal.reason());
+      throw found.value(DiscoverySettings.DISCOVERY_SRV).refuse(refusal.reason());
     }
   }
 
-  private static Map<String, List<URI>> listed(
-      Resolution found, String name, List<URI> advertisePeerUrls) throws ConfigException {
-    if (!found.present(Settings.INITIAL_CLUSTER)) {
-      return Map.of(name, advertisePeerUrls);
-    }
-    Map<String, List<URI>> cluster = found.get(Settings.INITIAL_CLUSTER);
+  private static InitialCluster listed(
+      Resolution found, String name, AdvertisedUrls own, Hosts hosts) throws ConfigException {
+    Map<String, List<URI>> members = found.get(Settings.INITIAL_CLUSTER);
     Value value = found.value(Settings.INITIAL_CLUSTER);
-    List<URI> own = cluster.get(name);
-    if (own == null) {
+    if (!members.containsKey(name)) {
       throw value.refuse("must name this member, \"" + name + "\" (--name)");
     }
-    for (Map.Entry<String, List<URI>> member : cluster.entrySet()) {
-      if (member.getValue().size() > 1) {
-        throw value.refuse(
-            "must give one URL for each member, \""
-                + member.getKey()
-                + "\" has "
-                + member.getValue().size());
-      }
-    }
-    if (!new HashSet<>(own).equals(new HashSet<>(advertisePeerUrls))) {
-      throw value.refuse(
-          "must give \""
-              + name
-              + "\" the URLs of --initial-advertise-peer-urls, "
-              + String.join(",", advertisePeerUrls.stream().map(URI::toString).toList()));
-    }
-    long urls = cluster.values().stream().mapToLong(List::size).sum();
-    if (cluster.values().stream().flatMap(List::stream).distinct().count() < urls) {
+    long urls = members.values().stream().mapToLong(List::size).sum();
+    if (members.values().stream().flatMap(List::stream).distinct().count() < urls) {
       throw value.refuse("must not name one URL twice");
     }
-    return cluster;
+    boolean joining = found.get(Settings.INITIAL_CLUSTER_STATE) == ClusterState.EXISTING;
+    Hosts.Comparison entry =
+        (joining ? hosts.impatient() : hosts).compare(known -> fits(members, name, own, known));
+    if (entry.matches()) {
+      return with(members, name, own);
+    }
+    String reason =
+        "must give \"%s\" the URLs of --initial-advertise-peer-urls, %s%s"
+            .formatted(
+                name,
+                own,
+                entry.unknown().isEmpty()
+                    ? ""
+                    : " (no address is known for " + String.join(", ", entry.unknown()) + ")");
+    if (!joining) {
+      throw value.refuse(reason);
+    }
+    // The cluster decides whether this is the member that was added.
+    return new InitialCluster(
+        members, own, List.of(value.spelled() + ": " + reason + "; the URLs in this list count"));
+  }
+
+  /** Returns true if the list has URLs for this member that mean the same as its settings. */
+  private static boolean fits(
+      Map<String, List<URI>> members, String name, AdvertisedUrls own, Hosts hosts) {
+    List<URI> entry = members.getOrDefault(name, List.of());
+    if (own.given() || entry.isEmpty()) {
+      return Urls.match(own.urls(), entry, hosts::includes);
+    }
+    return entry.stream()
+        .allMatch(
+            url ->
+                own.listen().stream().anyMatch(listen -> hosts.includes(listen, url))
+                    || (members.size() == 1
+                        && Urls.areSame(DEFAULT_OF_ETCD, url, hosts.resolver())));
+  }
+
+  /**
+   * Returns the members for a start with data, which has the ids and the addresses. Nothing in the
+   * list is refused. Its other members are still worth asking if the data turns out to be old.
+   */
+  private static InitialCluster atRestart(
+      Resolution found, String name, AdvertisedUrls own, Hosts hosts) {
+    List<String> outdated =
+        List.of(
+            found.value(Settings.INITIAL_CLUSTER).spelled()
+                + ": does not fit this member, and is ignored because the member has data");
+    Map<String, List<URI>> members;
+    try {
+      members = new HashMap<>(found.get(Settings.INITIAL_CLUSTER));
+    } catch (ConfigException unreadable) {
+      return alone(name, own, outdated);
+    }
+    if (!members.containsKey(name)) {
+      return alone(name, own, outdated);
+    }
+    boolean secure = Urls.isSecure(own.urls().getFirst());
+    members.values().removeIf(urls -> urls.stream().anyMatch(url -> Urls.isSecure(url) != secure));
+    if (fits(members, name, own, hosts)) {
+      return with(members, name, own);
+    }
+    members.put(name, own.urls());
+    return new InitialCluster(members, own, outdated);
   }
 }

@@ -1,10 +1,10 @@
 package io.metastore.app.config;
 
+import io.metastore.api.net.HostPort;
+import io.metastore.api.net.Urls;
 import io.metastore.app.config.value.Setting;
-import io.metastore.app.config.value.Urls;
 import java.net.URI;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * URLs that a server listens on. No two of them use the same port of the same host.
@@ -36,6 +36,7 @@ record ListenAddresses(List<URI> clients, List<URI> http, List<URI> peers, List<
     }
     checkDistinct(clients, all.clients);
     checkDistinct(http, all.http);
+    checkDistinct(peers, all.peers);
     checkDistinct(metrics, all.metrics);
     checkApart(clients, all.clients, http, all.http);
     checkApart(http, all.http, peers, all.peers);
@@ -56,12 +57,9 @@ record ListenAddresses(List<URI> clients, List<URI> http, List<URI> peers, List<
       for (URI earlier : urls.subList(0, i)) {
         URI url = urls.get(i);
         if (collide(earlier, url)) {
-          boolean includes = wildcard(url) && !wildcard(earlier);
+          boolean includes = Urls.isWildcard(url) && !Urls.isWildcard(earlier);
           String which = includes ? url + " includes " + earlier : earlier + " includes " + url;
-          throw value.refuse(
-              earlier.equals(url)
-                  ? "must not name one address twice, " + url
-                  : "must not name one address twice: " + which);
+          throw value.refuse("must not name one address twice: " + which);
         }
       }
     }
@@ -82,20 +80,11 @@ record ListenAddresses(List<URI> clients, List<URI> http, List<URI> peers, List<
 
   private static boolean collide(URI one, URI other) {
     if (Urls.isSocketFile(one) || Urls.isSocketFile(other)) {
-      return Urls.isSocketFile(one)
-          && Urls.isSocketFile(other)
-          && Urls.socketFile(one).equals(Urls.socketFile(other));
+      return Urls.isSocketFile(one) && Urls.isSocketFile(other) && Urls.isSameFile(one, other);
     }
-    return one.getPort() == other.getPort()
-        && (wildcard(one) || wildcard(other) || host(one).equals(host(other)));
-  }
-
-  private static String host(URI url) {
-    return url.getHost().toLowerCase(Locale.ROOT);
-  }
-
-  /** Returns true if the URL means all addresses of this machine. */
-  static boolean wildcard(URI url) {
-    return "0.0.0.0".equals(url.getHost()) || "[::]".equals(url.getHost());
+    HostPort first = HostPort.of(one);
+    HostPort second = HostPort.of(other);
+    return first.isSpellingOf(second)
+        || (first.port() == second.port() && (first.isWildcard() || second.isWildcard()));
   }
 }

@@ -1,6 +1,6 @@
 package io.metastore.app.config;
 
-import io.metastore.app.config.value.Urls;
+import io.metastore.api.net.Urls;
 import io.metastore.core.tls.TrustOptions;
 import java.net.URI;
 import java.nio.file.Path;

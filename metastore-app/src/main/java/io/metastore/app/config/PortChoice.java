@@ -1,6 +1,7 @@
 package io.metastore.app.config;
 
-import io.metastore.app.config.value.Urls;
+import io.metastore.api.net.HostPort;
+import io.metastore.api.net.Urls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,9 +17,9 @@ final class PortChoice implements AutoCloseable {
   // Held until all ports are chosen, so that none is chosen twice.
   private final List<ServerSocket> held = new ArrayList<>();
 
-  /** Returns the URLs with a free port in place of port 0. */
+  /** Returns the URLs with a free port in place of port 0. A repeated URL counts once. */
   List<URI> choose(List<URI> urls) {
-    return urls.stream().map(url -> url.getPort() == 0 ? choose(url) : url).toList();
+    return urls.stream().map(url -> port(url) == 0 ? choose(url) : url).distinct().toList();
   }
 
   /**
@@ -26,12 +27,17 @@ final class PortChoice implements AutoCloseable {
    * nobody could connect to port 0.
    */
   static List<URI> advertised(List<URI> urls, List<URI> listenUrls) {
-    int port = listenUrls.stream().mapToInt(URI::getPort).filter(p -> p > 0).findFirst().orElse(0);
-    return urls.stream().map(url -> url.getPort() == 0 ? withPort(url, port) : url).toList();
+    int port =
+        listenUrls.stream().mapToInt(PortChoice::port).filter(p -> p > 0).findFirst().orElse(0);
+    return urls.stream().map(url -> port(url) == 0 ? withPort(url, port) : url).toList();
+  }
+
+  private static int port(URI url) {
+    return Urls.isSocketFile(url) ? -1 : HostPort.of(url).port();
   }
 
   private static URI withPort(URI url, int port) {
-    return URI.create(url.getScheme() + "://" + url.getHost() + ":" + port);
+    return new HostPort(Urls.host(url), port).url(url.getScheme());
   }
 
   private URI choose(URI url) {

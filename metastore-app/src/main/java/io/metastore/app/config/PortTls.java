@@ -1,8 +1,8 @@
 package io.metastore.app.config;
 
+import io.metastore.api.net.Urls;
 import io.metastore.app.config.value.Setting;
 import io.metastore.app.config.value.TlsParsers;
-import io.metastore.app.config.value.Urls;
 import io.metastore.core.tls.KeyFiles;
 import io.metastore.core.tls.ProtocolOptions;
 import io.metastore.core.tls.TlsOptions;

@@ -4,7 +4,6 @@ import io.metastore.app.config.value.ClusterState;
 import io.metastore.app.config.value.LogFormat;
 import io.metastore.app.config.value.LogLevel;
 import io.metastore.app.config.value.MetricsDetail;
-import io.metastore.app.config.value.Setting;
 import io.metastore.raft.options.ClusterOptions;
 import io.metastore.raft.options.MaintenanceOptions;
 import io.metastore.raft.options.RaftLogOptions;
@@ -45,8 +44,8 @@ public record ServerConfig(
    * @param dataDirectory absolute path
    * @param clientUrls URLs on which clients are served
    * @param advertiseClientUrls URLs that clients get in the member list
-   * @param peerUrls URL on which the other members are served
-   * @param advertisePeerUrls URL that the other members get
+   * @param peerUrls URLs on which the other members are served
+   * @param advertisePeerUrls URLs that the other members get
    * @param metricsUrls URLs for health and metrics besides the client port; may be empty
    */
   public record MemberSettings(
@@ -131,13 +130,8 @@ public record ServerConfig(
     Resolution found = Resolution.of(flags, environment);
     String name = found.get(Settings.NAME);
     ListenAddresses listen = ListenAddresses.of(found);
-    onePeerUrl(found, listen.peers());
-    List<URI> advertiseClientUrls =
-        advertised(
-            found, Settings.ADVERTISE_CLIENT_URLS, Settings.LISTEN_CLIENT_URLS, listen.clients());
-    List<URI> advertisePeerUrls =
-        advertised(
-            found, Settings.INITIAL_ADVERTISE_PEER_URLS, Settings.LISTEN_PEER_URLS, listen.peers());
+    AdvertisedUrls advertised =
+        AdvertisedUrls.of(found, Settings.ADVERTISE_CLIENT_URLS, listen.clients());
     Path dataDirectory =
         Resolution.absolute(
             found.present(Settings.DATA_DIR)
@@ -151,13 +145,7 @@ public record ServerConfig(
     security
         .port()
         .check(TlsFlags.CLIENTS, found.value(Settings.LISTEN_METRICS_URLS), listen.metrics());
-    PeerSecurity peers = PeerSecurity.of(found, dataDirectory, listen.peers().getFirst());
-    peers.check(found.value(Settings.INITIAL_ADVERTISE_PEER_URLS), advertisePeerUrls);
-    Map<String, List<URI>> initialCluster =
-        InitialCluster.of(found, name, advertisePeerUrls, dataDirectory);
-    for (List<URI> urls : initialCluster.values()) {
-      peers.check(found.value(Settings.INITIAL_CLUSTER), urls);
-    }
+    PeerSetup peers = PeerSetup.of(found, dataDirectory, listen.peers(), Hosts.SYSTEM);
     Duration election = electionTimeout(found);
     Resolution.IgnoredFlags ignored = found.ignoredFlags();
     return new ServerConfig(
@@ -165,9 +153,9 @@ public record ServerConfig(
             name,
             dataDirectory,
             listen.clients(),
-            advertiseClientUrls,
-            listen.peers(),
-            initialCluster.getOrDefault(name, advertisePeerUrls),
+            advertised.urls(),
+            peers.listenUrls(),
+            peers.advertiseUrls(),
             listen.metrics()),
         new EngineSettings(
             found.get(Settings.STORAGE_ENGINE),
@@ -175,16 +163,23 @@ public record ServerConfig(
             pluginsDirectory(found),
             raftLog(found),
             SnapshotSettings.options(found)),
-        cluster(found, initialCluster),
+        cluster(found, peers.initialCluster()),
         tuning(found, election),
         MaintenanceSettings.options(found),
-        service(found, election, HttpSettings.options(found, listen.http()), security, peers),
+        service(
+            found,
+            election,
+            HttpSettings.options(found, listen.http()),
+            security,
+            peers.security()),
         new Remarks(
             ignored.ignored(),
             warnings(
                 found,
                 ignored,
                 Stream.of(
+                        advertised.warnings(),
+                        peers.warnings(),
                         security.port().warnings(clientUrls, listen.clients()),
                         security.port().warnings(httpUrls, listen.http()))
                     .flatMap(List::stream)
@@ -255,11 +250,11 @@ public record ServerConfig(
   private static List<String> warnings(
       Resolution found,
       Resolution.IgnoredFlags ignored,
-      List<String> plainText,
+      List<String> ofUrls,
       Map<String, String> environment)
       throws ConfigException {
     List<String> warnings = new ArrayList<>(ignored.warnings());
-    warnings.addAll(plainText);
+    warnings.addAll(ofUrls);
     if (found.get(RaftLogSettings.UNSAFE_NO_FSYNC)) {
       warnings.add(
           found.value(RaftLogSettings.UNSAFE_NO_FSYNC).spelled() + ": " + RaftLogSettings.UNSAFE);
@@ -303,16 +298,6 @@ public record ServerConfig(
         : Optional.empty();
   }
 
-  private static void onePeerUrl(Resolution found, List<URI> peerUrls) throws ConfigException {
-    if (peerUrls.size() > 1) {
-      throw found.value(Settings.LISTEN_PEER_URLS).refuse("must be one URL");
-    }
-    if (found.present(Settings.INITIAL_ADVERTISE_PEER_URLS)
-        && found.get(Settings.INITIAL_ADVERTISE_PEER_URLS).size() > 1) {
-      throw found.value(Settings.INITIAL_ADVERTISE_PEER_URLS).refuse("must be one URL");
-    }
-  }
-
   private static Duration electionTimeout(Resolution found) throws ConfigException {
     Duration election = found.get(Settings.ELECTION_TIMEOUT);
     Duration heartbeat = found.get(Settings.HEARTBEAT_INTERVAL);
@@ -328,30 +313,5 @@ public record ServerConfig(
               .refuse("must be at most a fifth of the election timeout, " + election.toMillis());
     }
     return election;
-  }
-
-  /** Returns the URLs for clients or peers, which must not be a wildcard address. */
-  private static List<URI> advertised(
-      Resolution found,
-      Setting<List<URI>> advertise,
-      Setting<List<URI>> listen,
-      List<URI> listenUrls)
-      throws ConfigException {
-    if (found.present(advertise)) {
-      List<URI> urls = found.get(advertise);
-      if (urls.stream().anyMatch(ListenAddresses::wildcard)) {
-        throw found.value(advertise).refuse("must name an address that others can reach");
-      }
-      return PortChoice.advertised(urls, listenUrls);
-    }
-    if (listenUrls.stream().anyMatch(ListenAddresses::wildcard)) {
-      throw found
-          .value(listen)
-          .refuse(
-              "is every address of this machine, so "
-                  + advertise.flag()
-                  + " must name the one that others should use");
-    }
-    return listenUrls;
   }
 }

@@ -63,7 +63,7 @@ public final class Settings {
           "urls",
           "http://127.0.0.1:2380",
           UrlParser.PEER_LISTEN,
-          "URL for the other members.");
+          "URLs for the other members.");
   static final Setting<List<URI>> LISTEN_METRICS_URLS =
       new Setting<>(
           "listen-metrics-urls",
@@ -87,7 +87,7 @@ public final class Settings {
           "urls",
           "",
           UrlParser.PEER_ADVERTISE,
-          "URL of this member for the other members. Default: the listen URL");
+          "URLs of this member for the other members. Default: the listen URLs");
   static final Setting<Map<String, List<URI>>> INITIAL_CLUSTER =
       new Setting<>(
           "initial-cluster",

@@ -1,6 +1,7 @@
 package io.metastore.app.port;
 
-import io.metastore.app.config.value.Urls;
+import io.metastore.api.net.HostPort;
+import io.metastore.api.net.Urls;
 import io.metastore.raft.options.PortCheck;
 import io.metastore.raft.options.StartException;
 import java.io.IOException;
@@ -46,18 +47,8 @@ public final class AddressCheck {
     return new PortAddresses(setting, addresses, Optional.empty());
   }
 
-  /**
-   * Checks the host and port of one URL, and takes them for a setting.
-   *
-   * @param setting the setting as the operator wrote it
-   * @throws StartException if the address cannot be used
-   */
-  public InetSocketAddress take(String setting, URI url) throws StartException {
-    return take(setting, setting + ": ", url);
-  }
-
   private InetSocketAddress take(String setting, String which, URI url) throws StartException {
-    InetSocketAddress address = new InetSocketAddress(Urls.host(url), url.getPort());
+    InetSocketAddress address = new InetSocketAddress(Urls.host(url), HostPort.of(url).port());
     if (address.isUnresolved()) {
       throw new StartException(which + "the host has no address");
     }

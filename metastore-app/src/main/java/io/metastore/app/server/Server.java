@@ -8,6 +8,7 @@ import io.metastore.app.metrics.CertificateGauge;
 import io.metastore.app.metrics.ProcessGauges;
 import io.metastore.app.metrics.ServerMetrics;
 import io.metastore.app.port.AddressCheck;
+import io.metastore.app.port.ListenAddress;
 import io.metastore.app.port.PortAddresses;
 import io.metastore.app.port.PortSecurity;
 import io.metastore.app.snapshot.ScheduledSnapshots;
@@ -91,8 +92,7 @@ public final class Server implements AutoCloseable {
     PortAddresses clients = check.take(config.spelled("listen-client-urls"), member.clientUrls());
     PortAddresses http =
         check.take(config.spelled("listen-client-http-urls"), config.service().http().urls());
-    InetSocketAddress peers =
-        check.take(config.spelled("listen-peer-urls"), member.peerUrls().getFirst());
+    PortAddresses peers = check.take(config.spelled("listen-peer-urls"), member.peerUrls());
     PortAddresses scrapers =
         check.take(config.spelled("listen-metrics-urls"), member.metricsUrls());
     ClientFront.Addresses addresses = new ClientFront.Addresses(clients, http, scrapers);
@@ -185,7 +185,7 @@ public final class Server implements AutoCloseable {
   private static NodeOptions options(
       ServerConfig config,
       StorageEngineProvider storage,
-      InetSocketAddress peerListen,
+      PortAddresses peers,
       ServerMetrics metrics)
       throws StartException {
     ServerConfig.MemberSettings member = config.member();
@@ -193,7 +193,7 @@ public final class Server implements AutoCloseable {
         new MemberOptions(
             member.name(),
             member.dataDirectory(),
-            Optional.of(peerListen),
+            peers.addresses().stream().map(ListenAddress::socket).toList(),
             member.advertisePeerUrls(),
             member.advertiseClientUrls(),
             ServerCertificates.ofPeers(config),

@@ -1,9 +1,9 @@
 package io.metastore.app.server;
 
+import io.metastore.api.net.Urls;
 import io.metastore.app.config.ClientSecurity;
 import io.metastore.app.config.PeerSecurity;
 import io.metastore.app.config.ServerConfig;
-import io.metastore.app.config.value.Urls;
 import io.metastore.app.metrics.CertificateGauge;
 import io.metastore.app.port.PortSecurity;
 import io.metastore.core.tls.AutoCertificate;

@@ -9,6 +9,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettySslContextChannelCredentials;
 import io.metastore.api.ConnectOptions;
+import io.metastore.api.net.HostPort;
 import io.metastore.app.grpc.stub.AuthGrpc;
 import io.metastore.core.message.AuthenticateRequest;
 import io.metastore.core.tls.ClientTls;
@@ -44,8 +45,13 @@ public record RemoteMember(URI endpoint, ConnectOptions options) {
    *
    * @throws IOException if a file for TLS cannot be used
    */
+  @SuppressWarnings("deprecation") // The successor of the factory is a registry for the process.
   public NettyChannelBuilder connection() throws IOException {
-    return NettyChannelBuilder.forAddress(endpoint.getHost(), endpoint.getPort(), credentials());
+    HostPort server = HostPort.of(endpoint);
+    return endpoint.getHost() != null
+        ? NettyChannelBuilder.forAddress(endpoint.getHost(), server.port(), credentials())
+        : NettyChannelBuilder.forTarget("dns:///" + server, credentials())
+            .nameResolverFactory(HostLookup.of(server));
   }
 
   private ChannelCredentials credentials() throws IOException {

@@ -135,7 +135,7 @@ final class ProcessCluster implements AutoCloseable {
       // At once, because members read it at any time.
       Path next = folder(name).resolve("hosts.next");
       Files.writeString(next, network.hosts(name));
-      Files.move(next, folder(name).resolve("hosts"), StandardCopyOption.REPLACE_EXISTING);
+      Files.move(next, folder(name).resolve("hosts"), StandardCopyOption.ATOMIC_MOVE);
     }
   }
 

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.app.config.value.Urls;
+import io.metastore.api.net.Urls;
 import io.metastore.core.tls.KeyFiles;
 import io.metastore.core.tls.ProtocolOptions;
 import io.metastore.core.tls.TlsOptions;

@@ -53,7 +53,7 @@ final class DnsDiscoveryTest {
             "m", url("http://localhost:2380"),
             "0", url("http://b.invalid:2390"),
             "1", url("http://c.invalid:2380")),
-        discovery.members("example.org", "", "m", URI.create("http://127.0.0.1:2380")));
+        discovery.members("example.org", "", "m", url("http://127.0.0.1:2380")));
   }
 
   @Test
@@ -63,14 +63,14 @@ final class DnsDiscoveryTest {
             "0", url("http://localhost:2380"),
             "1", url("http://b.invalid:2390"),
             "2", url("http://c.invalid:2380")),
-        discovery.members("example.org", "", "0", URI.create("http://localhost:2380")));
+        discovery.members("example.org", "", "0", url("http://localhost:2380")));
   }
 
   @Test
   void schemeAndSuffixChooseTheService() throws Refusal {
     assertEquals(
         Map.of("m", url("https://a.invalid:1")),
-        discovery.members("example.org", "x", "m", URI.create("https://a.invalid:1")));
+        discovery.members("example.org", "x", "m", url("https://a.invalid:1")));
   }
 
   @Test
@@ -85,8 +85,7 @@ final class DnsDiscoveryTest {
   }
 
   private String refusal(String domain, String own) {
-    return assertThrows(Refusal.class, () -> discovery.members(domain, "", "m", URI.create(own)))
-        .reason();
+    return assertThrows(Refusal.class, () -> discovery.members(domain, "", "m", url(own))).reason();
   }
 
   /** Name server with SRV records for a few services. */

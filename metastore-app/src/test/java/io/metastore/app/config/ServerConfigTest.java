@@ -215,11 +215,6 @@ final class ServerConfigTest {
             + " and a port from 1 to 65535, as in http://127.0.0.1:2379",
         "listen-client-urls=unix://|--listen-client-urls=unix://: must be URLs like"
             + " http://127.0.0.1:2379, separated by commas",
-        "listen-client-urls=http://0.0.0.0:1|--listen-client-urls=http://0.0.0.0:1: is every"
-            + " address of this machine, so --advertise-client-urls must name the one that others"
-            + " should use",
-        "advertise-client-urls=http://0.0.0.0:1|--advertise-client-urls=http://0.0.0.0:1: must name"
-            + " an address that others can reach",
         "initial-cluster=b=http://a:1|--initial-cluster=b=http://a:1: must name this member,"
             + " \"default\" (--name)",
         "initial-cluster=default=http://a:1|--initial-cluster=default=http://a:1: must give"
@@ -288,8 +283,6 @@ final class ServerConfigTest {
             + " --listen-peer-urls=http://127.0.0.1:2380 (default); each needs a port of its own",
         "http://0.0.0.0:1|http://127.0.0.1:1|--listen-peer-urls=http://127.0.0.1:1: is also an"
             + " address of --listen-client-urls=http://0.0.0.0:1; each needs a port of its own",
-        "http://127.0.0.1:1,http://127.0.0.1:1||--listen-client-urls=http://127.0.0.1:1,"
-            + "http://127.0.0.1:1: must not name one address twice, http://127.0.0.1:1",
         "http://127.0.0.1:1,http://[::]:1||--listen-client-urls=http://127.0.0.1:1,http://[::]:1:"
             + " must not name one address twice: http://[::]:1 includes http://127.0.0.1:1",
       })
@@ -540,7 +533,7 @@ final class ServerConfigTest {
         refusal(Map.of(), "config-file=" + file));
     assertEquals(
         "--initial-cluster=default=http://127.0.0.1:2380,default=http://127.0.0.1:2381: must give"
-            + " one URL for each member, \"default\" has 2",
+            + " \"default\" the URLs of --initial-advertise-peer-urls, http://127.0.0.1:2380",
         refusal(
             Map.of(),
             "initial-cluster=default=http://127.0.0.1:2380,default=http://127.0.0.1:2381"));

@@ -11,8 +11,12 @@ import java.security.cert.PKIXReason;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Check of the certificate of the other side: first by the JDK (signatures, validity, purpose and,
@@ -93,6 +97,22 @@ final class PeerCheck extends X509ExtendedTrustManager {
     }
   }
 
+  private void checkServer(
+      X509Certificate[] chain, String authType, @Nullable SSLSession handshake, JdkCheck withHost)
+      throws CertificateException {
+    Optional<String> host = ServerNames.refusedByJdk(handshake);
+    if (host.isEmpty()) {
+      check(chain, withHost);
+      return;
+    }
+    check(
+        chain,
+        () -> {
+          jdk.checkServerTrusted(chain, authType);
+          ServerNames.check(chain[0], host.get());
+        });
+  }
+
   private static boolean isForServers(X509Certificate certificate) throws CertificateException {
     List<String> uses = certificate.getExtendedKeyUsage();
     return uses == null || uses.contains(SERVER_USE) || uses.contains(ANY_USE);
@@ -159,13 +179,21 @@ final class PeerCheck extends X509ExtendedTrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
-    check(chain, () -> jdk.checkServerTrusted(chain, authType, engine));
+    checkServer(
+        chain,
+        authType,
+        engine.getHandshakeSession(),
+        () -> jdk.checkServerTrusted(chain, authType, engine));
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
       throws CertificateException {
-    check(chain, () -> jdk.checkServerTrusted(chain, authType, socket));
+    checkServer(
+        chain,
+        authType,
+        socket instanceof SSLSocket secured ? secured.getHandshakeSession() : null,
+        () -> jdk.checkServerTrusted(chain, authType, socket));
   }
 
   @Override

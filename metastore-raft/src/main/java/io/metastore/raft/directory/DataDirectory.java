@@ -196,6 +196,7 @@ public final class DataDirectory implements AutoCloseable {
       stored = IdentityFile.read(file);
       check(stored.identity(), expected);
       place.check();
+      rewrite(old -> old.named(expected.name()));
     } else {
       // The log is created first: if there is an identity but no log, the log was lost.
       place.create(expected.memberId());
@@ -246,15 +247,6 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   private void check(Identity found, Identity expected) throws StartException {
-    if (!found.name().equals(expected.name())) {
-      throw new StartException(
-          "name",
-          expected.name(),
-          path
-              + " belongs to member "
-              + found.name()
-              + ": use that name, or another data directory");
-    }
     if (!found.storage().equals(expected.storage())) {
       throw new StartException(
           "storage",

@@ -53,6 +53,19 @@ public record IdentityFile(Identity identity, int format, String release, boolea
     return new IdentityFile(identity, INITIAL_FORMAT, "");
   }
 
+  /** Returns the content with the member's present name. Format 1 changes only by its migration. */
+  IdentityFile named(String name) {
+    Identity renamed =
+        new Identity(
+            identity.clusterId(),
+            identity.memberId(),
+            name,
+            identity.storage(),
+            identity.founders(),
+            identity.learner());
+    return format < INITIAL_FORMAT ? this : new IdentityFile(renamed, format, release);
+  }
+
   /**
    * Reads the file of a data directory.
    *

@@ -102,7 +102,7 @@ public final class FormatMigration {
     }
   }
 
-  /** Returns the identity with the name and the engine of the options, which must be its own. */
+  /** Returns the identity with the name of the options, and their engine, which must be its own. */
   private static DataDirectory.Identity expected(
       NodeOptions options, DataDirectory.Identity owner) {
     return new DataDirectory.Identity(

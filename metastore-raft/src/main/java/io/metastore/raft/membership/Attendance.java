@@ -5,9 +5,9 @@ import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.options.NodeOptions;
+import io.metastore.raft.options.PeerUrls;
 import io.metastore.raft.peer.PeerClient;
 import io.metastore.raft.transport.PeerAddress;
-import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -73,8 +73,7 @@ final class Attendance {
         .initialCluster()
         .forEach(
             (name, urls) ->
-                questions.put(
-                    name, isWithout(PeerAddress.anyMemberAt(urls.getFirst().getAuthority()))));
+                questions.put(name, isWithout(PeerAddress.anyMemberAt(PeerUrls.address(urls)))));
     // The member's own log answers as well: the members in the options may be down.
     questions.put(
         options.member().name(), patience -> hasArrived() ? Optional.of(false) : Optional.empty());
@@ -100,7 +99,6 @@ final class Attendance {
     Map<String, Inquiry.Question<Boolean>> questions = new HashMap<>();
     for (Member member : log.configuration().members()) {
       if (!member.getIsLearner() && member.getID() != self) {
-
         questions.put(MemberIds.hex(member.getID()), isWithout(address(member)));
       }
     }
@@ -146,6 +144,6 @@ final class Attendance {
   }
 
   private static PeerAddress address(Member member) {
-    return new PeerAddress(member.getID(), URI.create(member.getPeerURLs(0)).getAuthority());
+    return new PeerAddress(member.getID(), PeerUrls.address(member));
   }
 }

@@ -2,14 +2,18 @@ package io.metastore.raft.membership;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.net.Urls;
+import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberCommand;
 import io.metastore.raft.log.Followers;
 import io.metastore.raft.options.ClusterOptions;
+import io.metastore.raft.options.PeerUrls;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -30,6 +34,7 @@ final class MemberChecks {
 
   private final ClusterLog log;
   private final LongSupplier committedIndex;
+  private final IntSupplier version;
   private final long self;
   private final ClusterOptions options;
   private final Duration electionTimeout;
@@ -39,6 +44,7 @@ final class MemberChecks {
    * Creates the checks of a member.
    *
    * @param committedIndex returns the index of the last committed entry
+   * @param version returns the cluster version
    * @param self id of this member
    * @param options has the limit for learners, and whether changes that could cost the majority are
    *     refused
@@ -46,10 +52,12 @@ final class MemberChecks {
   MemberChecks(
       ClusterLog log,
       LongSupplier committedIndex,
+      IntSupplier version,
       long self,
       ClusterOptions options,
       Duration electionTimeout) {
     this.committedIndex = committedIndex;
+    this.version = version;
     this.log = log;
     this.self = self;
     this.options = options;
@@ -84,8 +92,7 @@ final class MemberChecks {
     for (String text : texts) {
       try {
         URI url = URI.create(text);
-        boolean web = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
-        if (web && url.getHost() != null && url.getPort() > 0 && url.getPath().isEmpty()) {
+        if (PeerUrls.isValid(url) && (Urls.isSocketFile(url) || url.getPath().isEmpty())) {
           urls.add(url);
         }
       } catch (IllegalArgumentException e) {
@@ -107,6 +114,7 @@ final class MemberChecks {
   void check(List<Member> members, MemberCommand change) {
     boolean strict = options.strictReconfiguration();
     Followers followers = log.followers();
+    requireKnownSchemes(change.hasAdd() ? change.getAdd() : change.getUpdate());
     switch (change.getChangeCase()) {
       case ADD -> {
         if (!log.hasPeerPort()) {
@@ -142,6 +150,14 @@ final class MemberChecks {
       // The last member of a cluster writes SOLE into its log itself; see UpgradeFacade for
       // VERSION.
       case SOLE, VERSION, CHANGE_NOT_SET -> throw MetastoreException.of(ErrorCode.NOT_CAPABLE);
+    }
+  }
+
+  /** Refuses Unix sockets while the cluster may have members of a release without them. */
+  private void requireKnownSchemes(Member member) {
+    if (PeerUrls.of(member).stream().anyMatch(Urls::isSocketFile)
+        && version.getAsInt() < ClusterVersion.V3.number()) {
+      throw MetastoreException.of(ErrorCode.MEMBER_BAD_URLS);
     }
   }
 

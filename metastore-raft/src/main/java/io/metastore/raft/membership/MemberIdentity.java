@@ -1,24 +1,27 @@
 package io.metastore.raft.membership;
 
+import io.metastore.api.net.Resolver;
+import io.metastore.api.net.Urls;
 import io.metastore.core.message.Member;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.options.ClusterOptions;
 import io.metastore.raft.options.NodeOptions;
+import io.metastore.raft.options.PeerUrls;
 import io.metastore.raft.options.StartException;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiPredicate;
 
 /**
  * Identity of a starting node: from its data directory; else from its options, in a new cluster;
@@ -46,7 +49,7 @@ public final class MemberIdentity {
     Optional<DataDirectory.Identity> owner = DataDirectory.owner(options.member().dataDirectory());
     if (owner.isPresent()) {
       DataDirectory.Identity found = owner.get();
-      // DataDirectory.open compares the name and the engine with the stored ones.
+      // DataDirectory.open compares the engine with the stored one, and records the name.
       return new DataDirectory.Identity(
           found.clusterId(),
           found.memberId(),
@@ -59,6 +62,36 @@ public final class MemberIdentity {
         ? joining(options, probe)
         : ofNewCluster(
             options.member().name(), options.engine().provider().name(), options.cluster());
+  }
+
+  /**
+   * Refuses a new name if the options show that it is the name of another member, which was given
+   * the wrong directory or a copy. Two processes would run under one id.
+   */
+  public static void requireNotOfAnother(NodeOptions options) throws StartException {
+    String name = options.member().name();
+    Path path = options.member().dataDirectory();
+    Optional<DataDirectory.Identity> renamed =
+        DataDirectory.owner(path).filter(owner -> !owner.name().equals(name));
+    if (renamed.isEmpty()) {
+      return;
+    }
+    DataDirectory.Identity owner = renamed.get();
+    Map<Long, String> others = new HashMap<>(owner.founders());
+    others.remove(owner.memberId());
+    boolean listed = options.cluster().initialCluster().containsKey(owner.name());
+    if (listed || others.containsValue(PeerUrls.address(options.member().advertisePeerUrls()))) {
+      throw new StartException(
+          "name",
+          name,
+          "%s belongs to member %s, and %s: use this member's own data directory. To rename %s, %s"
+              .formatted(
+                  path,
+                  owner.name(),
+                  listed ? "--initial-cluster has both names" : "the peer URL is another member's",
+                  owner.name(),
+                  listed ? "leave the old name out" : "keep its peer URL for one start"));
+    }
   }
 
   private static DataDirectory.Identity joining(NodeOptions options, Probe probe)
@@ -87,30 +120,48 @@ public final class MemberIdentity {
                     "existing",
                     "no member of the cluster has the peer URLs "
                         + options.member().advertisePeerUrls()
-                        + ": add this member first (member add)"));
+                        + ": add this member first (member add), or correct"
+                        + " --initial-advertise-peer-urls"));
   }
 
   /** Asks a member for this node's identity; empty if its cluster does not have this node. */
   private static Optional<DataDirectory.Identity> knownTo(
       List<URI> member, NodeOptions options, Probe probe, Duration patience)
       throws IOException, ExecutionException, TimeoutException, InterruptedException {
-    Set<String> own = new HashSet<>();
-    options.member().advertisePeerUrls().forEach(url -> own.add(url.toString()));
-    RunningCluster cluster = probe.ask(member.getFirst().getAuthority(), patience);
+    RunningCluster cluster = probe.ask(PeerUrls.address(member), patience);
     if (cluster.partial()) {
       return Optional.of(identity(cluster.id(), needed(cluster, options), options));
     }
-    return cluster.members().stream()
-        .filter(known -> own.equals(new HashSet<>(known.getPeerURLsList())))
-        .findFirst()
-        .map(known -> identity(cluster.id(), known, options));
+    return among(cluster.members(), options).map(known -> identity(cluster.id(), known, options));
+  }
+
+  /**
+   * Finds this node by its URLs in the initial cluster, as etcd does. If it advertises others, its
+   * name may be a mistake, so it must not take the id of a member that has run.
+   */
+  private static Optional<Member> among(List<Member> members, NodeOptions options) {
+    List<URI> own =
+        options.cluster().initialCluster().getOrDefault(options.member().name(), List.of());
+    boolean advertised = Urls.match(own, options.member().advertisePeerUrls(), URI::equals);
+    List<Member> found = with(own, members, URI::equals);
+    if (found.isEmpty()) {
+      found = with(own, members, (one, other) -> Urls.areSame(one, other, Resolver.SYSTEM));
+    }
+    return found.size() == 1 && (advertised || found.getFirst().getName().isEmpty())
+        ? Optional.of(found.getFirst())
+        : Optional.empty();
+  }
+
+  private static List<Member> with(
+      List<URI> urls, List<Member> members, BiPredicate<URI, URI> same) {
+    return members.stream().filter(member -> Urls.match(urls, PeerUrls.of(member), same)).toList();
   }
 
   /** Finds this node in a partial list, which may have only the address of a member. */
   private static Member needed(RunningCluster cluster, NodeOptions options) throws IOException {
-    String own = options.member().advertisePeerUrls().getFirst().getAuthority();
+    String own = PeerUrls.address(options.member().advertisePeerUrls());
     return cluster.members().stream()
-        .filter(member -> own.equals(URI.create(member.getPeerURLs(0)).getAuthority()))
+        .filter(member -> own.equals(PeerUrls.address(member)))
         .findFirst()
         .orElseThrow(() -> new IOException("it has no leader"));
   }
@@ -142,7 +193,7 @@ public final class MemberIdentity {
             (member, urls) -> {
               long id = MemberIds.memberId(urls, cluster.token());
               ids.put(member, id);
-              founders.put(id, urls.getFirst().getAuthority());
+              founders.put(id, PeerUrls.address(urls));
             });
     return new DataDirectory.Identity(
         MemberIds.clusterId(ids.values()),

@@ -57,6 +57,7 @@ public final class Membership implements AutoCloseable {
         new MemberChecks(
             log,
             () -> consensus.status().committedIndex(),
+            upgrades::version,
             self,
             options.cluster(),
             options.tuning().electionTimeout());

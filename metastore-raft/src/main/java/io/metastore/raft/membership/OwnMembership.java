@@ -12,6 +12,7 @@ import io.metastore.core.mvcc.PublishedView;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.options.NodeOptions;
+import io.metastore.raft.options.PeerUrls;
 import io.metastore.raft.options.RemovedException;
 import java.net.URI;
 import java.time.Duration;
@@ -90,7 +91,9 @@ final class OwnMembership {
                   Member.newBuilder()
                       .setID(id)
                       .setName(name.orElse(""))
-                      .addAllPeerURLs(name.map(this::peerUrls).orElse(List.of("http://" + address)))
+                      .addAllPeerURLs(
+                          name.map(this::peerUrls)
+                              .orElse(List.of(PeerUrls.url(address).toString())))
                       .build());
             });
     founders.sort((one, other) -> Long.compareUnsigned(one.getID(), other.getID()));

@@ -2,6 +2,7 @@ package io.metastore.raft.options;
 
 import io.metastore.core.tls.TlsOptions;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,8 +13,8 @@ import java.util.Optional;
  *
  * @param name this member's name, one of those in {@link ClusterOptions#initialCluster}
  * @param dataDirectory directory of the member's log and store; created if it does not exist
- * @param peerListen address of the port for the other members; empty for a cluster that will never
- *     have any
+ * @param peerSockets addresses of the port for the other members: hosts and ports, or files of Unix
+ *     sockets. None for a cluster that will never have other members
  * @param advertisePeerUrls URLs under which the other members reach this one
  * @param advertiseClientUrls URLs that clients get in the member list
  * @param peerTls TLS between members; empty for connections in the clear
@@ -22,14 +23,47 @@ import java.util.Optional;
 public record MemberOptions(
     String name,
     Path dataDirectory,
-    Optional<InetSocketAddress> peerListen,
+    List<SocketAddress> peerSockets,
     List<URI> advertisePeerUrls,
     List<URI> advertiseClientUrls,
     Optional<TlsOptions> peerTls,
     RaftLogOptions log) {
   public MemberOptions {
+    peerSockets = List.copyOf(peerSockets);
     advertisePeerUrls = List.copyOf(advertisePeerUrls);
     advertiseClientUrls = List.copyOf(advertiseClientUrls);
+  }
+
+  /** Creates the options of a member with at most one address for the other members. */
+  public MemberOptions(
+      String name,
+      Path dataDirectory,
+      Optional<InetSocketAddress> peerListen,
+      List<URI> advertisePeerUrls,
+      List<URI> advertiseClientUrls,
+      Optional<TlsOptions> peerTls,
+      RaftLogOptions log) {
+    this(
+        name,
+        dataDirectory,
+        peerListen.map(List::<SocketAddress>of).orElse(List.of()),
+        advertisePeerUrls,
+        advertiseClientUrls,
+        peerTls,
+        log);
+  }
+
+  /** Returns the first host and port of {@link #peerSockets}; empty if there is none. */
+  public Optional<InetSocketAddress> peerListen() {
+    return peerPorts().stream().findFirst();
+  }
+
+  /** Returns the {@link #peerSockets} that are a host and a port. */
+  public List<InetSocketAddress> peerPorts() {
+    return peerSockets.stream()
+        .filter(InetSocketAddress.class::isInstance)
+        .map(InetSocketAddress.class::cast)
+        .toList();
   }
 
   /** Returns the options of a member with a port for the other members, without TLS. */
@@ -42,7 +76,7 @@ public record MemberOptions(
     return new MemberOptions(
         name,
         dataDirectory,
-        Optional.of(peerListen),
+        List.of(peerListen),
         advertisePeerUrls,
         advertiseClientUrls,
         Optional.empty(),
@@ -54,7 +88,7 @@ public record MemberOptions(
     return new MemberOptions(
         name,
         dataDirectory,
-        peerListen,
+        peerSockets,
         advertisePeerUrls,
         advertiseClientUrls,
         Optional.of(tls),
@@ -66,7 +100,7 @@ public record MemberOptions(
     return new MemberOptions(
         name,
         dataDirectory,
-        Optional.empty(),
+        List.of(),
         advertisePeerUrls,
         advertiseClientUrls,
         Optional.empty(),

@@ -1,5 +1,7 @@
 package io.metastore.raft.options;
 
+import io.metastore.api.net.HostPort;
+import io.metastore.api.net.Urls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -43,9 +45,10 @@ public final class NodeOptionsCheck {
             + DescriptorShares.LIMIT_MIN
             + ", and half of what is more is for clients");
     checkCluster(options);
-    if (options.member().peerListen().isPresent()) {
-      checkPeerPort(options.member().peerListen().get());
-    } else {
+    for (InetSocketAddress address : options.member().peerPorts()) {
+      checkPeerPort(address);
+    }
+    if (options.member().peerSockets().isEmpty()) {
       require(
           options.cluster().initialCluster().size() == 1,
           "initial-cluster: a member without a port for peers must be the only one, there are "
@@ -63,7 +66,8 @@ public final class NodeOptionsCheck {
             + ", only "
             + options.cluster().initialCluster().keySet().stream().sorted().toList());
     require(
-        new HashSet<>(own).equals(new HashSet<>(options.member().advertisePeerUrls())),
+        options.cluster().joining()
+            || new HashSet<>(own).equals(new HashSet<>(options.member().advertisePeerUrls())),
         "initial-cluster: gives \""
             + options.member().name()
             + "\" the peer URLs "
@@ -73,7 +77,7 @@ public final class NodeOptionsCheck {
     for (Map.Entry<String, List<URI>> member : options.cluster().initialCluster().entrySet()) {
       for (URI url : member.getValue()) {
         require(
-            url.getHost() != null && url.getPort() > 0,
+            PeerUrls.isValid(url) || HostPort.in(url).filter(at -> at.port() > 0).isPresent(),
             "initial-cluster: member "
                 + member.getKey()
                 + " has the peer URL "
@@ -88,7 +92,8 @@ public final class NodeOptionsCheck {
   private static void checkScheme(MemberOptions own, String member, URI url) throws StartException {
     String scheme = own.peerTls().isPresent() ? "https" : "http";
     require(
-        own.peerListen().isEmpty() || scheme.equals(url.getScheme()),
+        own.peerSockets().isEmpty()
+            || (PeerUrls.isValid(url) && Urls.isSecure(url) == own.peerTls().isPresent()),
         "initial-cluster: member "
             + member
             + " has the peer URL "

@@ -7,9 +7,10 @@ import io.metastore.raft.incarnation.Incarnation;
 import io.metastore.raft.incarnation.PeerVersions;
 import io.metastore.raft.incarnation.Removals;
 import io.metastore.raft.options.NodeOptions;
-import java.net.InetSocketAddress;
+import io.metastore.raft.options.PeerUrls;
+import java.net.SocketAddress;
 import java.util.HashSet;
-import java.util.Optional;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -46,20 +47,20 @@ record LocalMember(
   /**
    * Addresses in the member's options.
    *
-   * @param listen address of the peer port; empty for none
+   * @param listen addresses of the peer port; empty for none
    * @param own host and port under which the others reach this member
    * @param seeds hosts and ports of the other members
    */
-  record Addresses(Optional<InetSocketAddress> listen, String own, Set<String> seeds) {
+  record Addresses(List<SocketAddress> listen, String own, Set<String> seeds) {
     static Addresses of(NodeOptions options, String own) {
       Set<String> seeds = new HashSet<>();
       options
           .cluster()
           .initialCluster()
           .values()
-          .forEach(urls -> seeds.add(urls.getFirst().getAuthority()));
+          .forEach(urls -> seeds.add(PeerUrls.address(urls)));
       seeds.remove(own);
-      return new Addresses(options.member().peerListen(), own, seeds);
+      return new Addresses(options.member().peerSockets(), own, seeds);
     }
   }
 }

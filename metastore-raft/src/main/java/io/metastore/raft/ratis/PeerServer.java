@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
@@ -86,7 +87,7 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
       NodeMetrics metrics,
       Duration heartbeatInterval,
       Duration silenceMax) {
-    Optional<InetSocketAddress> listen() {
+    List<SocketAddress> listen() {
       return member.addresses().listen();
     }
   }
@@ -255,10 +256,10 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
         .begin(
             standing.standing().getBlank(),
             member.past().unrecordedFounder() ? List.of(member.identity().memberId()) : List.of());
-    if (settings.listen().isPresent()) {
+    if (!settings.listen().isEmpty()) {
       listener =
           PeerListener.open(
-              server.getId() + "/peers", settings.listen().get(), settings.own(), requests::handle);
+              server.getId() + "/peers", settings.listen(), settings.own(), requests::handle);
       tasks.forkEvery("connections", CONNECT_INTERVAL, this::connect);
     }
     // A platform thread, because it waits for the monitor of Ratis' server.
@@ -304,8 +305,10 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
   /** Ratis tells it others, which use the advertised one instead. */
   @Override
   public InetSocketAddress getInetSocketAddress() {
-    return settings
-        .listen()
+    return settings.listen().stream()
+        .filter(InetSocketAddress.class::isInstance)
+        .map(InetSocketAddress.class::cast)
+        .findFirst()
         .orElseGet(() -> new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
   }
 

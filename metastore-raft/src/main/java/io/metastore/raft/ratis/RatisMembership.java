@@ -4,9 +4,10 @@ import io.metastore.core.message.Member;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.log.Followers;
 import io.metastore.raft.membership.ClusterLog;
+import io.metastore.raft.options.PeerUrls;
+import io.metastore.raft.transport.PeerRoutes;
 import java.io.IOException;
 import java.lang.module.Configuration;
-import java.net.URI;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -67,7 +68,7 @@ public final class RatisMembership implements ClusterLog {
   private static Member member(RaftPeer peer, boolean learner) {
     return Member.newBuilder()
         .setID(RatisIds.member(peer.getId()))
-        .addPeerURLs("http://" + peer.getAddress())
+        .addPeerURLs(PeerUrls.url(peer.getAddress()).toString())
         .setIsLearner(learner)
         .build();
   }
@@ -144,12 +145,16 @@ public final class RatisMembership implements ClusterLog {
 
   @Override
   public void updateAddresses(List<Member> members) {
+    PeerRoutes routes = ratis.peers().settings().own().routes();
+    for (Member member : members) {
+      routes.addUrls(PeerUrls.of(member));
+      routes.addMember(member.getID(), PeerUrls.address(member));
+    }
     ratis.updateAddresses(members.stream().map(RatisMembership::peer).toList());
   }
 
   private static RaftPeer peer(Member member) {
-    return RatisIds.reachable(
-        member.getID(), URI.create(member.getPeerURLs(0)).getAuthority(), member.getIsLearner());
+    return RatisIds.reachable(member.getID(), PeerUrls.address(member), member.getIsLearner());
   }
 
   @Override

@@ -269,7 +269,7 @@ public final class RatisServer implements AutoCloseable {
   }
 
   boolean hasPeerPort() {
-    return options.member().peerListen().isPresent();
+    return !options.member().peerSockets().isEmpty();
   }
 
   /** Returns the transport to the other members. */

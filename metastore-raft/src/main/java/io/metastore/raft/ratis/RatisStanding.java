@@ -9,12 +9,12 @@ import io.metastore.core.message.MemberAddress;
 import io.metastore.core.message.PeerNothing;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.raft.incarnation.LocalLog;
+import io.metastore.raft.options.PeerUrls;
 import io.metastore.raft.peer.PeerClient;
 import io.metastore.raft.transport.RequestFailedException;
 import io.metastore.raft.transport.RequestKind;
 import io.metastore.raft.transport.SerialConnection;
 import java.io.IOException;
-import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -163,7 +163,7 @@ final class RatisStanding implements LocalLog {
         standing.addAddresses(
             MemberAddress.newBuilder()
                 .setMember(other.getID())
-                .setAddress(URI.create(other.getPeerURLs(0)).getAuthority()));
+                .setAddress(PeerUrls.address(other)));
       }
     }
     return standing.build();

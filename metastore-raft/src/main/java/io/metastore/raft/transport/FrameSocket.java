@@ -5,7 +5,6 @@ import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.Socket;
 import java.net.SocketOption;
@@ -17,7 +16,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TCP connection to another member that carries {@link Frame frames}.
+ * Connection to another member that carries {@link Frame frames}.
  *
  * <p>One thread may read; any thread may write, and close, which ends both.
  */
@@ -65,16 +64,17 @@ final class FrameSocket implements AutoCloseable {
    */
   static FrameSocket connect(Socket socket, PeerAddress to, LocalPeer own, Duration timeout)
       throws IOException {
-    // Not by URI, which refuses host names with an underscore.
-    int colon = to.address().lastIndexOf(':');
-    String host = to.address().substring(0, colon);
-    int port = Integer.parseInt(to.address().substring(colon + 1));
+    PeerRoutes.Route route = null;
     try {
-      socket.connect(new InetSocketAddress(host, port), Math.toIntExact(timeout.toMillis()));
-      FrameSocket frames = open(socket, host, own, timeout);
-      frames.introduce(to, own, timeout);
+      route = own.routes().next(to);
+      own.routes().connect(socket, route, timeout);
+      FrameSocket frames = open(socket, route.host(), own, timeout);
+      frames.introduce(route.to(), own, timeout);
       return frames;
     } catch (IOException | RuntimeException e) {
+      if (route != null) {
+        own.routes().failed(route);
+      }
       socket.close();
       throw e;
     }
@@ -118,8 +118,10 @@ final class FrameSocket implements AutoCloseable {
    */
   private static FrameSocket open(
       Socket socket, @Nullable String server, LocalPeer own, Duration timeout) throws IOException {
-    socket.setTcpNoDelay(true);
-    keepAlive(socket);
+    if (!(socket instanceof UnixSocket)) {
+      socket.setTcpNoDelay(true);
+      keepAlive(socket);
+    }
     socket.setSoTimeout(Math.toIntExact(timeout.toMillis()));
     try {
       if (own.tls().isEmpty()) {

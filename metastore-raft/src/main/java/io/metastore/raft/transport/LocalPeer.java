@@ -1,6 +1,8 @@
 package io.metastore.raft.transport;
 
+import io.metastore.api.net.Resolver;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * This member's end of every connection between members.
@@ -8,27 +10,38 @@ import java.util.Optional;
  * @param greeting who this member is
  * @param tls its certificate, and whom it trusts; empty for connections in the clear
  * @param refusals log of connections that fail because the members do not fit together
+ * @param routes ways to the other members
  * @param handshake first exchange on the connections that this member opens; empty for none
  */
 public record LocalPeer(
-    Greeting greeting, Optional<PeerTls> tls, RefusalLog refusals, Optional<Handshake> handshake) {
+    Greeting greeting,
+    Optional<PeerTls> tls,
+    RefusalLog refusals,
+    PeerRoutes routes,
+    Optional<Handshake> handshake) {
   /** Returns this end with another greeting. */
   public LocalPeer greeting(Greeting other) {
-    return new LocalPeer(other, tls, refusals, handshake);
+    return new LocalPeer(other, tls, refusals, routes, handshake);
   }
 
   /** Returns this end with a handshake. */
   public LocalPeer handshake(Handshake first) {
-    return new LocalPeer(greeting, tls, refusals, Optional.of(first));
+    return new LocalPeer(greeting, tls, refusals, routes, Optional.of(first));
   }
 
   /** Returns the end of a member that connects in the clear. */
   public static LocalPeer unsecured(Greeting greeting) {
-    return new LocalPeer(greeting, Optional.empty(), new RefusalLog(), Optional.empty());
+    return of(greeting, null, Resolver.SYSTEM);
   }
 
   /** Returns the end of a member that uses TLS for every connection. */
   public static LocalPeer secured(Greeting greeting, PeerTls tls) {
-    return new LocalPeer(greeting, Optional.of(tls), new RefusalLog(), Optional.empty());
+    return of(greeting, tls, Resolver.SYSTEM);
+  }
+
+  static LocalPeer of(Greeting greeting, @Nullable PeerTls tls, Resolver resolver) {
+    RefusalLog log = new RefusalLog();
+    return new LocalPeer(
+        greeting, Optional.ofNullable(tls), log, new PeerRoutes(resolver, log), Optional.empty());
   }
 }

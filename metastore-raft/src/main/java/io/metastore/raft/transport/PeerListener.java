@@ -5,20 +5,23 @@ import io.metastore.core.task.TaskScope;
 import io.metastore.raft.options.DescriptorShares;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The peer port of a member.
+ * The peer port of a member, on one or more addresses.
  *
  * <p>The number of connections is limited: each peer opens up to six, and clients that use the
  * wrong port must not take the file descriptors that the log needs. At the limit a new connection
@@ -32,7 +35,7 @@ public final class PeerListener implements AutoCloseable {
 
   private static final long ACCEPT_PAUSE_NANOS = 100_000_000;
 
-  private final ServerSocket port;
+  private final List<ListeningSocket> ports;
   private final LocalPeer own;
   private final RequestHandler handler;
   private final TaskScope scope;
@@ -41,12 +44,14 @@ public final class PeerListener implements AutoCloseable {
   private final NavigableMap<Long, Socket> strangers = new ConcurrentSkipListMap<>();
   // Nearly always empty, and read for every request.
   private volatile Set<Long> unheard = Set.of();
-  // Of the accepting thread. Crowded: the limit was logged, and half of the connections are open.
+  private final ReentrantLock accepting = new ReentrantLock();
+  // Guarded by that lock. Crowded: the limit was logged, and half of the connections are open.
   private boolean crowded;
   private long arrivals;
 
-  private PeerListener(ServerSocket port, LocalPeer own, RequestHandler handler, TaskScope scope) {
-    this.port = port;
+  private PeerListener(
+      List<ListeningSocket> ports, LocalPeer own, RequestHandler handler, TaskScope scope) {
+    this.ports = List.copyOf(ports);
     this.own = own;
     this.handler = handler;
     this.scope = scope;
@@ -60,22 +65,35 @@ public final class PeerListener implements AutoCloseable {
   public static PeerListener open(
       String name, InetSocketAddress address, LocalPeer own, RequestHandler handler)
       throws IOException {
-    ServerSocket port = new ServerSocket();
+    return open(name, List.of(address), own, handler);
+  }
+
+  /**
+   * Listens on all addresses, or on none.
+   *
+   * @param addresses hosts and ports, and files of Unix sockets
+   * @throws IOException if an address cannot be used
+   */
+  public static PeerListener open(
+      String name, List<SocketAddress> addresses, LocalPeer own, RequestHandler handler)
+      throws IOException {
+    List<ListeningSocket> ports = new ArrayList<>();
     try {
-      port.setReuseAddress(true);
-      port.bind(address);
+      for (SocketAddress address : addresses) {
+        ports.add(ListeningSocket.open(address));
+      }
     } catch (IOException e) {
-      port.close();
+      close(ports);
       throw e;
     }
-    PeerListener listener = new PeerListener(port, own, handler, TaskScope.open(name));
-    listener.scope.forkPlatform("accept", listener::acceptLoop);
+    PeerListener listener = new PeerListener(ports, own, handler, TaskScope.open(name));
+    ports.forEach(port -> listener.scope.forkPlatform("accept", () -> listener.acceptLoop(port)));
     return listener;
   }
 
-  /** Returns the address that it listens on. */
+  /** Returns the first address that it listens on, which must be a host and a port. */
   public InetSocketAddress address() {
-    return (InetSocketAddress) port.getLocalSocketAddress();
+    return (InetSocketAddress) ports.getFirst().address();
   }
 
   /**
@@ -86,10 +104,16 @@ public final class PeerListener implements AutoCloseable {
     unheard = Set.copyOf(members);
   }
 
-  private void acceptLoop() throws InterruptedException {
+  private void acceptLoop(ListeningSocket port) throws InterruptedException {
     while (!port.isClosed()) {
       try {
-        accept(port.accept());
+        Socket socket = port.accept();
+        accepting.lock();
+        try {
+          accept(port, socket);
+        } finally {
+          accepting.unlock();
+        }
       } catch (IOException e) {
         if (!port.isClosed()) {
           // The process has no descriptors left, or the connection ended at once.
@@ -100,12 +124,12 @@ public final class PeerListener implements AutoCloseable {
     }
   }
 
-  private void accept(Socket socket) throws IOException {
+  private void accept(ListeningSocket port, Socket socket) throws IOException {
     if (open.size() >= DescriptorShares.PEERS) {
       if (!crowded) {
         crowded = true;
         LOG.atWarn()
-            .addKeyValue("address", port.getLocalSocketAddress())
+            .addKeyValue("address", port.address())
             .addKeyValue("connections-max", DescriptorShares.PEERS)
             .log("peer port has too many connections, refusing more; is it used by clients?");
       }
@@ -142,6 +166,7 @@ public final class PeerListener implements AutoCloseable {
   private void forget(Socket socket, long arrival) {
     strangers.remove(arrival);
     open.remove(socket);
+    own.routes().ended(socket);
   }
 
   private void serve(Socket accepted, long arrival) throws IOException {
@@ -149,6 +174,9 @@ public final class PeerListener implements AutoCloseable {
     try (accepted;
         FrameSocket socket = FrameSocket.accept(accepted, own)) {
       strangers.remove(arrival);
+      if (socket.peer().member() != 0 && socket.peer().cluster() == own.greeting().cluster()) {
+        own.routes().accepted(socket.peer().member(), accepted);
+      }
       scope.fork("answers", () -> write(answers, socket));
       while (true) {
         Frame request = socket.read();
@@ -216,9 +244,15 @@ public final class PeerListener implements AutoCloseable {
     }
   }
 
+  private static void close(List<ListeningSocket> ports) throws IOException {
+    for (ListeningSocket port : ports) {
+      port.close();
+    }
+  }
+
   @Override
   public void close() throws IOException {
-    port.close();
+    close(ports);
     scope.cancel();
     for (Socket socket : open) {
       socket.close();

@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.ProtocolException;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,7 +19,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Log of connections that fail because two members do not fit together: one does not accept the
  * other's certificate, only one uses TLS, they belong to different clusters, or an address leads to
- * the wrong member. Without it, an operator would only see that a member does not answer.
+ * the wrong member or nowhere. Without it, an operator would only see that a member does not
+ * answer.
  *
  * <p>Members connect again all the time. So there is at most one line per minute for each host,
  * direction and kind of reason. Thread-safe.
@@ -29,6 +31,9 @@ final class RefusalLog {
   private static final Duration INTERVAL = Duration.ofMinutes(1);
   private static final int HOSTS_MAX = 1000;
 
+  /** A member that starts or stops is connected without an open port for far less than this. */
+  private static final Duration ONE_WAY_MAX = Duration.ofSeconds(5);
+
   /** The JDK's message for anything that is not TLS. */
   private static final Pattern NO_TLS = Pattern.compile(".*unrecognized SSL message.*");
 
@@ -37,10 +42,12 @@ final class RefusalLog {
 
   private static final Pattern ALERT = Pattern.compile(".*Received fatal alert: (\\w+)");
 
-  private record Source(InetAddress host, boolean connecting, String reason) {}
+  private record Source(String host, boolean connecting, String reason) {}
 
   // When the last line about a host was written.
   private final Map<Source, Long> writtenNanos = new ConcurrentHashMap<>();
+  // Since when a member that is connected to this one cannot be reached.
+  private final Map<PeerAddress, Long> oneWayNanos = new ConcurrentHashMap<>();
 
   /**
    * Writes a line, unless there was one about the same host a moment ago.
@@ -50,16 +57,60 @@ final class RefusalLog {
   void add(Socket socket, boolean connecting, IOException failure) {
     reason(failure)
         .filter(
-            reason -> isDue(new Source(socket.getInetAddress(), connecting, kind(failure, reason))))
+            reason ->
+                isDue(
+                    new Source(
+                        socket.getInetAddress().getHostAddress(),
+                        connecting,
+                        kind(failure, reason))))
         .ifPresent(
             reason ->
                 LOG.atWarn()
-                    .addKeyValue("remote", socket.getRemoteSocketAddress())
+                    .addKeyValue(
+                        "remote",
+                        socket instanceof UnixSocket ? socket : socket.getRemoteSocketAddress())
                     .addKeyValue("because", reason)
                     .log(
                         connecting
                             ? "no connection to another member"
                             : "connection to the peer port refused"));
+  }
+
+  /**
+   * Writes a line about a host name without an address, unless there was one a moment ago.
+   *
+   * @param instead addresses that take its place
+   */
+  void unknownHost(String host, List<InetAddress> instead) {
+    if (isDue(new Source(host, true, "unknown, replaced by " + instead.size()))) {
+      LOG.atWarn()
+          .addKeyValue("host", host)
+          .log(
+              instead.isEmpty()
+                  ? "the host name of a member has no address, trying again; check DNS and the"
+                      + " member's peer URL"
+                  : "the host name of a member has no address, using the one that it connects from, "
+                      + instead.getFirst().getHostAddress());
+    }
+  }
+
+  /** Records a failure to reach a member that is connected. Writes a line if that goes on. */
+  void unreachable(PeerAddress member, IOException failure) {
+    long now = System.nanoTime();
+    long since = oneWayNanos.computeIfAbsent(member, first -> now);
+    if (now - since >= ONE_WAY_MAX.toNanos() && isDue(new Source(member.address(), true, "gone"))) {
+      LOG.atWarn()
+          .addKeyValue("address", member)
+          .addKeyValue("because", failure.getMessage())
+          .log(
+              "a member connects to this one, but cannot be reached at its peer URL; check the"
+                  + " firewall, or correct the URL with `etcdctl member update`");
+    }
+  }
+
+  /** Records that a member is reached, or is no longer connected. */
+  void symmetric(PeerAddress member) {
+    oneWayNanos.remove(member);
   }
 
   /** Returns the part of a reason by which lines are told apart. Texts of TLS are not bounded. */

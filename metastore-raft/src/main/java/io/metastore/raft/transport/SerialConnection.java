@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>For one thread; any thread may close it, which fails the request that is under way.
  */
 public final class SerialConnection implements AutoCloseable {
-  private final Socket socket = new Socket();
+  private final Socket socket;
   private final PeerAddress address;
   private final LocalPeer own;
   private final Duration connectTimeout;
@@ -30,6 +30,7 @@ public final class SerialConnection implements AutoCloseable {
    */
   public SerialConnection(
       PeerAddress address, LocalPeer own, Duration connectTimeout, Duration answerTimeout) {
+    this.socket = address.newSocket();
     this.address = address;
     this.own = own;
     this.connectTimeout = connectTimeout;

@@ -3,7 +3,6 @@ package io.metastore.raft.transport;
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.task.Timeouts;
 import java.io.IOException;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +48,8 @@ final class SharedConnection implements AutoCloseable {
 
   private void run(LocalPeer own, Duration connectTimeout, TaskScope scope)
       throws InterruptedException {
-    try (FrameSocket connected = FrameSocket.connect(new Socket(), address, own, connectTimeout)) {
+    try (FrameSocket connected =
+        FrameSocket.connect(address.newSocket(), address, own, connectTimeout)) {
       socket = connected;
       if (ended.get() == null) {
         // A platform thread, which the answer to each proposal of a follower wakes directly.

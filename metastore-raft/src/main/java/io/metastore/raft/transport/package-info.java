@@ -1,13 +1,14 @@
 /**
- * Connections between the members of a cluster: framed requests and answers over TCP. The package
- * knows neither Raft nor the store; what a request means is decided by its {@link
- * io.metastore.raft.transport.RequestHandler}.
+ * Connections between the members of a cluster: framed requests and answers over TCP or Unix
+ * sockets. The package knows neither Raft nor the store; what a request means is decided by its
+ * {@link io.metastore.raft.transport.RequestHandler}.
  *
  * <pre>
  *   PeerListener       the peer port: accepts connections, hands requests to the handler
  *   SerialConnection   one request at a time: log entries and heartbeats
  *   PeerLink           many requests at a time, to any member: votes, proposals, questions
  *   FrameSocket        one socket with its greeting and its frames
+ *   PeerRoutes         which of a member's URLs and IP addresses a connection takes
  *   PeerTls            certificates of this member, and whom it trusts; below the frames
  * </pre>
  *

@@ -172,13 +172,19 @@ final class DataDirectoryTest {
   }
 
   @Test
-  void aDirectoryOfAnotherMemberNameEngineOrClusterIsRefused() throws Exception {
+  void aNewNameIsRecorded() throws Exception {
+    openAndClose(OWN);
+    DataDirectory.Identity renamed = identity(0xF1, 0xF2, "n2", "memory");
+    openAndClose(renamed);
+    assertEquals(Optional.of(renamed), DataDirectory.owner(path));
+  }
+
+  @Test
+  void aDirectoryOfAnotherMemberEngineOrClusterIsRefused() throws Exception {
     openAndClose(OWN);
     Map<String, String> before = contents(path);
     assertContains(
-        refused(identity(0xF1, 0xF2, "n2", "memory")), "name=n2: ", "belongs to member n1");
-    assertContains(
-        refused(identity(0xF1, 0xF2, "n1", "rocksdb")),
+        refused(identity(0xF1, 0xF2, "n2", "rocksdb")),
         "storage=rocksdb: ",
         "was made by engine memory");
     assertContains(

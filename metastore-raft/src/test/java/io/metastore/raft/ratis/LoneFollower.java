@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -177,7 +176,7 @@ final class LoneFollower implements AutoCloseable {
             new DataDirectory.Identity(CLUSTER, SELF, "n1", "memory", founders, false),
             incarnation,
             new LocalMember.Past(false, false),
-            new LocalMember.Addresses(Optional.empty(), nobody, Set.of()),
+            new LocalMember.Addresses(List.of(), nobody, Set.of()),
             removals,
             new PeerVersions(() -> version.record(), outdated::complete),
             failure -> {}),

@@ -1,5 +1,7 @@
 package io.metastore.app.config.value;
 
+import io.metastore.api.net.HostPort;
+import io.metastore.api.net.Urls;
 import io.metastore.app.config.value.Setting.Parser;
 import io.metastore.app.config.value.Setting.Refusal;
 import java.net.URI;
@@ -7,6 +9,7 @@ import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -19,22 +22,21 @@ import java.util.stream.Collectors;
 public record UrlParser(List<String> schemes, int portMin) implements Parser<List<URI>> {
   private static final String EXAMPLE = "http://127.0.0.1:2379";
   private static final int PORT_MAX = 65_535;
-  private static final List<String> CLIENT_SCHEMES = List.of("http", "https", "unix", "unixs");
-  private static final List<String> PEER_SCHEMES = List.of("http", "https");
+  private static final List<String> SCHEMES = List.of("http", "https", "unix", "unixs");
 
   /** Parser of URLs on which clients are served. */
-  public static final UrlParser CLIENT_LISTEN = new UrlParser(CLIENT_SCHEMES, 0);
+  public static final UrlParser CLIENT_LISTEN = new UrlParser(SCHEMES, 0);
 
   /** Parser of URLs that clients connect to. */
-  public static final UrlParser CLIENT_ADVERTISE = new UrlParser(CLIENT_SCHEMES, 0);
+  public static final UrlParser CLIENT_ADVERTISE = new UrlParser(SCHEMES, 0);
 
   /** Parser of URLs on which other members are served. */
-  public static final UrlParser PEER_LISTEN = new UrlParser(PEER_SCHEMES, 0);
+  public static final UrlParser PEER_LISTEN = new UrlParser(SCHEMES, 0);
 
   /** Parser of URLs that other members connect to. */
-  public static final UrlParser PEER_ADVERTISE = new UrlParser(PEER_SCHEMES, 0);
+  public static final UrlParser PEER_ADVERTISE = new UrlParser(SCHEMES, 0);
 
-  private static final UrlParser MEMBER = new UrlParser(PEER_SCHEMES, 1);
+  private static final UrlParser MEMBER = new UrlParser(SCHEMES, 1);
 
   @Override
   public List<URI> parse(String text) throws Refusal {
@@ -46,9 +48,11 @@ public record UrlParser(List<String> schemes, int portMin) implements Parser<Lis
   }
 
   private URI url(String text) throws Refusal {
+    // A scheme has no case.
+    int colon = Math.max(0, text.indexOf(':'));
     URI url;
     try {
-      url = new URI(text);
+      url = new URI(text.substring(0, colon).toLowerCase(Locale.ROOT) + text.substring(colon));
     } catch (URISyntaxException e) {
       throw new Refusal("must be URLs like " + EXAMPLE + ", separated by commas");
     }
@@ -61,12 +65,12 @@ public record UrlParser(List<String> schemes, int portMin) implements Parser<Lis
       throw new Refusal("must be URLs that begin with " + allowed + ", separated by commas");
     }
     if (Urls.isSocketFile(url)) {
-      if (url.isOpaque() || Urls.socketFile(url).toString().isEmpty()) {
+      if (!Urls.namesFile(url)) {
         throw new Refusal("must name a file, as in unix:///run/metastore.sock");
       }
       return url;
     }
-    if (url.getHost() == null || url.getPort() < portMin || url.getPort() > PORT_MAX) {
+    if (HostPort.in(url).filter(address -> address.port() >= portMin).isEmpty()) {
       throw new Refusal(
           "must name a host and a port from " + portMin + " to " + PORT_MAX + ", as in " + EXAMPLE);
     }

@@ -1,0 +1,69 @@
+package io.metastore.app.config;
+
+import io.metastore.api.net.Urls;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Settings for the other members, checked against each other.
+ *
+ * @param listenUrls URLs on which they are served
+ * @param advertiseUrls URLs under which they reach this member
+ * @param initialCluster peer URLs of each member by its name
+ */
+record PeerSetup(
+    List<URI> listenUrls,
+    List<URI> advertiseUrls,
+    Map<String, List<URI>> initialCluster,
+    PeerSecurity security,
+    List<String> warnings) {
+
+  /**
+   * Resolves the settings.
+   *
+   * @param listen the listen URLs, with their ports chosen
+   */
+  static PeerSetup of(Resolution found, Path dataDirectory, List<URI> listen, Hosts hosts)
+      throws ConfigException {
+    List<String> warnings = new ArrayList<>();
+    List<URI> used = ofOneScheme(found, listen, warnings);
+    AdvertisedUrls own = AdvertisedUrls.of(found, Settings.INITIAL_ADVERTISE_PEER_URLS, used);
+    PeerSecurity security = PeerSecurity.of(found, dataDirectory, used.getFirst());
+    security.check(found.value(Settings.INITIAL_ADVERTISE_PEER_URLS), own.urls());
+    InitialCluster cluster = InitialCluster.of(found, own, dataDirectory, hosts);
+    for (List<URI> urls : cluster.members().values()) {
+      security.check(found.value(Settings.INITIAL_CLUSTER), urls);
+    }
+    warnings.addAll(cluster.own().warnings());
+    warnings.addAll(cluster.warnings());
+    return new PeerSetup(used, cluster.own().urls(), cluster.members(), security, warnings);
+  }
+
+  /**
+   * Returns the listen URLs that members can use: all of them use TLS or none. If both kinds are
+   * there, the advertised URL decides. A port in the clear beside TLS would only let others in.
+   */
+  private static List<URI> ofOneScheme(Resolution found, List<URI> listen, List<String> warnings)
+      throws ConfigException {
+    if (listen.stream().map(Urls::isSecure).distinct().count() == 1) {
+      return listen;
+    }
+    boolean secure =
+        !found.present(Settings.INITIAL_ADVERTISE_PEER_URLS)
+            || Urls.isSecure(found.get(Settings.INITIAL_ADVERTISE_PEER_URLS).getFirst());
+    for (URI url : listen) {
+      if (Urls.isSecure(url) != secure) {
+        warnings.add(
+            "%s: %s is not opened, because the members use %s with each other"
+                .formatted(
+                    found.value(Settings.LISTEN_PEER_URLS).spelled(),
+                    url,
+                    secure ? "TLS" : "no TLS"));
+      }
+    }
+    return listen.stream().filter(url -> Urls.isSecure(url) == secure).toList();
+  }
+}

@@ -1,0 +1,166 @@
+package io.metastore.raft.transport;
+
+import io.metastore.api.net.HostPort;
+import io.metastore.api.net.Resolver;
+import io.metastore.api.net.Urls;
+import io.metastore.raft.options.PeerUrls;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketAddress;
+import java.net.URI;
+import java.net.UnixDomainSocketAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
+
+/**
+ * Choice of the socket address for a connection to another member.
+ *
+ * <p>A member may have several URLs, and a host several IP addresses. After a failure the next
+ * connection takes the next of these <em>routes</em>.
+ *
+ * <p>A member can connect to the others, and be elected, before DNS has its name. While a name is
+ * unknown, the IP address from which its member is connected takes its place. That is as safe as an
+ * answer of DNS, which is not trusted either: the greeting must have the id of the member, and the
+ * certificate must be valid for the name.
+ *
+ * <p>Thread-safe.
+ */
+public final class PeerRoutes {
+  /**
+   * Way to a peer port.
+   *
+   * @param host name for which the certificate at the other end must be valid
+   * @param to the wanted member
+   * @param turn number of earlier failures at the member's address
+   */
+  record Route(SocketAddress socket, String host, PeerAddress to, int turn) {}
+
+  /** Open connection of another member to this one. */
+  private record Caller(long member, Socket socket) {}
+
+  private final Resolver resolver;
+  private final RefusalLog log;
+  // These three are by the address of a member.
+  private final Map<String, List<URI>> urls = new ConcurrentHashMap<>();
+  private final Map<String, Long> members = new ConcurrentHashMap<>();
+  private final Map<String, Integer> turns = new ConcurrentHashMap<>();
+  // The newest is first.
+  private final Deque<Caller> callers = new ConcurrentLinkedDeque<>();
+
+  PeerRoutes(Resolver resolver, RefusalLog log) {
+    this.resolver = resolver;
+    this.log = log;
+  }
+
+  /** Records all peer URLs of one member. */
+  public void addUrls(List<URI> ofMember) {
+    urls.put(PeerUrls.address(ofMember), List.copyOf(ofMember));
+  }
+
+  /** Records which member has an address. */
+  public void addMember(long member, String address) {
+    members.put(address, member);
+  }
+
+  /** Records that a member of this cluster has connected, until {@link #ended}. */
+  void accepted(long member, Socket socket) {
+    callers.addFirst(new Caller(member, socket));
+  }
+
+  /** Forgets a connection to this member. */
+  void ended(Socket socket) {
+    callers.removeIf(caller -> caller.socket().equals(socket));
+  }
+
+  /**
+   * Returns the route for the next connection. Blocks while it looks up names.
+   *
+   * @throws UnknownHostException if there is none
+   */
+  Route next(PeerAddress to) throws IOException {
+    URI first = PeerUrls.url(to.address());
+    int turn = turns.getOrDefault(to.address(), 0);
+    List<Route> routes = new ArrayList<>();
+    for (URI url : alternatives(to.address(), first)) {
+      if (Urls.isSocketFile(url)) {
+        String host = HostPort.in(url).map(HostPort::host).orElse("localhost");
+        routes.add(new Route(UnixDomainSocketAddress.of(Urls.socketFile(url)), host, to, turn));
+      } else {
+        routes.addAll(routes(HostPort.of(url), to, turn));
+      }
+    }
+    if (routes.isEmpty()) {
+      throw new UnknownHostException("no address for the host of " + to);
+    }
+    return routes.get(Math.floorMod(turn, routes.size()));
+  }
+
+  /** Returns the URLs for one kind of socket. Loopback is last: it seldom leads to the member. */
+  private List<URI> alternatives(String address, URI first) {
+    return urls.getOrDefault(address, List.of(first)).stream()
+        .filter(url -> Urls.isSocketFile(url) == Urls.isSocketFile(first))
+        .sorted(
+            Comparator.comparing(url -> HostPort.in(url).filter(HostPort::isLoopback).isPresent()))
+        .toList();
+  }
+
+  private List<Route> routes(HostPort target, PeerAddress to, int turn) {
+    // For a wildcard the JDK would look up the name of this machine.
+    List<InetAddress> found =
+        target.isWildcard()
+            ? List.of(InetAddress.getLoopbackAddress())
+            : target.addresses(resolver);
+    if (!found.isEmpty()) {
+      return found.stream().map(ip -> route(ip, target, to, turn)).toList();
+    }
+    Optional<Caller> caller = caller(to);
+    Optional<InetAddress> source = caller.map(connected -> connected.socket().getInetAddress());
+    log.unknownHost(target.host(), source.stream().toList());
+    return caller.stream()
+        .map(
+            known ->
+                route(source.get(), target, new PeerAddress(known.member(), to.address()), turn))
+        .toList();
+  }
+
+  private static Route route(InetAddress ip, HostPort target, PeerAddress to, int turn) {
+    return new Route(new InetSocketAddress(ip, target.port()), target.host(), to, turn);
+  }
+
+  private Optional<Caller> caller(PeerAddress to) {
+    long member = to.member() != 0 ? to.member() : members.getOrDefault(to.address(), 0L);
+    return callers.stream().filter(caller -> caller.member() == member).findFirst();
+  }
+
+  /** Connects a socket by a route. */
+  void connect(Socket socket, Route route, Duration timeout) throws IOException {
+    try {
+      socket.connect(route.socket(), Math.toIntExact(timeout.toMillis()));
+      log.symmetric(route.to());
+    } catch (IOException e) {
+      if (caller(route.to()).isPresent()) {
+        log.unreachable(route.to(), e);
+      } else {
+        log.symmetric(route.to());
+      }
+      throw e;
+    }
+  }
+
+  /** Makes the next connection take another route. Failures at the same time count once. */
+  void failed(Route route) {
+    turns.compute(
+        route.to().address(),
+        (address, turn) -> turn == null || turn == route.turn() ? route.turn() + 1 : turn);
+  }
+}

@@ -114,7 +114,6 @@ final class MemberChecks {
   void check(List<Member> members, MemberCommand change) {
     boolean strict = options.strictReconfiguration();
     Followers followers = log.followers();
-    requireKnownSchemes(change.hasAdd() ? change.getAdd() : change.getUpdate());
     switch (change.getChangeCase()) {
       case ADD -> {
         if (!log.hasPeerPort()) {
@@ -153,8 +152,12 @@ final class MemberChecks {
     }
   }
 
-  /** Refuses Unix sockets while the cluster may have members of a release without them. */
-  private void requireKnownSchemes(Member member) {
+  /**
+   * Refuses Unix sockets while the cluster may have members of a release that stops at them. The
+   * called member checks this, because the leader may be of that release.
+   */
+  void requireKnownSchemes(MemberCommand change) {
+    Member member = change.hasAdd() ? change.getAdd() : change.getUpdate();
     if (PeerUrls.of(member).stream().anyMatch(Urls::isSocketFile)
         && version.getAsInt() < ClusterVersion.V3.number()) {
       throw MetastoreException.of(ErrorCode.MEMBER_BAD_URLS);

@@ -172,6 +172,7 @@ final class MemberFacade implements ClusterStore, AutoCloseable {
     return until(() -> consensus.status().hasLeader(), deadline)
         .thenCompose(
             elected -> {
+              checks.requireKnownSchemes(change);
               ConsensusStatus status = consensus.status();
               Duration left = Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
               return status.isLeader()

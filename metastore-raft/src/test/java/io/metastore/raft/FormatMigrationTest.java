@@ -15,9 +15,11 @@ import io.metastore.raft.backup.StoppedMember;
 import io.metastore.raft.directory.IdentityFile;
 import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.format.FormatMigration;
+import io.metastore.raft.options.ClusterOptions;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -142,8 +144,21 @@ final class FormatMigrationTest {
   @Test
   void theDirectoryOfAnotherMemberOrEngineIsNotMigrated() throws Exception {
     Path data = MEMORY.unpack("single/killed", temp.resolve("data"));
-    Path ofAnother = MEMORY.unpack("cluster/n2", temp.resolve("n2"));
-    assertRefusedUnchanged(MEMORY.alone(1, ofAnother), "belongs to member n2");
+    NodeOptions second = MEMORY.alone(2, data);
+    Map<String, List<URI>> both =
+        Map.of(
+            "n1", MEMORY.alone(1, data).member().advertisePeerUrls(),
+            "n2", second.member().advertisePeerUrls());
+    assertRefusedUnchanged(
+        new NodeOptions(
+            second.member(),
+            second.engine(),
+            ClusterOptions.ofNew(both, "unused"),
+            second.tuning(),
+            second.maintenance(),
+            "3.6.0",
+            second.metrics()),
+        "belongs to member n1");
     assertRefusedUnchanged(new Fixture("format-1", "rocksdb").alone(1, data), "by engine memory");
   }
 

@@ -205,6 +205,51 @@ class LauncherTest {
     assertEquals(!options.isEmpty(), outcome.output().contains("-Xmx"), outcome::output);
   }
 
+  /** The limits are those of the process's own group, of its parent, and of the root. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "0::/a/b|''|memory.max|max|536870912|max",
+        "0::/a/b|''|memory.max|1073741824|536870912|2147483648",
+        "0::/a/b|''|memory.max|536870912|1073741824|max",
+        "0::/a/b/gone|''|memory.max|max|max|536870912",
+        "5:cpu:/;4:memory:/a/b;0::/|memory/|memory.limit_in_bytes|9223372036854771712|536870912|''",
+        "4:cpu,memory:/a/b|memory/|memory.limit_in_bytes|536870912|18446744073709551615|1073741824",
+      })
+  void theSmallestLimitOnThePathOfTheGroupCounts(
+      String groups, String root, String file, String own, String parent, String top)
+      throws Exception {
+    Path home = machine.distribution("app", sources);
+    machine.runtime("app/runtime", "25");
+    String lines = groups.replace(';', '\n') + "\n";
+    machine.groupMemory(lines, root + "a/b/" + file, own);
+    machine.groupMemory(lines, root + "a/" + file, parent);
+    machine.groupMemory(lines, root + file, top);
+    machine.groupMemory(lines, root + "a/other/" + file, "1048576");
+    Outcome outcome = machine.run(home.resolve("bin/metastore").toString());
+    assertTrue(outcome.output().contains(" -Xmx204m "), outcome::output);
+    assertEquals("", outcome.errors());
+  }
+
+  /** The test may run as root, who can write everywhere. So it is {@code mkdir} that refuses. */
+  @Test
+  void aStartCacheThatCannotBeWrittenIsExplained() throws Exception {
+    Path home = machine.distribution("app", sources);
+    Path script = home.resolve("bin/make-start-cache");
+    Files.copy(sources.resolve("bin/make-start-cache"), script);
+    Files.writeString(
+        machine.runtime("app/runtime", "25").resolve("release"), "JAVA_VERSION=\"25\"\n");
+    machine.onPath("rm", "exit 0");
+    machine.onPath("mkdir", "echo 'mkdir: Read-only file system' >&2; exit 1");
+    Outcome outcome = machine.run(script.toString());
+    assertEquals(1, outcome.exitCode());
+    assertTrue(
+        outcome.errors().startsWith("make-start-cache: cannot create " + home.resolve("cache")),
+        outcome::errors);
+    assertTrue(outcome.errors().contains("also starts without the cache"), outcome::errors);
+  }
+
   @Test
   void aDistributionRunsOnAnyRuntimeFoundAndThroughLinks() throws Exception {
     Path home = machine.distribution("an app", sources);

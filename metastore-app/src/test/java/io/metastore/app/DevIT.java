@@ -90,6 +90,11 @@ final class DevIT {
       started.outputWriter().write("r 1\n");
       started.outputWriter().flush();
       await(output, "n1 serves again");
+
+      List<ProcessHandle> members = started.children().toList();
+      assertTrue(started.toHandle().destroy());
+      assertEquals(0, started.waitFor(), "exit code after SIGTERM");
+      assertTrue(members.stream().noneMatch(ProcessHandle::isAlive));
     }
   }
 

@@ -89,12 +89,33 @@ final class DevCommand implements Callable<Integer> {
     }
     DevCluster running = new DevCluster(members, security, out);
     // Before the first start, so that a signal during the start stops the members too.
-    Runtime.getRuntime()
-        .addShutdownHook(Thread.ofPlatform().name("metastore-dev-stop").unstarted(running::stop));
-    if (running.start()) {
-      running.execute(System.in);
+    Thread hook = Thread.ofPlatform().name("metastore-dev-stop").unstarted(() -> halt(running));
+    Runtime.getRuntime().addShutdownHook(hook);
+    try {
+      if (running.start()) {
+        running.execute(System.in);
+      }
+      return CommandLineInterface.FAILED;
+    } finally {
+      running.stop();
+      remove(hook);
     }
-    return CommandLineInterface.FAILED;
+  }
+
+  /** Ends the process after a signal. The JVM's exit code would be 128 plus the signal's number. */
+  private static void halt(DevCluster running) {
+    running.stop();
+    Runtime.getRuntime().halt(0);
+  }
+
+  /** Removes the hook, so that the exit code is that of the command. */
+  private static void remove(Thread hook) throws InterruptedException {
+    try {
+      boolean unused = Runtime.getRuntime().removeShutdownHook(hook);
+    } catch (IllegalStateException e) {
+      // The JVM runs the hook already, which ends the process.
+      hook.join();
+    }
   }
 
   private static String name(int index) {

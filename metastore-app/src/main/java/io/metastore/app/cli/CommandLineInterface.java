@@ -135,8 +135,9 @@ public final class CommandLineInterface {
     }
     int equals = arg.indexOf('=');
     String name = arg.substring(1, equals < 0 ? arg.length() : equals);
-    return Stream.concat(Settings.all().stream().map(Setting::name), EtcdFlags.names().stream())
-        .anyMatch(known -> known.equals(name) || Names.alias(known).equals(name));
+    return List.of("help", "version").contains(name)
+        || Stream.concat(Settings.all().stream().map(Setting::name), EtcdFlags.names().stream())
+            .anyMatch(known -> known.equals(name) || Names.alias(known).equals(name));
   }
 
   private static int invalid(ParameterException e) {

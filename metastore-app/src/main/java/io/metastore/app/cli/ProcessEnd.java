@@ -35,11 +35,21 @@ final class ProcessEnd {
     Server run() throws StartException, InterruptedException;
   }
 
+  private final Runnable stopping;
   private final Thread starting = Thread.currentThread();
   private final Thread hook = Thread.ofPlatform().name("metastore-stop").unstarted(this::shutdown);
   private final CompletableFuture<Server> started = new CompletableFuture<>();
   private volatile boolean signalled;
   private volatile boolean failed; // never reset
+
+  /**
+   * Creates the end of a server that this thread will start.
+   *
+   * @param stopping called before the server stops, at least once; must not block
+   */
+  ProcessEnd(Runnable stopping) {
+    this.stopping = stopping;
+  }
 
   /** Starts a server. From now on, a signal stops it. */
   Server start(Start start) throws StartException, InterruptedException {
@@ -77,6 +87,7 @@ final class ProcessEnd {
     } catch (ExecutionException e) {
       failed = true;
     }
+    stopping.run();
     close(server);
     return failed ? CommandLineInterface.FAILED : 0;
   }
@@ -91,6 +102,7 @@ final class ProcessEnd {
   }
 
   private void stop() {
+    stopping.run();
     if (!started.isDone()) {
       LOG.info("stopping during the start");
       starting.interrupt();

@@ -10,6 +10,7 @@ import io.metastore.app.config.value.Setting;
 import io.metastore.app.logging.Logging;
 import io.metastore.app.plugin.StorageEngines;
 import io.metastore.app.server.Server;
+import io.metastore.app.systemd.ServiceNotifier;
 import io.metastore.raft.Node;
 import io.metastore.raft.options.StartException;
 import java.io.IOException;
@@ -33,6 +34,7 @@ import picocli.CommandLine.Model.OptionSpec;
     description = "Run a server until SIGTERM or SIGINT stops it.",
     customSynopsis = "metastore serve [flags]",
     sortOptions = false,
+    versionProvider = VersionCommand.Provider.class,
     footer = {
       "",
       "Each flag can also be set by an environment variable: --data-dir by METASTORE_DATA_DIR or,"
@@ -74,6 +76,11 @@ final class ServeCommand implements Callable<Integer> {
     ServeCommand command = new ServeCommand(environment, out);
     command.spec.addOption(
         OptionSpec.builder("-h", "--help").usageHelp(true).description("Print this page.").build());
+    command.spec.addOption(
+        OptionSpec.builder("-V", "--version")
+            .versionHelp(true)
+            .description("Print the versions.")
+            .build());
     int order = 0;
     for (Setting.Group group : Setting.Group.values()) {
       ArgGroupSpec.Builder flags =
@@ -143,9 +150,17 @@ final class ServeCommand implements Callable<Integer> {
     StorageEngines engines = StorageEngines.installed(config);
     warn(engines.warnings());
     StorageEngineProvider engine = engines.named(config.engine().name(), config.spelled("storage"));
-    ProcessEnd end = new ProcessEnd();
+    try (ServiceNotifier notifier = ServiceNotifier.start(environment)) {
+      return serve(config, engine, notifier);
+    }
+  }
+
+  private int serve(ServerConfig config, StorageEngineProvider engine, ServiceNotifier notifier)
+      throws InterruptedException {
+    ProcessEnd end = new ProcessEnd(notifier::stopping);
     try {
       Server server = end.start(() -> Server.start(config, engine, Node::start));
+      notifier.listening(server.node());
       Banner.print(config, out);
       return end.await(server);
     } catch (StartException e) {

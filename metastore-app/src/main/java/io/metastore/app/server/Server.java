@@ -206,6 +206,11 @@ public final class Server implements AutoCloseable {
         metrics);
   }
 
+  /** Returns the member. The server closes it. */
+  public Node node() {
+    return node;
+  }
+
   /** Returns the hosts and ports of the client port, without Unix sockets. */
   public List<InetSocketAddress> addresses() {
     return frontEnd.addresses();

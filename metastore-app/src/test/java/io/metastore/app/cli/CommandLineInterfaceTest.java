@@ -135,9 +135,10 @@ final class CommandLineInterfaceTest {
     assertTrue(out().contains("serve") && out().contains("version"), out());
   }
 
-  @Test
-  void versionNamesTheApi() {
-    assertEquals(0, run("version"));
+  @ParameterizedTest
+  @CsvSource({"version", "--version", "-version", "serve --version", "--name=a --version"})
+  void versionNamesTheApi(String typed) {
+    assertEquals(0, run(typed.split(" ")), this::err);
     assertTrue(out().startsWith("metastore "), out());
     assertTrue(out().contains("etcd API " + Versions.ETCD_SERVER), out());
   }

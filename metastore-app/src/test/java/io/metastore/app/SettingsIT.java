@@ -80,7 +80,9 @@ final class SettingsIT {
         TestClient client = TestClient.of(server)) {
       assertTrue(server.output().contains("is serving as flag,"), server.output());
       assertTrue(server.output().contains("(memory engine)"), server.output());
-      assertEquals(List.of(), server.log(), "the file's log level counts");
+      List<String> log = server.log();
+      assertEquals(1, log.size(), () -> "the file's log level counts: " + log);
+      assertTrue(log.getFirst().contains("ETCD_MAX_REQUEST_BYTES=10000 counts"), log::toString);
       client.put("a", "x".repeat(5000));
       Status status =
           assertThrows(StatusRuntimeException.class, () -> client.put("a", "x".repeat(20_000)))

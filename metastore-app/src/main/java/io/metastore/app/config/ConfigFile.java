@@ -1,160 +1,173 @@
 package io.metastore.app.config;
 
-import io.metastore.app.config.value.Nearest;
+import io.metastore.app.config.YamlDocument.Entry;
+import io.metastore.app.config.value.GoNumber;
 import io.metastore.app.config.value.Setting;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
-import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
-/** YAML configuration file: a mapping from names of settings to scalars, lists or mappings. */
+/**
+ * Configuration file: a mapping from names of settings to scalars, lists or mappings. Its values
+ * become the text that the flag would have. Source: etcd {@code server/embed/config.go}.
+ */
 final class ConfigFile {
-  /** Sections of etcd's file with the flags for TLS, and the prefix of these flags. */
-  private static final Map<String, String> TLS =
-      Map.of("client-transport-security", "", "peer-transport-security", "peer-");
+  /** Settings of etcd that are a number of nanoseconds in its file. */
+  private static final List<Setting<?>> NANOSECONDS =
+      List.of(
+          Settings.WATCH_PROGRESS_NOTIFY_INTERVAL,
+          ConnectionSettings.GRPC_KEEPALIVE_MIN_TIME,
+          ConnectionSettings.GRPC_KEEPALIVE_INTERVAL,
+          ConnectionSettings.GRPC_KEEPALIVE_TIMEOUT,
+          CorruptionSettings.CORRUPT_CHECK_TIME);
 
-  /** Keys in these sections whose flags have another name after the prefix, by prefix and key. */
-  private static final Map<String, String> TLS_FLAGS =
-      Map.of(
-          "allowed-cn", "client-cert-allowed-cn",
-          "allowed-hostname", "client-cert-allowed-hostname",
-          "peer-allowed-cn", "peer-cert-allowed-cn",
-          "peer-allowed-hostname", "peer-cert-allowed-hostname");
+  private static final BigInteger NANOS_PER_MILLI = BigInteger.valueOf(1_000_000);
 
-  private final Path file;
-  private final String text;
+  private final String file;
+  private final YamlDocument document;
   private final Map<String, Value> values = new HashMap<>();
+  private final Map<String, Entry> unknown = new LinkedHashMap<>();
+  private final List<String> warnings = new ArrayList<>();
 
-  private ConfigFile(Path file, String text) {
+  private ConfigFile(String file) {
     this.file = file;
-    this.text = text;
+    this.document = new YamlDocument(file);
   }
 
   /**
-   * Returns the values in a file by the names of their settings.
+   * Reads a file.
    *
    * @param given name of the file as the operator wrote it
    */
-  static Map<String, Value> read(Value given, Path file) throws ConfigException {
+  static ConfigFile read(Value given, Path file) throws ConfigException {
     if (Files.isDirectory(file)) {
       throw given.refuse("is a directory, not a file");
     }
-    ConfigFile read;
-    try (InputStream in = Files.newInputStream(file)) {
-      read = new ConfigFile(file, new String(in.readAllBytes(), StandardCharsets.UTF_8));
+    byte[] content;
+    try {
+      content = Files.readAllBytes(file);
     } catch (NoSuchFileException e) {
       throw given.refuse("there is no such file");
     } catch (IOException e) {
       throw given.refuse("cannot be read: " + e.getMessage());
     }
-    for (Map.Entry<?, ?> entry : read.load().entrySet()) {
-      read.add(String.valueOf(entry.getKey()), entry.getValue());
+    ConfigFile read = new ConfigFile(file.toString());
+    for (Entry entry : read.document.entries(content)) {
+      if (FileKeys.isSection(entry.key()) && entry.value() instanceof MappingNode section) {
+        for (Entry inner : read.document.entries(section)) {
+          read.add(FileKeys.flag(entry.key(), inner.key()), inner);
+        }
+      } else {
+        read.add(entry.key(), entry);
+      }
     }
-    return read.values;
+    read.warnings.addAll(read.document.warnings());
+    read.checkUnknownKeys();
+    return read;
   }
 
-  private void add(String key, @Nullable Object value) throws ConfigException {
-    String prefix = TLS.get(key);
-    if (prefix != null && value instanceof Map<?, ?> map) {
-      for (Map.Entry<?, ?> entry : map.entrySet()) {
-        String flag = prefix + entry.getKey();
-        add(TLS_FLAGS.getOrDefault(flag, flag), entry.getValue());
-      }
-      return;
-    }
-    Optional<Setting<?>> setting = Settings.named(key);
-    Optional<String> name = setting.<String>map(Setting::name).or(() -> EtcdFlags.canonical(key));
+  /** Returns the values by the names of their settings. */
+  Map<String, Value> values() {
+    return Map.copyOf(values);
+  }
+
+  /** Returns the warnings about the file, one line each. */
+  List<String> warnings() {
+    return List.copyOf(warnings);
+  }
+
+  private void add(String flag, Entry entry) throws ConfigException {
+    Optional<Setting<?>> setting = Settings.named(flag);
+    Optional<String> name = setting.<String>map(Setting::name).or(() -> EtcdFlags.canonical(flag));
     if (name.isEmpty()) {
-      throw new ConfigException(at(key) + key + " is not a setting" + hint(key));
-    }
-    if (setting.isPresent() && setting.get().group() == Setting.Group.FILE) {
-      throw new ConfigException(at(key) + key + " has no meaning in the file itself");
-    }
-    // As in the environment, a setting without a value counts as not set.
-    if (value != null) {
+      unknown.put(flag, entry);
+    } else if (name.get().equals(Settings.CONFIG_FILE.name())) {
+      warnings.add(at(entry) + flag + " has no meaning in the file itself");
+    } else if (!YamlDocument.isNull(entry.value())) {
+      // As in the environment, a setting without a value counts as not set.
       boolean pairs = setting.isPresent() && setting.get().repeatable();
-      values.put(name.get(), Value.file(key, file.toString(), text(key, pairs, value)));
+      Value value = Value.file(flag, file, text(flag, pairs, entry.value()));
+      boolean nanoseconds = setting.filter(NANOSECONDS::contains).isPresent();
+      values.put(name.get(), nanoseconds ? withUnit(value) : value);
     }
   }
 
-  /** Returns the position of a key in the file, for error messages. */
-  private String at(String key) {
-    int line = 1;
-    for (String written : text.lines().toList()) {
-      if (written.strip().replaceAll("[\"']", "").matches("\\Q" + key + "\\E\\s*:.*")) {
-        return file + ":" + line + ": ";
+  private Value withUnit(Value duration) {
+    Optional<BigInteger> nanos = GoNumber.parse(duration.text());
+    if (nanos.isPresent()
+        && nanos.get().signum() > 0
+        && nanos.get().compareTo(NANOS_PER_MILLI) < 0) {
+      warnings.add(duration.spelled() + ": means nanoseconds, as in etcd; add a unit, such as s");
+    }
+    return nanos.map(number -> duration.meaning(number + "ns")).orElse(duration);
+  }
+
+  /** Warns of keys that are no settings, which etcd passes over, or refuses a dangerous one. */
+  private void checkUnknownKeys() throws ConfigException {
+    for (Map.Entry<String, Entry> key : unknown.entrySet()) {
+      Entry entry = key.getValue();
+      Optional<String> meant = FileKeys.nearest(key.getKey());
+      String line =
+          at(entry)
+              + entry.key()
+              + " is not a setting"
+              + meant.map(name -> "; did you mean " + name + "?").orElse("");
+      boolean off =
+          YamlDocument.isNull(entry.value())
+              || (entry.value() instanceof ScalarNode scalar && EtcdFlags.isOff(scalar.getValue()));
+      if (!off
+          && meant
+              .filter(name -> FileKeys.protects(name) && !values.containsKey(name))
+              .isPresent()) {
+        throw new ConfigException(line);
       }
-      line++;
+      warnings.add(line);
     }
-    return file + ": ";
   }
 
-  private static String hint(String key) {
-    return Nearest.to(key, Settings.all().stream().map(Setting::name).toList())
-        .map(name -> "; did you mean " + name + "?")
-        .orElse("");
+  private String at(Entry entry) {
+    return file + ":" + entry.line() + ": ";
   }
 
-  private Map<?, ?> load() throws ConfigException {
-    Object document;
-    try {
-      document =
-          new Load(LoadSettings.builder().setLabel(file.toString()).build()).loadFromString(text);
-    } catch (MarkedYamlEngineException e) {
-      String line = e.getProblemMark().map(mark -> ":" + (mark.getLine() + 1)).orElse("");
-      throw new ConfigException(file + line + ": is not YAML: " + e.getProblem());
-    } catch (YamlEngineException e) {
-      throw new ConfigException(file + ": is not YAML: " + e.getMessage());
-    }
-    if (document == null) {
-      return Map.of();
-    }
-    if (document instanceof Map<?, ?> map) {
-      return map;
-    }
-    throw new ConfigException(file + ": must be a mapping, like \"name: default\"");
-  }
-
-  private String text(String key, boolean pairs, Object value) throws ConfigException {
-    if (value instanceof List<?> list) {
-      StringJoiner joined = new StringJoiner(",");
-      for (Object item : list) {
+  private String text(String key, boolean pairs, Node value) throws ConfigException {
+    StringJoiner joined = new StringJoiner(",");
+    if (value instanceof SequenceNode list) {
+      for (Node item : list.getValue()) {
         joined.add(scalar(key, item));
       }
-      return joined.toString();
-    }
-    if (value instanceof Map<?, ?> map && pairs) {
-      StringJoiner joined = new StringJoiner(",");
-      for (Map.Entry<?, ?> entry : map.entrySet()) {
-        joined.add(entry.getKey() + "=" + scalar(key, entry.getValue()));
+    } else if (value instanceof MappingNode mapping && pairs) {
+      for (NodeTuple pair : mapping.getValue()) {
+        joined.add(scalar(key, pair.getKeyNode()) + "=" + scalar(key, pair.getValueNode()));
       }
-      return joined.toString();
+    } else {
+      joined.add(scalar(key, value));
     }
-    return scalar(key, value);
+    return joined.toString();
   }
 
-  private String scalar(String key, @Nullable Object value) throws ConfigException {
-    if (value instanceof String || value instanceof Number || value instanceof Boolean) {
-      return value.toString();
+  private String scalar(String key, Node value) throws ConfigException {
+    if (value instanceof ScalarNode scalar && !YamlDocument.isNull(scalar)) {
+      return scalar.getValue();
     }
     String found =
         switch (value) {
-          case null -> "nothing";
-          case List<?> list -> "a list in a list";
-          case Map<?, ?> map -> "a mapping";
-          default -> value.getClass().getSimpleName();
+          case SequenceNode list -> "a list in a list";
+          case MappingNode mapping -> "a mapping";
+          default -> "nothing";
         };
     throw new ConfigException(
         key + " in " + file + ": must be a text, a number or a list, not " + found);

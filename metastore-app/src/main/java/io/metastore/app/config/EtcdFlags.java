@@ -3,6 +3,7 @@ package io.metastore.app.config;
 import io.metastore.app.config.value.Names;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -42,6 +43,10 @@ public final class EtcdFlags {
     }
   }
 
+  /** Flags that etcd reads only if the member has no data. */
+  private static final List<String> FOR_FIRST_START =
+      List.of("discovery", "discovery-endpoints", "discovery-token");
+
   private static final List<Row> TABLE =
       List.of(
           // Internals of etcd.
@@ -54,7 +59,10 @@ public final class EtcdFlags {
           anyBool("", "initial-election-tick-advance", "socket-reuse-address"),
           anyBool("", "stop-grpc-service-on-defrag", "txn-mode-write-with-shared-buffer"),
           anyBool("", "enable-lease-checkpoint-persist"),
-          any("", "log-rotation-config-json"),
+          any("", "log-rotation-config-json", "logger"),
+          anyBool("", "cluster-active-size", "cluster-remove-delay", "cluster-sync-interval"),
+          anyBool("", "max-result-buffer", "max-retry-attempts", "retry-interval", "snapshot"),
+          anyBool("", "peer-heartbeat-interval", "peer-election-timeout", "force", "v", "vv"),
           any("", "proxy-failure-wait", "proxy-refresh-interval", "proxy-dial-timeout"),
           any("", "proxy-write-timeout", "proxy-read-timeout"),
           any("", "discovery-fallback", "discovery-proxy"),
@@ -70,7 +78,15 @@ public final class EtcdFlags {
           bool("the process is not locked in memory", "memory-mlock"),
           bool("no traces are sent", "enable-distributed-tracing"),
           any("", "compact-hash-check-time"),
-          only("", "must be zap; MetaStore has a log format of its own", List.of("zap"), "logger"),
+          bool("two servers cannot share a port", "socket-reuse-port"),
+          bool("there is no v2 API, and its clients fail; use v3", "enable-v2"),
+          any("there is no v2 API, and its clients fail; use v3", "enable-v2v3"),
+          bool(
+              "rotate the log with other tools, which must copy and truncate it",
+              "enable-log-rotation"),
+          bool("use --log-level=debug", "debug"),
+          any("there is one level; use --log-level", "log-package-levels"),
+          any("use --log-outputs", "log-output"),
           // Flags that must not be ignored.
           none("has a new name; use --trusted-ca-file", "ca-file"),
           none("must be a mapping in the configuration file", "client-transport-security"),
@@ -79,24 +95,13 @@ public final class EtcdFlags {
           none(
               "there is no discovery service; name the members in --initial-cluster, or use"
                   + " --discovery-srv",
-              "discovery",
-              "discovery-endpoints",
-              "discovery-token"),
-          onlyFalse("two servers cannot share a port; leave it out", "socket-reuse-port"),
-          onlyFalse("there is no v2 API; use v3", "enable-v2"),
-          none("there is no v2 API; use v3", "enable-v2v3"),
+              FOR_FIRST_START.toArray(String[]::new)),
           only(
-              "",
               "there is no proxy; give clients the URLs of the members",
-              List.of("off"),
-              "proxy"),
-          onlyFalse(
-              "rotate the log with other tools, which must copy and truncate it",
-              "enable-log-rotation"),
-          onlyFalse("use --log-level=debug", "debug"),
-          none("there is one level; use --log-level", "log-package-levels"));
+              List.of("off", "false", "False"),
+              "proxy"));
 
-  private static final Set<String> OFF = Set.of("false", "0", "0s", "off");
+  private static final Set<String> OFF = Set.of("false", "0", "0s", "off", "no");
 
   private static final Map<String, Row> BY_NAME = byName();
 
@@ -115,16 +120,12 @@ public final class EtcdFlags {
     return new Row(List.of(names), true, List.of("true", "false"), remark, "must be true or false");
   }
 
-  private static Row onlyFalse(String refusal, String... names) {
-    return new Row(List.of(names), true, List.of("false"), "", refusal);
-  }
-
   private static Row none(String refusal, String... names) {
     return new Row(List.of(names), false, List.of(), "", refusal);
   }
 
-  private static Row only(String remark, String refusal, List<String> accepted, String... names) {
-    return new Row(List.of(names), false, accepted, remark, refusal);
+  private static Row only(String refusal, List<String> accepted, String... names) {
+    return new Row(List.of(names), false, accepted, "", refusal);
   }
 
   private static Map<String, Row> byName() {
@@ -157,7 +158,12 @@ public final class EtcdFlags {
 
   /** Returns true if the value turns the feature off, so that no warning is needed. */
   static boolean isOff(String value) {
-    return value.isBlank() || OFF.contains(value);
+    return value.isBlank() || OFF.contains(value.toLowerCase(Locale.ROOT));
+  }
+
+  /** Returns true if a flag has no meaning for a member that has its data. */
+  static boolean isForFirstStart(String name) {
+    return FOR_FIRST_START.contains(name);
   }
 
   /** Returns all names without the leading dashes. */

@@ -40,6 +40,7 @@ record FeatureGates(Map<String, Boolean> gates) {
           CLUSTER,
           "gate=bool,...",
           "",
+          true,
           FeatureGates::parse,
           "Feature gates of etcd. LeaseCheckpoint, CompactHashCheck and InitialCorruptCheck have the"
               + " effect of their flags; the others have none.");

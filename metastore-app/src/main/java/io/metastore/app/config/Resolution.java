@@ -4,6 +4,7 @@ import io.metastore.app.config.value.Names;
 import io.metastore.app.config.value.Nearest;
 import io.metastore.app.config.value.Setting;
 import io.metastore.app.config.value.Setting.Refusal;
+import io.metastore.raft.Node;
 import io.metastore.raft.options.SystemText;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -18,20 +20,23 @@ import java.util.TreeSet;
  * order.
  */
 final class Resolution {
-  private static final List<String> PREFIXES = List.of("ETCD_", "METASTORE_");
+  private static final String ETCD = "ETCD_";
+  private static final List<String> PREFIXES = List.of(ETCD, "METASTORE_");
 
   /**
-   * Flags of etcd that the operator set and that have no effect in MetaStore.
+   * Flags of etcd that the operator set and that have no effect in MetaStore, or another one.
    *
    * @param ignored flags as the operator wrote them
-   * @param warnings one line for each flag whose effect the operator may miss
+   * @param warnings one line for each flag or key whose effect may surprise the operator
    */
   record IgnoredFlags(List<String> ignored, List<String> warnings) {}
 
   private final Map<String, Value> values;
+  private final List<String> warnings;
 
-  private Resolution(Map<String, Value> values) {
+  private Resolution(Map<String, Value> values, List<String> warnings) {
     this.values = values;
+    this.warnings = List.copyOf(warnings);
   }
 
   /**
@@ -42,8 +47,39 @@ final class Resolution {
    */
   static Resolution of(Map<String, List<String>> flags, Map<String, String> environment)
       throws ConfigException {
+    Map<String, Value> given = given(flags, environment);
+    Map<String, Value> inFile = new TreeMap<>();
+    List<String> warnings = new ArrayList<>();
+    Value path = given.get(Settings.CONFIG_FILE.name());
+    if (path != null && !path.text().isEmpty()) {
+      ConfigFile file = ConfigFile.read(path, parse(Settings.CONFIG_FILE, path));
+      inFile.putAll(file.values());
+      warnings.addAll(file.warnings());
+    }
     Map<String, Value> values = new HashMap<>(ofDefaults().values);
-    Map<String, Value> given = new HashMap<>();
+    GivenValues meanings = new GivenValues();
+    given.forEach(
+        (name, value) -> {
+          values.put(name, meanings.interpret(name, value, false));
+          Value hidden = inFile.remove(name);
+          // Units for etcd set such variables, and rely on a file to replace them.
+          if (hidden != null
+              && value.spelled().startsWith(ETCD)
+              && !hidden.text().equals(value.text())) {
+            warnings.add(
+                "%s counts, and not %s, which etcd would use; remove one of them"
+                    .formatted(value.spelled(), hidden.spelled()));
+          }
+        });
+    inFile.forEach((name, value) -> values.put(name, meanings.interpret(name, value, true)));
+    warnings.addAll(meanings.warnings());
+    return new Resolution(values, warnings);
+  }
+
+  /** Returns the values of the flags and of the environment. */
+  private static Map<String, Value> given(
+      Map<String, List<String>> flags, Map<String, String> environment) {
+    Map<String, Value> given = new TreeMap<>();
     for (String name : known()) {
       // Later values replace earlier ones.
       for (String spelling : List.of(Names.alias(name), name)) {
@@ -64,12 +100,7 @@ final class Resolution {
         }
       }
     }
-    Value file = given.get(Settings.CONFIG_FILE.name());
-    if (file != null) {
-      values.putAll(ConfigFile.read(file, parse(Settings.CONFIG_FILE, file)));
-    }
-    values.putAll(given);
-    return new Resolution(values);
+    return given;
   }
 
   /** Returns the default of each setting. */
@@ -78,7 +109,7 @@ final class Resolution {
     for (Setting<?> setting : Settings.all()) {
       values.put(setting.name(), Value.fallback(setting));
     }
-    return new Resolution(values);
+    return new Resolution(values, List.of());
   }
 
   private static List<String> known() {
@@ -126,27 +157,29 @@ final class Resolution {
   /**
    * Checks the flags of etcd that are not settings of MetaStore.
    *
+   * @param dataDirectory the member's directory; flags for the first start do not count after it
    * @throws ConfigException if one must not be ignored
    */
-  IgnoredFlags ignoredFlags() throws ConfigException {
+  IgnoredFlags ignoredFlags(Path dataDirectory) throws ConfigException {
     List<String> ignored = new ArrayList<>();
-    List<String> warnings = new ArrayList<>();
+    List<String> lines = new ArrayList<>(warnings);
     for (String name : EtcdFlags.names()) {
       Value value = values.get(name);
       Optional<EtcdFlags.Row> row = EtcdFlags.row(name);
       if (value == null || row.isEmpty()) {
         continue;
       }
-      if (!row.get().accepts(value.text())) {
+      if (!row.get().accepts(value.text())
+          && !(EtcdFlags.isForFirstStart(name) && Node.hasData(dataDirectory))) {
         throw value.refuse(row.get().refusal());
       }
       if (EtcdFlags.isOff(value.text()) || row.get().remark().isEmpty()) {
         ignored.add(value.spelled());
       } else {
-        warnings.add(value.spelled() + " has no effect: " + row.get().remark());
+        lines.add(value.spelled() + " has no effect: " + row.get().remark());
       }
     }
-    return new IgnoredFlags(ignored, warnings);
+    return new IgnoredFlags(ignored, lines);
   }
 
   /**

@@ -1,6 +1,8 @@
 package io.metastore.app.config;
 
 import io.metastore.app.config.value.ClusterState;
+import io.metastore.app.config.value.CompactionMode;
+import io.metastore.app.config.value.CompactionRetention;
 import io.metastore.app.config.value.LogFormat;
 import io.metastore.app.config.value.LogLevel;
 import io.metastore.app.config.value.MetricsDetail;
@@ -147,7 +149,7 @@ public record ServerConfig(
         .check(TlsFlags.CLIENTS, found.value(Settings.LISTEN_METRICS_URLS), listen.metrics());
     PeerSetup peers = PeerSetup.of(found, dataDirectory, listen.peers(), Hosts.SYSTEM);
     Duration election = electionTimeout(found);
-    Resolution.IgnoredFlags ignored = found.ignoredFlags();
+    Resolution.IgnoredFlags ignored = found.ignoredFlags(dataDirectory);
     return new ServerConfig(
         new MemberSettings(
             name,
@@ -263,6 +265,13 @@ public record ServerConfig(
       warnings.add(
           found.value(RaftLogSettings.READ_LEADER_LEASE).spelled()
               + " is deprecated and has no effect; see --read-leases");
+    }
+    Value retention = found.value(Settings.AUTO_COMPACTION_RETENTION);
+    if (found.get(Settings.AUTO_COMPACTION_MODE) == CompactionMode.REVISION
+        && CompactionRetention.isDuration(retention.text())) {
+      warnings.add(
+          retention.spelled()
+              + ": keeps a revision for each nanosecond, as in etcd; use the mode periodic");
     }
     for (String variable : Resolution.unknownVariables(environment)) {
       warnings.add("environment variable is not a setting: " + variable);

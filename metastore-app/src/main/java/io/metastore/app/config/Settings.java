@@ -29,6 +29,10 @@ import java.util.stream.Stream;
 public final class Settings {
   private static final TuningOptions DEFAULTS = TuningOptions.DEFAULTS;
 
+  static final int LEARNERS_MAX = 100;
+  static final int REQUEST_BYTES_MAX = 256 << 20;
+  static final int TXN_OPS_MAX = 1_000_000;
+
   static final Setting<String> NAME =
       new Setting<>(
           "name", MEMBER, "name", "default", Parsers.memberName(), "Name of this member.");
@@ -111,7 +115,7 @@ public final class Settings {
           CLUSTER,
           "text",
           "etcd-cluster",
-          Parsers.text(),
+          text -> text,
           "Text that distinguishes clusters with the same members.");
   static final Setting<Boolean> FORCE_NEW_CLUSTER =
       new Setting<>(
@@ -161,7 +165,7 @@ public final class Settings {
           CLUSTER,
           "count",
           "1",
-          Parsers.number(0, 100),
+          Parsers.number(0, LEARNERS_MAX),
           "Maximum number of learners, which are members without a vote.");
   static final Setting<Boolean> LEASE_CHECKPOINT =
       new Setting<>(
@@ -203,7 +207,7 @@ public final class Settings {
           LIMITS,
           "bytes",
           Integer.toString(DEFAULTS.limits().requestBytesMax()),
-          Parsers.number(1024, 256 << 20),
+          Parsers.number(1024, REQUEST_BYTES_MAX),
           "Size of the largest request, in bytes.");
   static final Setting<Integer> MAX_TXN_OPS =
       new Setting<>(
@@ -211,7 +215,7 @@ public final class Settings {
           LIMITS,
           "count",
           Integer.toString(DEFAULTS.limits().txnOpsMax()),
-          Parsers.number(1, 1_000_000),
+          Parsers.number(1, TXN_OPS_MAX),
           "Maximum number of compares, and of operations per branch, in a transaction.");
   static final Setting<Duration> WATCH_PROGRESS_NOTIFY_INTERVAL =
       new Setting<>(

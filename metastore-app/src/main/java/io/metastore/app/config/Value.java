@@ -28,6 +28,11 @@ record Value(String text, boolean given, String spelled) {
     return new Value(text, false, setting.flag() + "=" + quoted(text) + " (default)");
   }
 
+  /** Returns the value with another text, which is what the operator's spelling stands for. */
+  Value meaning(String meant) {
+    return new Value(meant, given, spelled);
+  }
+
   /** Returns a refusal of this value, for example {@code --name="": must not be empty}. */
   ConfigException refuse(String reason) {
     return new ConfigException(spelled + ": " + reason);

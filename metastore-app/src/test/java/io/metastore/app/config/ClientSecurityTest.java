@@ -137,7 +137,7 @@ final class ClientSecurityTest {
             + " not AES",
         "cipher-suites=TLS_RSA_WITH_AES_128_CBC_SHA|must name a secure cipher suite",
         "client-crl-file=/r|needs --trusted-ca-file, or nobody is checked",
-        "self-signed-cert-validity=0|must be a whole number from 1 to 100",
+        "self-signed-cert-validity=-1|must be a whole number from 1 to 100",
       })
   void settingsThatCannotWorkAreRefused(String flag, String reason) {
     ConfigException refused =

@@ -160,7 +160,7 @@ final class PeerSetupTest {
           a=http://new:1,b=http://new:1 | 2 |
           former=http://new:1 | 1 | is ignored
           nonsense | 1 | is ignored
-          '' | 1 | is ignored
+          '' | 1 |
           """)
   void memberWithDataStartsWithAnyList(String cluster, int members, @Nullable String warning)
       throws Exception {

@@ -107,7 +107,8 @@ final class ServerConfigTest {
     "periodic,h",
     "periodic,1h-",
     "periodic,1us",
-    "revision,5m",
+    "revision,-5m",
+    "periodic,-1h",
     "periodic,9999999999999999h",
     "hourly,1"
   })
@@ -196,7 +197,6 @@ final class ServerConfigTest {
       value = {
         "name=a b|--name=\"a b\": must be a name without spaces, commas and equals signs",
         "log-level=loud|--log-level=loud: must be one of debug, info, warn, error",
-        "metrics=all|--metrics=all: must be one of basic, extensive",
         "log-format=xml|--log-format=xml: must be one of console, json",
         "initial-cluster-state=old|--initial-cluster-state=old: must be one of new, existing",
         "heartbeat-interval=x|--heartbeat-interval=x: must be a whole number of milliseconds from 1"
@@ -373,8 +373,7 @@ final class ServerConfigTest {
         "peer-trusted-ca-file=/x|has no effect without --peer-cert-file and --peer-key-file",
         "discovery=http://d|",
         "proxy=on|",
-        "enable-v2=true|",
-        "logger=capnslog|",
+        "enable-v2=perhaps|must be true or false",
         "discovery-endpoints=http://d|there is no discovery service",
         "feature-gates=NoSuchGate=true|must name gates of etcd",
         "feature-gates=AllBeta|must be a list like",
@@ -420,9 +419,8 @@ final class ServerConfigTest {
         List.of("stderr", "/var/log/m.log"),
         config(Map.of(), "log-outputs=default,stderr,/var/log/m.log").service().log().outputs());
     assertEquals(
-        "--log-outputs=systemd/journal: must be stderr, stdout or a file; systemd reads standard"
-            + " error",
-        refusal(Map.of(), "log-outputs=systemd/journal"));
+        List.of("stderr"),
+        config(Map.of(), "log-outputs=systemd/journal").service().log().outputs());
     assertEquals(LogLevel.ERROR, config(Map.of(), "log-level=fatal").service().log().level());
   }
 
@@ -529,8 +527,8 @@ final class ServerConfigTest {
         refusal(Map.of(), "config-file=" + folder));
     Path file = file("name: x\nconfig-file: y\n");
     assertEquals(
-        file + ":2: config-file has no meaning in the file itself",
-        refusal(Map.of(), "config-file=" + file));
+        List.of(file + ":2: config-file has no meaning in the file itself"),
+        config(Map.of(), "config-file=" + file).remarks().warnings());
     assertEquals(
         "--initial-cluster=default=http://127.0.0.1:2380,default=http://127.0.0.1:2381: must give"
             + " \"default\" the URLs of --initial-advertise-peer-urls, http://127.0.0.1:2380",

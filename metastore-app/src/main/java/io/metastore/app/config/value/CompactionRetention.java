@@ -8,8 +8,7 @@ import java.time.Duration;
  * disabled.
  *
  * <p>Source: etcd {@code server/embed/etcd.go}, parseCompactionRetention. For a number of
- * revisions, etcd also accepts a duration and uses its nanoseconds as the number of revisions. It
- * is refused here.
+ * revisions, etcd also accepts a duration and uses its nanoseconds as the number of revisions.
  *
  * @param period time for which history is kept, or zero
  * @param revisions number of revisions that are kept, or zero
@@ -23,13 +22,22 @@ public record CompactionRetention(Duration period, long revisions) {
 
   public static CompactionRetention parse(CompactionMode mode, String text) throws Refusal {
     return switch (mode) {
-      case REVISION -> new CompactionRetention(Duration.ZERO, whole(text, Long.MAX_VALUE));
+      case REVISION -> new CompactionRetention(Duration.ZERO, revisions(text));
       case PERIODIC -> new CompactionRetention(period(text), 0);
     };
   }
 
+  /** Returns true if a retention has a unit of time. */
+  public static boolean isDuration(String text) {
+    return text.matches(".*[0-9.]\\p{L}?[smh]");
+  }
+
+  private static long revisions(String text) throws Refusal {
+    return isDuration(text) ? duration(text).toNanos() : whole(text, Long.MAX_VALUE);
+  }
+
   private static Duration period(String text) throws Refusal {
-    Duration period = text.matches("[0-9]+") ? hours(text) : duration(text);
+    Duration period = text.matches("\\+?[0-9]+") ? hours(text) : duration(text);
     if (period.isPositive() && period.compareTo(PERIOD_MIN) < 0) {
       throw new Refusal("must be at least 1ms, or 0 for no compaction");
     }
@@ -42,11 +50,15 @@ public record CompactionRetention(Duration period, long revisions) {
 
   private static Duration duration(String text) throws Refusal {
     try {
-      return GoDuration.parse(text);
+      Duration duration = GoDuration.parse(text);
+      if (!duration.isNegative()) {
+        return duration;
+      }
     } catch (Refusal e) {
-      throw new Refusal(
-          "must be a number of hours or a duration such as 30m or 1h30m, or 0 for no compaction");
+      // Falls through to a refusal that names the other forms too.
     }
+    throw new Refusal(
+        "must be a number of hours or a duration such as 30m or 1h30m, or 0 for no compaction");
   }
 
   private static long whole(String text, long max) throws Refusal {

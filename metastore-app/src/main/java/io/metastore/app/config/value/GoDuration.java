@@ -8,14 +8,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Parser of durations in Go's format: a sequence of numbers with units, such as {@code 1h30m}. */
-final class GoDuration {
-  private static final Pattern PART = Pattern.compile("(\\d+(?:\\.\\d*)?|\\.\\d+)(ns|us|ms|s|m|h)");
+public final class GoDuration {
+  private static final Pattern PART =
+      Pattern.compile("(\\d+(?:\\.\\d*)?|\\.\\d+)(ns|[u\\u00b5\\u03bc]s|ms|s|m|h)");
   private static final String FORM = "must be a duration such as 10m, 1h30m or 500ms";
 
   private GoDuration() {}
 
   /** Parses a duration. Fractions of a nanosecond are dropped. */
-  static Duration parse(String text) throws Refusal {
+  public static Duration parse(String text) throws Refusal {
+    Duration length = unsigned(text.replaceFirst("^[-+]", ""));
+    return text.startsWith("-") ? length.negated() : length;
+  }
+
+  private static Duration unsigned(String text) throws Refusal {
     if (text.isEmpty()) {
       throw new Refusal(FORM);
     }
@@ -44,11 +50,11 @@ final class GoDuration {
   private static long unitNanos(String unit) {
     return switch (unit) {
       case "ns" -> 1L;
-      case "us" -> 1_000L;
       case "ms" -> 1_000_000L;
       case "s" -> 1_000_000_000L;
       case "m" -> 60_000_000_000L;
-      default -> 3_600_000_000_000L;
+      case "h" -> 3_600_000_000_000L;
+      default -> 1_000L; // microseconds, in any of their spellings
     };
   }
 }

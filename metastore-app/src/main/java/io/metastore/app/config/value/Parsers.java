@@ -2,13 +2,16 @@ package io.metastore.app.config.value;
 
 import io.metastore.app.config.value.Setting.Parser;
 import io.metastore.app.config.value.Setting.Refusal;
+import java.math.BigInteger;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.StringJoiner;
 
 /** Parsers of the values of settings. */
@@ -52,10 +55,10 @@ public final class Parsers {
   /** Returns a parser of a boolean. */
   public static Parser<Boolean> bool() {
     return text ->
-        switch (text.strip()) {
-          // The values that Go accepts.
-          case "true", "TRUE", "True", "t", "T", "1" -> true;
-          case "false", "FALSE", "False", "f", "F", "0" -> false;
+        switch (text.strip().toLowerCase(Locale.ROOT)) {
+          // The values of Go's flags, and those of YAML 1.1, which etcd's file has.
+          case "true", "t", "1", "yes", "y", "on" -> true;
+          case "false", "f", "0", "no", "n", "off" -> false;
           default -> throw new Refusal("must be true or false");
         };
   }
@@ -74,13 +77,8 @@ public final class Parsers {
 
   /** Returns a parser of a number of bytes, which may be negative. */
   public static Parser<Long> bytes() {
-    return text -> {
-      try {
-        return Long.parseLong(text.strip());
-      } catch (NumberFormatException e) {
-        throw new Refusal("must be a whole number of bytes");
-      }
-    };
+    return text ->
+        wholeLong(text).orElseThrow(() -> new Refusal("must be a whole number of bytes"));
   }
 
   /** Returns a parser of a number of milliseconds within bounds. */
@@ -100,24 +98,25 @@ public final class Parsers {
   }
 
   private static long whole(String text, long min, long max, String unit) throws Refusal {
-    try {
-      long value = Long.parseLong(text.strip());
-      if (value >= min && value <= max) {
-        return value;
-      }
-    } catch (NumberFormatException e) {
-      // Falls through to the refusal, which is the same for a word and for a number out of bounds.
-    }
-    throw new Refusal("must be a whole number" + unit + " from " + min + " to " + max);
+    return wholeLong(text)
+        .filter(value -> value >= min && value <= max)
+        .orElseThrow(
+            () -> new Refusal("must be a whole number" + unit + " from " + min + " to " + max));
   }
 
-  /** Returns a parser of an enum constant in lower case. */
+  private static Optional<Long> wholeLong(String text) {
+    return GoNumber.parse(text)
+        .filter(number -> number.bitLength() < Long.SIZE)
+        .map(BigInteger::longValue);
+  }
+
+  /** Returns a parser of an enum constant in any case. */
   public static <E extends Enum<E>> Parser<E> oneOf(Class<E> type) {
     return text -> {
       StringJoiner allowed = new StringJoiner(", ");
       for (E constant : type.getEnumConstants()) {
         String name = Names.of(constant);
-        if (name.equals(text)) {
+        if (name.equalsIgnoreCase(text.strip())) {
           return constant;
         }
         allowed.add(name);
@@ -129,7 +128,8 @@ public final class Parsers {
   /** Returns a parser of a log level. etcd's levels above error are for its own end. */
   public static Parser<LogLevel> logLevel() {
     return text ->
-        switch (text) {
+        switch (text.toLowerCase(Locale.ROOT)) {
+          case "warning" -> LogLevel.WARN;
           case "dpanic", "panic", "fatal" -> LogLevel.ERROR;
           default -> oneOf(LogLevel.class).parse(text);
         };
@@ -140,10 +140,13 @@ public final class Parsers {
     return text -> {
       List<String> outputs = new ArrayList<>();
       for (String part : text.split(",", -1)) {
-        String output = part.strip().equals("default") ? "stderr" : part.strip();
-        if (output.isEmpty() || output.equals("systemd/journal")) {
-          throw new Refusal("must be stderr, stdout or a file; systemd reads standard error");
-        }
+        String output =
+            switch (part.strip()) {
+              case "" -> throw new Refusal("must be stderr, stdout or a file");
+              // systemd puts standard error into the journal.
+              case "default", "systemd/journal" -> "stderr";
+              default -> part.strip().replaceFirst("^file://(?=/)", "");
+            };
         if (!outputs.contains(output)) {
           outputs.add(output);
         }

@@ -34,6 +34,7 @@ module io.metastore.core {
       io.metastore.raft;
   exports io.metastore.core.consensus;
   exports io.metastore.core.hash to
+      io.metastore.app,
       io.metastore.raft;
   exports io.metastore.core.digest to
       io.metastore.raft;

@@ -1,5 +1,6 @@
 package io.metastore.app.grpc;
 
+import io.metastore.core.hash.StoreHash;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
@@ -283,7 +284,7 @@ public final class EtcdServices implements AutoCloseable {
     methods.add(
         service,
         MaintenanceGrpc.getHashKVMethod(),
-        admin((caller, request, timeout) -> store.hashKv(request, timeout)));
+        admin((caller, request, timeout) -> store.hashKv(request, timeout).thenApply(StoreHash::forClients)));
     methods.add(service, MaintenanceGrpc.getMoveLeaderMethod(), moveLeader());
     methods.add(
         service,

@@ -12,4 +12,9 @@ public interface Endpoint {
    * HttpExchange#stream}. If this method throws an exception, the client gets status 500.
    */
   void serve(HttpExchange exchange);
+
+  /** Returns true if the paths contain keys or names, in which every slash and dot counts. */
+  default boolean hasNamesInPaths() {
+    return false;
+  }
 }

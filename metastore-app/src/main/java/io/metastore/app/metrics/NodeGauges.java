@@ -231,7 +231,8 @@ public final class NodeGauges {
         "etcd_cluster_version",
         "Which version is running. 1 for 'cluster_version' label with current cluster version",
         "cluster_version",
-        Versions.ETCD_CLUSTER);
+        // Without the patch number, unlike in /version.
+Versions.ETCD_CLUSTER.substring(0, Versions.ETCD_CLUSTER.lastIndexOf('.')));
     Info.builder()
         .name("metastore_build_info")
         .help("The version of MetaStore.")

@@ -1,5 +1,6 @@
 package io.metastore.app.migrate;
 
+import io.metastore.core.hash.StoreHash;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.app.grpc.stub.AuthGrpc;
@@ -205,7 +206,8 @@ public final class Migration implements AutoCloseable {
 
   /** Compares with a MetaStore source, which shows no keys behind the fence, but their hash. */
   private boolean haveEqualHashes(long revision) throws IOException, InterruptedException {
-    HashKVResponse theirs = source.hash(revision);
+    // The source may run an earlier release.
+    HashKVResponse theirs = StoreHash.forClients(source.hash(revision));
     // The hash covers what the compaction mark retains.
     history.compactTo(theirs.getCompactRevision());
     int ours = mirror.cluster().hash(revision).getHash();

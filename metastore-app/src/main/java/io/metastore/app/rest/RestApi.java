@@ -92,6 +92,11 @@ public final class RestApi implements Endpoint {
   }
 
   @Override
+  public boolean hasNamesInPaths() {
+    return true;
+  }
+
+  @Override
   public void serve(HttpExchange exchange) {
     String path =
         QueryStringDecoder.builder()

@@ -115,7 +115,9 @@ final class HttpEndpointsTest {
     "GET,/debug/vars,200",
     "POST,/metrics,405",
     "GET,/nope,404",
-    "GET,/health/,404"
+    "GET,/health/,404",
+    "GET,//nope,404",
+    "DELETE,//kv/a//b,404"
   })
   void methodsAndPathsAreChecked(String method, String path, int status) throws Exception {
     TestServer.Answer response = server.http(method, path);
@@ -123,6 +125,23 @@ final class HttpEndpointsTest {
     if (method.equals("HEAD")) {
       assertEquals("", response.body());
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "//v3/kv/range,/v3/kv/range",
+    "//v3/kv/range?a=b%20c//d,/v3/kv/range?a=b%20c//d",
+    "/v3//kv/range,/v3/kv/range",
+    "/v3/./kv/range,/v3/kv/range",
+    "///v3beta/kv/range/,/v3beta/kv/range/",
+    "/a/../../health,/health",
+    "//version,/version"
+  })
+  void aPathIsRedirectedToItsNormalForm(String target, String location) throws Exception {
+    String response =
+        server.raw("POST " + target + " HTTP/1.1\r\nhost: x\r\nconnection: close\r\n\r\n");
+    assertTrue(response.startsWith("HTTP/1.1 307"), response);
+    assertTrue(response.contains("\r\nlocation: " + location + "\r\n"), response);
   }
 
   @Test
@@ -134,6 +153,7 @@ final class HttpEndpointsTest {
         List.of(
             "etcd_server_has_leader 1.0",
             "etcd_server_is_leader 1.0",
+            "etcd_cluster_version{cluster_version=\"3.7\"} 1.0",
             "etcd_server_id{server_id=\"2002\"} 1.0",
             "etcd_network_known_peers{Local=\"2002\",Remote=\"1\"} 1.0",
             "etcd_network_active_peers{Local=\"2002\",Remote=\"3003\"} 1.0",

@@ -263,4 +263,15 @@ final class CompactionTest {
       assertEquals(2, committed.size());
     }
   }
+
+  @Test
+  @DisplayName("84: clients get etcd's hash of an empty history, and members compare 0")
+  void anEmptyHistoryHasEtcdsHashForClients() {
+    try (StoreUnderTest empty = StoreUnderTest.open("memory", other);
+        PublishedView view = empty.view()) {
+      HashKVResponse hash = StoreHash.kv(view, 0).build();
+      assertEquals(0, hash.getHash());
+      assertEquals(1_084_519_789, StoreHash.forClients(hash).getHash());
+    }
+  }
 }

@@ -122,6 +122,8 @@ final class MemberChecks {
         }
         if (strict && !change.getAdd().getIsLearner()) {
           requireMajority(members, 0, 1);
+        }
+        if (strict) {
           requireHealth(members, followers);
         }
       }
@@ -208,12 +210,14 @@ final class MemberChecks {
     }
   }
 
+  /**
+   * Requires that the voters that answer are a majority also with one more voter, as which a learner
+   * counts too. A cluster of one may always grow.
+   */
   private void requireHealth(List<Member> members, Followers followers) {
-    boolean healthy =
-        members.stream()
-            .filter(member -> !member.getIsLearner())
-            .allMatch(member -> isActive(member, followers));
-    if (!healthy) {
+    List<Member> voters = members.stream().filter(member -> !member.getIsLearner()).toList();
+    long active = voters.stream().filter(member -> isActive(member, followers)).count();
+    if (voters.size() > 1 && active < (voters.size() + 1) / 2 + 1) {
       throw MetastoreException.of(ErrorCode.UNHEALTHY);
     }
   }

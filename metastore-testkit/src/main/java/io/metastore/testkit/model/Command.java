@@ -118,12 +118,6 @@ public sealed interface Command {
       return new Range(
           keys, revision, 0, new Sort(Order.NONE, Target.KEY), Filter.NONE, Fetch.ALL, false);
     }
-
-    /** Returns the same read without another order than that of the keys. */
-    Range inKeyOrder() {
-      return new Range(
-          keys, revision, limit, new Sort(Order.NONE, Target.KEY), filter, fetch, serializable);
-    }
   }
 
   /** Request to write a key. */

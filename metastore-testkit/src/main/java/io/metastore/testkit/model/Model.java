@@ -116,7 +116,7 @@ public final class Model {
     return read(range);
   }
 
-  /** Answers a stream, which allows only the order of keys, and no filter. */
+  /** Answers a stream, which allows no sort order other than that of the keys, and no filter. */
   private Answer stream(Range range) {
     RequestChecks.check(range, limits.txnOpsMax());
     Refusal.when(
@@ -126,7 +126,7 @@ public final class Model {
         ErrorCode.RANGE_STREAM_ORDER);
     Refusal.when(!range.filter().equals(Command.Filter.NONE), ErrorCode.RANGE_STREAM_FILTER);
     alarms.checkRead();
-    return read(range.inKeyOrder());
+    return read(range);
   }
 
   private Answer hash(long revision) {

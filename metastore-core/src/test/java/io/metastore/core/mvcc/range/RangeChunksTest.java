@@ -1,5 +1,8 @@
 package io.metastore.core.mvcc.range;
 
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.metastore.core.message.RangeRequest.SortTarget;
 import static io.metastore.core.StoreUnderTest.bytes;
 import static io.metastore.core.StoreUnderTest.compaction;
 import static io.metastore.core.StoreUnderTest.delete;
@@ -137,5 +140,18 @@ final class RangeChunksTest {
       assertTrue(chunk.build().getSerializedSize() < RangeChunks.CHUNK_BYTES + 401_000);
     }
     assertEquals(store.range(ALL), merged(chunks));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"VERSION", "CREATE", "MOD", "VALUE"})
+  @DisplayName("23: a sort target without an order sorts a stream as it sorts a range")
+  void aTargetWithoutOrderSortsTheStream(SortTarget target) {
+    store.done(delete("k000"));
+    store.done(put("k000", "w"));
+    store.done(put("k000", "x"));
+    RangeRequest sorted = ALL.toBuilder().setSortTarget(target).build();
+    RangeResponse streamed = merged(read(new RangeChunks(sorted)));
+    assertEquals(bytes("k000"), streamed.getKvs(99).getKey());
+    assertEquals(store.range(sorted), streamed);
   }
 }

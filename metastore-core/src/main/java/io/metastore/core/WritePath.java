@@ -1,5 +1,6 @@
 package io.metastore.core;
 
+import io.metastore.core.quota.DiskAlarm;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnknownOutcomeException;
@@ -68,6 +69,10 @@ final class WritePath {
     // The order of etcd: space first, then the checks of the request, then its size.
     if (!quota.admits(cost)) {
       return refuseForSpace(timeout);
+    }
+    if (cost > 0 && isDiskAlarmRaised()) {
+      // The apply thread would refuse it too, but only after it has taken space in the log.
+      return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NO_SPACE));
     }
     try {
       check.run();
@@ -143,6 +148,15 @@ final class WritePath {
         (done, failure) -> {
           throw MetastoreException.of(ErrorCode.NO_SPACE);
         });
+  }
+
+  private boolean isDiskAlarmRaised() {
+    if (!Alarms.isRaised(caller.views().state().alarms(), AlarmType.NOSPACE)) {
+      return false;
+    }
+    try (PublishedView view = caller.views().acquire()) {
+      return Alarms.list(view.view(), AlarmType.NOSPACE).stream().anyMatch(DiskAlarm::matches);
+    }
   }
 
   private boolean isAlarmRaised(long member) {

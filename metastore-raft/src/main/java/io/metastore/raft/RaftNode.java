@@ -188,6 +188,7 @@ final class RaftNode implements Node, TestHooks {
             this::failed)
         .start(scope);
     new DiskGuard(options.member().name(), options.tuning().electionTimeout(), parts).start(scope);
+    new SpaceGuard(options.member().name(), parts).start(scope);
   }
 
   private void handOver(NodeLogListener listener) {

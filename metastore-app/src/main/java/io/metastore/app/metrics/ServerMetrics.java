@@ -50,6 +50,8 @@ public final class ServerMetrics implements NodeMetrics {
   private final Counter leasesExpired;
   private final PeerMetrics peers;
   private final LearnerMetrics learners;
+  private final Gauge diskFree;
+  private final Gauge diskReserve;
   private final Gauge snapshotsInstalling;
   private final Gauge snapshotBytes;
   private final Gauge snapshotTime;
@@ -93,6 +95,8 @@ public final class ServerMetrics implements NodeMetrics {
             "The latency distributions of fsync called by WAL.",
             DISK_SECONDS);
     diskStalls = newDiskStalls();
+    diskFree = gauge("metastore_disk_free_bytes", "Free space on a disk.", "disk");
+    diskReserve = gauge("metastore_disk_reserve_bytes", "Free space below which puts are refused.", "disk");
     slowApplies =
         counter(
             "etcd_server_slow_apply_total",
@@ -259,6 +263,12 @@ public final class ServerMetrics implements NodeMetrics {
   @Override
   public void logSynced(long durationNanos) {
     logSync.observe(durationNanos / NANOS_PER_SECOND);
+  }
+
+  @Override
+  public void diskMeasured(String disk, long freeBytes, long reserveBytes) {
+    diskFree.labelValues(disk).set((double) freeBytes);
+    diskReserve.labelValues(disk).set((double) reserveBytes);
   }
 
   @Override

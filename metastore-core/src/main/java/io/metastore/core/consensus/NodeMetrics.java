@@ -35,6 +35,14 @@ public interface NodeMetrics {
    */
   default void diskStalled(String disk, long durationNanos) {}
 
+  /**
+   * Called about once a second with the space on a disk.
+   *
+   * @param disk {@code log} or {@code store}
+   * @param reserveBytes free space below which puts are refused
+   */
+  default void diskMeasured(String disk, long freeBytes, long reserveBytes) {}
+
   /** Called when a read barrier was passed, with the number of readers that shared it. */
   default void readBarrierPassed(int readers, long durationNanos) {}
 

@@ -6,6 +6,7 @@
  *   put on a full member    Quota refuses it and raises NOSPACE through the log
  *   put on any member       Admission refuses it on the apply thread while NOSPACE is raised
  *   alarm disarm            puts are accepted again
+ *   a disk is nearly full   its member raises a DiskAlarm, and disarms it when there is space
  * </pre>
  *
  * <p>{@link io.metastore.core.quota.Alarms} and {@link io.metastore.core.quota.Admission} run on

@@ -78,6 +78,11 @@ public final class Flusher {
     return loggedBytes.get();
   }
 
+  /** Returns the part of {@link #loggedBytes} since the last flush. */
+  public long unflushedBytes() {
+    return unflushedBytes.get();
+  }
+
   /** Called when the engine was replaced by one that holds this state durably. */
   public void engineReplaced(StoreState state) {
     unflushedBytes.set(0);
@@ -115,7 +120,8 @@ public final class Flusher {
     request();
   }
 
-  private void request() {
+  /** Requests a flush, after which the log is purged. Does not wait for it. */
+  public void request() {
     if (due.availablePermits() == 0) {
       due.release();
     }

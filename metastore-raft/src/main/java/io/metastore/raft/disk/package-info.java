@@ -4,8 +4,11 @@
  * in each limit.
  *
  * <p>Any thread may announce a write. A disk stalls if one call is still running after a whole
- * limit; {@code DiskGuard} in the root package reacts (ADR 41). This package may use {@code
- * directory}.
+ * limit; {@code DiskGuard} in the root package reacts (ADR 41). 
+ *
+ * <p>The package also has the rules for a disk that is running out of space: {@link
+ * io.metastore.raft.disk.DiskSpace} has the limits, and one task, {@code SpaceGuard} in the root
+ * package, runs the rest (ADR 12). This package may use {@code directory}.
  */
 @NullMarked
 package io.metastore.raft.disk;

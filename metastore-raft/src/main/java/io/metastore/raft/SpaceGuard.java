@@ -1,0 +1,94 @@
+package io.metastore.raft;
+
+import io.metastore.core.consensus.ConsensusStatus;
+import io.metastore.core.message.AlarmMember;
+import io.metastore.core.message.AlarmRequest;
+import io.metastore.core.task.TaskScope;
+import io.metastore.raft.apply.LogRetention;
+import io.metastore.raft.disk.DiskSpace;
+import io.metastore.raft.disk.EarlyFlushes;
+import io.metastore.raft.disk.SpaceAlarm;
+import io.metastore.raft.disk.SpaceWarning;
+import io.metastore.raft.log.Followers;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+
+/**
+ * Guard against a full disk (ADR 12). As free space shrinks, it warns, keeps the log short, and at
+ * last has puts refused, so that there is still room for deletes and compaction.
+ *
+ * <p>Runs as one task.
+ */
+final class SpaceGuard implements SpaceAlarm.Cluster {
+  private static final Duration TIMEOUT = Duration.ofSeconds(7);
+
+  private static final long PAUSE_NANOS_MIN = Duration.ofMillis(20).toNanos();
+  private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(1).toNanos();
+
+  private final String name;
+  private final NodeParts parts;
+
+  /** Creates the guard of a member without starting it. */
+  SpaceGuard(String name, NodeParts parts) {
+    this.name = name;
+    this.parts = parts;
+  }
+
+  /** Starts the task in a scope. */
+  void start(TaskScope scope) {
+    // A platform thread: a network's file system may take long to tell its free space.
+    scope.forkPlatform("space-guard", this::run);
+  }
+
+  private void run() throws InterruptedException {
+    SpaceWarning warning = new SpaceWarning(name, System.nanoTime());
+    SpaceAlarm alarm = new SpaceAlarm(name, this);
+    EarlyFlushes flushes = new EarlyFlushes(LogRetention.FLUSHES_MAX, System.nanoTime());
+    while (true) {
+      List<DiskSpace> disks =
+          List.of(
+              DiskSpace.of(parts.disks.store(), parts.engine.sizes().totalBytes()),
+              DiskSpace.of(parts.disks.log(), 0));
+      long now = System.nanoTime();
+      warning.update(disks, now);
+      alarm.update(disks, now);
+      if (flushes.isDue(disks, parts.flusher.loggedBytes(), parts.flusher.unflushedBytes(), now)) {
+        parts.flusher.request();
+      }
+      long distanceBytes = Long.MAX_VALUE;
+      for (DiskSpace disk : disks) {
+        parts.metrics().diskMeasured(disk.disk(), disk.freeBytes(), disk.reserveBytes());
+        if (disk.totalBytes() > 0) {
+          distanceBytes = Math.min(distanceBytes, Math.abs(disk.freeBytes() - disk.reserveBytes()));
+        }
+      }
+      // At one byte in a nanosecond, 1 GB/s, no disk passes its reserve before the next look.
+      TaskScope.pause(Math.clamp(distanceBytes, PAUSE_NANOS_MIN, PAUSE_NANOS_MAX));
+    }
+  }
+
+  @Override
+  public ConsensusStatus status() {
+    return parts.log.status();
+  }
+
+  @Override
+  public List<AlarmMember> alarms() {
+    return parts.store.alarms();
+  }
+
+  @Override
+  public LongStream answering(Duration within) {
+    Followers followers = parts.ratis.followers();
+    return followers.silentMillis().keySet().stream()
+        .mapToLong(Long::longValue)
+        .filter(member -> followers.isActive(member, within));
+  }
+
+  @Override
+  public CompletableFuture<?> propose(AlarmRequest request) {
+    return parts.store.alarm(request, TIMEOUT);
+  }
+}

@@ -1,0 +1,48 @@
+package io.metastore.raft.disk;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
+
+/** Warning of a disk that is running out of space, repeated while it lasts. Belongs to one task. */
+public final class SpaceWarning {
+  private static final Logger LOG = LoggerFactory.getLogger(SpaceWarning.class);
+
+  static final Duration INTERVAL = Duration.ofMinutes(10);
+
+  static final String REMEDY =
+      "free or add space, or delete keys and compact the history (etcdctl compact,"
+          + " --auto-compaction-retention)";
+
+  private final String name;
+  private long dueNanos;
+
+  /** Creates the warning of the member with this name. */
+  public SpaceWarning(String name, long nowNanos) {
+    this.name = name;
+    this.dueNanos = nowNanos;
+  }
+
+  /** Logs the warning if it is due, and returns true then. */
+  public boolean update(List<DiskSpace> disks, long nowNanos) {
+    Optional<DiskSpace> low =
+        disks.stream().filter(disk -> disk.freeBytes() < disk.warningBytes()).findFirst();
+    if (low.isEmpty() || nowNanos - dueNanos < 0) {
+      return false;
+    }
+    dueNanos = nowNanos + INTERVAL.toNanos();
+    describe(LOG.atWarn().addKeyValue("name", name), low.get())
+        .log("the disk is running out of space, puts are refused below the reserve: " + REMEDY);
+    return true;
+  }
+
+  static LoggingEventBuilder describe(LoggingEventBuilder line, DiskSpace disk) {
+    return line.addKeyValue("path", disk.path())
+        .addKeyValue("free-mb", disk.freeBytes() >> 20)
+        .addKeyValue("reserve-mb", disk.reserveBytes() >> 20)
+        .addKeyValue("size-mb", disk.totalBytes() >> 20);
+  }
+}

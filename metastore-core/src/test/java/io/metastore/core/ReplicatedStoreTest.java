@@ -1,5 +1,8 @@
 package io.metastore.core;
 
+import io.metastore.core.quota.DiskAlarm;
+import io.metastore.core.message.AlarmType;
+import io.metastore.core.message.AlarmRequest;
 import static io.metastore.core.StoreRig.REQUEST_BYTES_MAX;
 import static io.metastore.core.StoreRig.TIMEOUT;
 import static io.metastore.core.StoreRig.header;
@@ -166,5 +169,21 @@ final class ReplicatedStoreTest {
     assertEquals(List.of("etcdserver: no leader"), store.status().getErrorsList());
     assertEquals(0, store.status().getLeader());
     assertFalse(consensus.status.isLeader());
+  }
+
+  @Test
+  @DisplayName("82: a put that the alarm of a disk refuses takes no space in the log")
+  void aFullDiskKeepsPutsFromTheLog() throws Exception {
+    AlarmRequest.Builder raise =
+        AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.ACTIVATE).setAlarm(AlarmType.NOSPACE);
+    rig.put("a");
+    store.alarm(raise.setMemberID(7).build(), TIMEOUT).get();
+    assertEquals(ErrorCode.NO_SPACE, refusedPut(StoreRig.put("a", "b")));
+    assertEquals(3, rig.published.state().appliedIndex());
+    store.alarm(raise.setMemberID(DiskAlarm.of(7).getMemberID()).build(), TIMEOUT).get();
+    assertEquals(ErrorCode.NO_SPACE, refusedPut(StoreRig.put("a", "b")));
+    assertEquals(4, rig.published.state().appliedIndex());
+    DeleteRangeRequest delete = DeleteRangeRequest.newBuilder().setKey(StoreRig.put("a", "").getKey()).build();
+    assertEquals(1, store.deleteRange(delete, TIMEOUT).get().getDeleted());
   }
 }

@@ -1,5 +1,7 @@
 package io.metastore.raft;
 
+import org.junit.jupiter.api.Test;
+import io.metastore.core.quota.DiskAlarm;
 import static io.metastore.raft.Nodes.TIMEOUT;
 import static io.metastore.raft.Nodes.delete;
 import static io.metastore.raft.Nodes.options;
@@ -101,6 +103,21 @@ final class NodeMaintenanceTest {
         Thread.onSpinWait();
       }
       put(node, "k", "v");
+    }
+  }
+
+  @Test
+  @DisplayName("82: on a disk with space, the alarm of the disk ends, and that of an operator stays")
+  void onlyTheAlarmOfTheDiskEndsByItself() throws Exception {
+    try (Node node = Node.start(options(temp.resolve("data"), "memory"))) {
+      assertTrue(node.awaitReady(TIMEOUT));
+      long member = node.consensus().memberId();
+      AlarmRequest.Builder raise =
+          AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.ACTIVATE).setAlarm(AlarmType.NOSPACE);
+      List<AlarmMember> operators =
+          result(node.store().alarm(raise.setMemberID(member).build(), TIMEOUT)).getAlarmsList();
+      result(node.store().alarm(raise.setMemberID(DiskAlarm.of(member).getMemberID()).build(), TIMEOUT));
+      TestThreads.await("one alarm ends", () -> node.store().alarms().equals(operators));
     }
   }
 

@@ -44,7 +44,7 @@ public final class EmbeddedFrontEnd implements FrontEndProvider {
       return PortAddresses.plain(setting, port.address());
     }
     try {
-      TlsCredentials credentials = TlsCredentials.open("clients", port.tls().get());
+      TlsCredentials credentials = TlsCredentials.openForServer("clients", port.tls().get());
       return new PortAddresses(
           setting,
           List.of(new ListenAddress(port.address(), true)),

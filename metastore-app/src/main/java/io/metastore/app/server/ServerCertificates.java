@@ -53,7 +53,7 @@ final class ServerCertificates {
       make(options, secured, security.autoValidity().get());
     }
     try {
-      TlsCredentials credentials = TlsCredentials.open(PURPOSE, options);
+      TlsCredentials credentials = TlsCredentials.openForServer(PURPOSE, options);
       gauge.add(PURPOSE, credentials::expiries);
       return Optional.of(new PortSecurity(credentials, security.identifiesUsers()));
     } catch (TlsException e) {

@@ -158,21 +158,17 @@ final class ServerCertificateIT {
         .flatMap(tests -> tests);
   }
 
-  @Test
-  void serverDoesNotStartWithAnExpiredCertificate() throws Exception {
+  @TestFactory
+  Stream<DynamicTest> serverStartsWithAnExpiredCertificateWhichClientsRefuse() throws Exception {
     Instant now = Instant.now();
     KeyFiles late =
         authority.issue(
             CertifiedKey.newKey(),
             new CertificateRequest(
-                "late",
-                List.of(),
+                "late", List.of("127.0.0.1"),
                 Set.of(Usage.SERVER),
                 now.minus(DAY.multipliedBy(2)),
                 now.minus(DAY)));
-    StartException refused = assertThrows(StartException.class, () -> start(late));
-    assertEquals(
-        late.certificate() + ": the certificate expired at",
-        String.valueOf(refused.getMessage()).replaceAll(" 20.*", ""));
+    return clients("expired", late, "expired|NotAfter");
   }
 }

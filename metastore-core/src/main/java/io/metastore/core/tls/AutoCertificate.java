@@ -41,7 +41,9 @@ public final class AutoCertificate {
   private static boolean isUsable(KeyFiles files, List<String> hosts) {
     FileContents contents = FileContents.read(List.of(files.certificate(), files.key()));
     try {
-      OwnCertificate own = OwnCertificate.read(files, contents, Instant.now().plus(TIME_LEFT_MIN));
+      Flaws flaws = new Flaws();
+      OwnCertificate own = OwnCertificate.read(files, contents, Instant.now().plus(TIME_LEFT_MIN), flaws);
+      flaws.requireNoneBut(new Flaws());
       return hosts.stream()
           .allMatch(host -> CertificateNames.matches(own.chain().getFirst(), host));
     } catch (TlsException e) {

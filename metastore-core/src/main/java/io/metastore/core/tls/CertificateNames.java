@@ -74,14 +74,16 @@ public final class CertificateNames {
    * Looks up names unless the certificate has the address, and so may block.
    */
   public static boolean isFrom(X509Certificate certificate, InetAddress address) {
-    boolean anywhere = true;
-    for (List<?> name : alternativeNames(certificate)) {
-      anywhere &= !name.get(0).equals(DNS_NAME) && !name.get(0).equals(IP_ADDRESS);
-    }
-    return anywhere
-        || matches(certificate, address.getHostAddress())
+    return namesNoHost(certificate)
+|| matches(certificate, address.getHostAddress())
         || matches(certificate, address.getCanonicalHostName())
         || hostNames(certificate).anyMatch(host -> isAt(host, address));
+  }
+
+  /** Returns true if no subject alternative name is a host name or an IP address. */
+  static boolean namesNoHost(X509Certificate certificate) {
+    return StreamSupport.stream(alternativeNames(certificate).spliterator(), false)
+        .noneMatch(name -> name.get(0).equals(DNS_NAME) || name.get(0).equals(IP_ADDRESS));
   }
 
   private static Stream<String> hostNames(X509Certificate certificate) {

@@ -1,5 +1,8 @@
 package io.metastore.core.tls;
 
+import javax.security.auth.x500.X500Principal;
+import java.util.Set;
+import java.io.IOException;
 import java.io.ByteArrayInputStream;
 import java.nio.file.Path;
 import java.security.cert.CRLException;
@@ -14,30 +17,117 @@ import java.util.List;
 
 /** Reader of certificates and of lists of revoked certificates. */
 final class Certificates {
+  private static final String CERTIFICATE = "CERTIFICATE";
+
+  /** Types of blocks with authorities. etcd looks at the content only. */
+  private static final Set<String> AUTHORITY =
+      Set.of(CERTIFICATE, "X509 " + CERTIFICATE, "TRUSTED " + CERTIFICATE);
+
+  private static final byte[] STAND_IN_NAME = new X500Principal("CN=unreadable").getEncoded();
+
   private Certificates() {}
 
   /**
-   * Returns the certificates in a PEM file, at least one.
+   * Returns the certificates that this process shows, at least one. The JDK need not be able to read
+   * more of them than key and validity, because only the other side checks them.
    *
    * @throws TlsException if there is none, or one is damaged
    */
-  static List<X509Certificate> read(Path file, FileContents contents) throws TlsException {
+  static List<X509Certificate> readOwn(Path file, FileContents contents, Flaws flaws)
+      throws TlsException {
     List<X509Certificate> found = new ArrayList<>();
-    for (PemBlock block : contents.blocks(file)) {
-      if (block.type().equals("CERTIFICATE")) {
-        try {
-          found.add(
-              (X509Certificate)
-                  factory().generateCertificate(new ByteArrayInputStream(block.content())));
-        } catch (CertificateException e) {
-          throw new TlsException(file, "has a damaged certificate: " + e.getMessage());
+    for (PemBlock block : blocks(file, contents, Set.of(CERTIFICATE), flaws)) {
+      try {
+        found.add(parse(block.content()));
+      } catch (CertificateException e) {
+        found.add(new AdaptedCertificate(essentials(file, block, e), block.content()));
+        flaws.serious(unreadable(file, e));
+      }
+    }
+    return found;
+  }
+
+  /**
+   * Returns the certificates of the authorities in a file that the JDK can read, at least one.
+   *
+   * @throws TlsException if there is none, or one is damaged
+   */
+  static List<X509Certificate> readAuthorities(Path file, FileContents contents, Flaws flaws)
+      throws TlsException {
+    List<X509Certificate> found = new ArrayList<>();
+    TlsException reason = none(file);
+    for (PemBlock block : blocks(file, contents, AUTHORITY, flaws)) {
+      try {
+        X509Certificate authority = parse(block.content());
+        // After the certificate, OpenSSL may have written what it is not trusted for.
+        if (block.type().equals(CERTIFICATE) || authority.getEncoded().length == block.content().length) {
+          found.add(authority);
         }
+      } catch (CertificateException e) {
+        var unused = essentials(file, block, e);
+        reason = unreadable(file, e);
+        flaws.serious(reason);
       }
     }
     if (found.isEmpty()) {
-      throw new TlsException(file, "contains no certificate in PEM format");
+      throw reason;
     }
     return found;
+  }
+
+  private static List<PemBlock> blocks(Path file, FileContents contents, Set<String> types, Flaws flaws)
+      throws TlsException {
+    List<PemBlock> blocks = contents.blocks(file, types::contains, flaws);
+    if (blocks.isEmpty()) {
+      throw none(file);
+    }
+    return blocks;
+  }
+
+  private static TlsException none(Path file) {
+    return new TlsException(file, "contains no certificate in PEM format");
+  }
+
+  private static X509Certificate parse(byte[] encoded) throws CertificateException {
+    return (X509Certificate) factory().generateCertificate(new ByteArrayInputStream(encoded));
+  }
+
+  /**
+   * Returns a certificate without its names and extensions, about which the JDK is stricter than Go.
+   *
+   * @throws TlsException if the rest cannot be read either
+   */
+  private static X509Certificate essentials(Path file, PemBlock block, CertificateException refusal)
+      throws TlsException {
+    try {
+      List<byte[]> outer = Der.parts(block.content());
+      List<byte[]> fields = outer.size() == 3 ? Der.parts(outer.getFirst()) : List.of();
+      // Version, if it is not 1; serial number, algorithm, issuer, validity, subject, key.
+      int serial = fields.isEmpty() || (fields.getFirst()[0] & Der.CONTEXT) == 0 ? 0 : 1;
+      if (fields.size() > serial + 5) {
+        byte[] content =
+            Der.sequence(
+                fields.get(serial),
+                fields.get(serial + 1),
+                STAND_IN_NAME,
+                fields.get(serial + 3),
+                STAND_IN_NAME,
+                fields.get(serial + 5));
+        return parse(Der.sequence(content, outer.get(1), outer.get(2)));
+      }
+    } catch (CertificateException | IOException e) {
+      refusal.addSuppressed(e);
+    }
+    throw new TlsException(file, "has a damaged certificate: " + refusal.getMessage());
+  }
+
+  private static TlsException unreadable(Path file, CertificateException refusal) {
+    return new TlsException(
+        file,
+        "has a certificate that Java cannot read, so that no member and no client in Java accepts it ("
+            + refusal.getMessage()
+            + "); issue it again by RFC 5280, with a subject such as a common name (cert-manager:"
+            + " commonName), and by an issuer that has one");
   }
 
   /**

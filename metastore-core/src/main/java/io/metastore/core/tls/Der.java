@@ -1,5 +1,8 @@
 package io.metastore.core.tls;
 
+import java.util.List;
+import java.util.ArrayList;
+import java.io.IOException;
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +13,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * Writer of DER, the encoding of keys and certificates (ITU-T X.690). Every value is a tag, a
+ * Writer and reader of DER, the encoding of keys and certificates (ITU-T X.690). Every value is a tag, a
  * length and the content; the content of a sequence is other values.
  */
 final class Der {
@@ -41,6 +44,45 @@ final class Der {
     // A longer length is preceded by the number of its bytes.
     byte[] shortest = length[0] == 0 ? Arrays.copyOfRange(length, 1, length.length) : length;
     return join(new byte[] {(byte) tag, (byte) (0x80 | shortest.length)}, shortest, content);
+  }
+
+  /**
+   * Returns the values in a sequence, each with its tag and length.
+   *
+   * @throws IOException if the bytes are no sequence
+   */
+  static List<byte[]> parts(byte[] sequence) throws IOException {
+    List<byte[]> parts = new ArrayList<>();
+    int end = end(sequence, 0);
+    for (int at = start(sequence, 0); at < end; at = end(sequence, at)) {
+      parts.add(Arrays.copyOfRange(sequence, at, end(sequence, at)));
+    }
+    return parts;
+  }
+
+  /** Returns the position of the content of the value at a position. */
+  private static int start(byte[] bytes, int at) throws IOException {
+    int start = at + 2;
+    if (start <= bytes.length && bytes[at + 1] < 0) {
+      start += bytes[at + 1] & 0x7f;
+    }
+    if (start > bytes.length) {
+      throw new IOException("a value ends in its length");
+    }
+    return start;
+  }
+
+  /** Returns the position after the value at a position. */
+  private static int end(byte[] bytes, int at) throws IOException {
+    int start = start(bytes, at);
+    BigInteger length =
+        bytes[at + 1] < 0
+            ? new BigInteger(1, bytes, at + 2, start - at - 2)
+            : BigInteger.valueOf(bytes[at + 1]);
+    if (length.compareTo(BigInteger.valueOf(bytes.length - start)) > 0) {
+      throw new IOException("a value ends in its content");
+    }
+    return start + length.intValue();
   }
 
   /** Returns arrays one after the other. */

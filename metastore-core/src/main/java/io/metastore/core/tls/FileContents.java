@@ -1,5 +1,8 @@
 package io.metastore.core.tls;
 
+import java.util.function.Predicate;
+import java.util.ArrayList;
+import java.util.List;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -72,6 +75,27 @@ record FileContents(Map<Path, Content> files) {
    * @throws TlsException if the file could not be read, is empty, or has a damaged block
    */
   Iterable<PemBlock> blocks(Path path) throws TlsException {
-    return PemBlock.parse(path, new String(bytes(path), StandardCharsets.ISO_8859_1));
+    Flaws flaws = new Flaws();
+    List<PemBlock> blocks = blocks(path, type -> true, flaws);
+    flaws.requireNoneBut(new Flaws());
+    return blocks;
+  }
+
+  /**
+   * Returns the blocks of some types. Damaged blocks are flaws, unless none of these is left.
+   *
+   * @throws TlsException if the file could not be read, is empty, or has only damaged blocks
+   */
+  List<PemBlock> blocks(Path path, Predicate<String> types, Flaws flaws) throws TlsException {
+    List<TlsException> damaged = new ArrayList<>();
+    List<PemBlock> blocks =
+        PemBlock.parse(path, new String(bytes(path), StandardCharsets.ISO_8859_1), damaged::add).stream()
+            .filter(block -> types.test(block.type()))
+            .toList();
+    if (blocks.isEmpty() && !damaged.isEmpty()) {
+      throw damaged.getFirst();
+    }
+    damaged.forEach(flaws::serious);
+    return blocks;
   }
 }

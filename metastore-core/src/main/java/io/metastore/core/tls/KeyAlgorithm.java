@@ -1,5 +1,6 @@
 package io.metastore.core.tls;
 
+import java.util.List;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.AlgorithmParameters;
@@ -56,13 +57,14 @@ enum KeyAlgorithm {
   /**
    * Returns a private key in PKCS#8.
    *
-   * @param block block for which {@link #isPrivateKey} is true
+   * @param block block with a private key. As in Go, its content tells the format, not its type
    * @param curve curve of an ECDSA key; null for other keys
    */
   byte[] pkcs8(PemBlock block, @Nullable ECParameterSpec curve)
       throws GeneralSecurityException, IOException {
-    return block.type().equals(PKCS8)
-        ? block.content()
+    // Only in PKCS#8 the version is followed by a sequence, which names the algorithm.
+    List<byte[]> parts = Der.parts(block.content());
+    return parts.size() > 1 && parts.get(1)[0] == Der.SEQUENCE ? block.content()
         : Der.sequence(
             Der.integer(BigInteger.ZERO),
             keyIdentifier(curve),

@@ -1,5 +1,6 @@
 package io.metastore.core.tls;
 
+import java.util.ArrayList;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -14,26 +15,36 @@ import java.util.List;
  * Certificate of this process, with those of intermediate authorities, and its private key.
  *
  * @param file file of the certificate
+ * @param expiry end of the validity of the certificate, or of an authority in the chain that expires next
  */
-record OwnCertificate(Path file, List<X509Certificate> chain, PrivateKey key) {
+record OwnCertificate(Path file, List<X509Certificate> chain, PrivateKey key, Instant expiry) {
   /**
    * Reads and checks a certificate and its key.
    *
-   * @throws TlsException if a file cannot be used, the key does not belong to the certificate, or
-   *     the certificate has expired
+   * @throws TlsException if a file cannot be used, or the key does not belong to the certificate
    */
-  static OwnCertificate read(KeyFiles files, FileContents contents, Instant now)
+  static OwnCertificate read(KeyFiles files, FileContents contents, Instant now, Flaws flaws)
       throws TlsException {
     Path file = files.certificate();
-    List<X509Certificate> chain = Certificates.read(file, contents);
-    OwnCertificate own = new OwnCertificate(file, chain, key(files, contents, chain.getFirst()));
-    if (own.expiry().isBefore(now)) {
-      throw new TlsException(file, "the certificate expired at " + own.expiry());
+    List<X509Certificate> chain = Certificates.readOwn(file, contents, flaws);
+    PrivateKey key = key(files, contents, chain.getFirst(), flaws);
+    List<X509Certificate> counted = new ArrayList<>(List.of(chain.getFirst()));
+    for (X509Certificate authority : chain.subList(1, chain.size())) {
+      if (authority.getNotAfter().toInstant().isBefore(now)) {
+        // The other side may have another path to an authority that it trusts.
+        flaws.slight(file, "the certificate of " + authority.getSubjectX500Principal() + " in it has expired; remove or renew it");
+      } else {
+        counted.add(authority);
+      }
     }
-    return own;
+    Instant expiry = Certificates.earliestExpiry(counted);
+    if (expiry.isBefore(now)) {
+      flaws.serious(new TlsException(file, "the certificate expired at " + expiry));
+    }
+    return new OwnCertificate(file, chain, key, expiry);
   }
 
-  private static PrivateKey key(KeyFiles files, FileContents contents, X509Certificate certificate)
+  private static PrivateKey key(KeyFiles files, FileContents contents, X509Certificate certificate, Flaws flaws)
       throws TlsException {
     Path file = files.key();
     KeyAlgorithm algorithm =
@@ -44,12 +55,11 @@ record OwnCertificate(Path file, List<X509Certificate> chain, PrivateKey key) {
                         files.certificate(),
                         "must have an RSA, ECDSA or Ed25519 key, not "
                             + certificate.getPublicKey().getAlgorithm()));
-    for (PemBlock block : contents.blocks(file)) {
-      if (block.type().endsWith("PRIVATE KEY")) {
-        return key(files, block, algorithm, certificate);
-      }
+    List<PemBlock> keys = contents.blocks(file, type -> type.endsWith("PRIVATE KEY"), flaws);
+    if (keys.isEmpty()) {
+      throw new TlsException(file, "contains no private key in PEM format");
     }
-    throw new TlsException(file, "contains no private key in PEM format");
+    return key(files, keys.getFirst(), algorithm, certificate);
   }
 
   private static PrivateKey key(
@@ -62,9 +72,6 @@ record OwnCertificate(Path file, List<X509Certificate> chain, PrivateKey key) {
     }
     String misfit = "is not the key of the certificate in " + files.certificate();
     try {
-      if (!algorithm.isPrivateKey(block)) {
-        throw new TlsException(files.key(), misfit + ", which needs an " + algorithm + " key");
-      }
       byte[] encoded = algorithm.pkcs8(block, KeyAlgorithm.curve(certificate.getPublicKey()));
       PrivateKey key =
           KeyFactory.getInstance(algorithm.jdkName())
@@ -77,10 +84,5 @@ record OwnCertificate(Path file, List<X509Certificate> chain, PrivateKey key) {
           files.key(), misfit + ", or is damaged: an " + algorithm + " key is needed");
     }
     throw new TlsException(files.key(), misfit);
-  }
-
-  /** Returns the time after which the first certificate of the chain is no longer valid. */
-  Instant expiry() {
-    return Certificates.earliestExpiry(chain);
   }
 }

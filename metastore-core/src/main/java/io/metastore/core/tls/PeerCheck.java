@@ -26,7 +26,7 @@ final class PeerCheck extends X509ExtendedTrustManager {
   /** Call of the JDK's check. */
   @FunctionalInterface
   private interface JdkCheck {
-    void run() throws CertificateException;
+    void run(X509Certificate[] chain) throws CertificateException;
   }
 
   // Identifiers of permitted uses.
@@ -54,8 +54,10 @@ final class PeerCheck extends X509ExtendedTrustManager {
     if (rules.verified() == TrustOptions.Verified.NONE) {
       return;
     }
-    try {
-      check.run();
+    if (jdk.getAcceptedIssuers().length == 0) {
+      throw new CertificateException(describe(chain[0]) + NOT_TRUSTED + ": all have expired");
+    }
+    try { check.run(AdaptedCertificate.withoutKeyUsage(chain));
     } catch (CertificateException e) {
       // The JDK chooses the alert for the other side by the cause.
       throw new CertificateException(
@@ -155,13 +157,13 @@ final class PeerCheck extends X509ExtendedTrustManager {
     if (rules.sourceChecked()) {
       throw new IllegalStateException("an engine does not know where its client is");
     }
-    checkClient(chain, () -> jdk.checkClientTrusted(chain, authType, engine));
+    checkClient(chain, shown -> jdk.checkClientTrusted(shown, authType, engine));
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
       throws CertificateException {
-    checkClient(chain, () -> jdk.checkClientTrusted(chain, authType, socket));
+    checkClient(chain, shown -> jdk.checkClientTrusted(shown, authType, socket));
     if (rules.sourceChecked()) {
       checkSource(chain[0], socket.getInetAddress());
     }
@@ -173,7 +175,7 @@ final class PeerCheck extends X509ExtendedTrustManager {
     if (rules.sourceChecked()) {
       throw new IllegalStateException("without a socket nobody knows where the client is");
     }
-    checkClient(chain, () -> jdk.checkClientTrusted(chain, authType));
+    checkClient(chain, shown -> jdk.checkClientTrusted(shown, authType));
   }
 
   @Override
@@ -183,7 +185,7 @@ final class PeerCheck extends X509ExtendedTrustManager {
         chain,
         authType,
         engine.getHandshakeSession(),
-        () -> jdk.checkServerTrusted(chain, authType, engine));
+        shown -> jdk.checkServerTrusted(shown, authType, engine));
   }
 
   @Override
@@ -193,13 +195,13 @@ final class PeerCheck extends X509ExtendedTrustManager {
         chain,
         authType,
         socket instanceof SSLSocket secured ? secured.getHandshakeSession() : null,
-        () -> jdk.checkServerTrusted(chain, authType, socket));
+        shown -> jdk.checkServerTrusted(shown, authType, socket));
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    check(chain, () -> jdk.checkServerTrusted(chain, authType));
+    check(chain, shown -> jdk.checkServerTrusted(shown, authType));
   }
 
   @Override

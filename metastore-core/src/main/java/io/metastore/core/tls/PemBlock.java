@@ -1,5 +1,6 @@
 package io.metastore.core.tls;
 
+import java.util.function.Consumer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -7,7 +8,8 @@ import java.util.List;
 
 /**
  * Block of a PEM file: Base64 between a line {@code -----BEGIN type-----} and a line {@code
- * -----END type-----}. Text outside of blocks is a comment.
+ * -----END type-----}. Text outside of blocks is a comment, and so is a block that begins after a
+ * {@code #}.
  *
  * @param type such as {@code CERTIFICATE}
  * @param encrypted true if the content has a password
@@ -19,26 +21,39 @@ record PemBlock(String type, boolean encrypted, byte[] content) {
   private static final String DASHES = "-----";
 
   /**
-   * Returns the blocks in a text.
+   * Returns the blocks in a text. As in Go, those that have no end or are not Base64 are left out.
    *
    * @param file name of the file for errors
-   * @throws TlsException if a block has no end or is not Base64
+   * @param damaged gets the reason for each block that is left out
    */
-  static List<PemBlock> parse(Path file, String text) throws TlsException {
+  static List<PemBlock> parse(Path file, String text, Consumer<TlsException> damaged) {
     List<PemBlock> blocks = new ArrayList<>();
     int begin = text.indexOf(BEGIN);
     while (begin >= 0) {
-      int typeEnd = text.indexOf(DASHES, begin + BEGIN.length());
-      String type = typeEnd < 0 ? "" : text.substring(begin + BEGIN.length(), typeEnd);
-      String endLine = "-----END " + type + DASHES;
-      int end = text.indexOf(endLine, begin);
-      if (typeEnd < 0 || end < 0) {
-        throw new TlsException(file, "has a block that does not end, " + BEGIN + type + DASHES);
+      int next = text.indexOf(BEGIN, begin + BEGIN.length());
+      String lineStart = text.substring(text.lastIndexOf('\n', begin) + 1, begin);
+      if (!lineStart.strip().startsWith("#")) {
+        try {
+          blocks.add(first(file, text.substring(begin, next < 0 ? text.length() : next)));
+        } catch (TlsException e) {
+          damaged.accept(e);
+        }
       }
-      blocks.add(block(file, type, text.substring(typeEnd + DASHES.length(), end)));
-      begin = text.indexOf(BEGIN, end + endLine.length());
+      begin = next;
     }
     return blocks;
+  }
+
+  /** Returns the block with which a text begins. */
+  private static PemBlock first(Path file, String text) throws TlsException {
+    int typeEnd = text.indexOf(DASHES, BEGIN.length());
+    String type = typeEnd < 0 ? "" : text.substring(BEGIN.length(), typeEnd);
+    int body = typeEnd + DASHES.length();
+    int end = text.indexOf("-----END " + type + DASHES, body);
+    if (typeEnd < 0 || end < 0) {
+      throw new TlsException(file, "has a block that does not end, " + BEGIN + type + DASHES);
+    }
+    return block(file, type, text.substring(body, end));
   }
 
   private static PemBlock block(Path file, String type, String body) throws TlsException {

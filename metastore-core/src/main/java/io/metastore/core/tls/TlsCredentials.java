@@ -34,6 +34,7 @@ public final class TlsCredentials implements AutoCloseable {
   private volatile TlsMaterial material;
 
   // The following fields belong to the task that reads the files.
+  private FileContents used;
   private FileContents judged;
   private FileContents last;
   private Instant nextWarning = Instant.MIN;
@@ -47,6 +48,7 @@ public final class TlsCredentials implements AutoCloseable {
     this.purpose = purpose;
     this.options = options;
     this.clock = clock;
+    this.used = contents;
     this.judged = contents;
     this.last = contents;
     this.material = material;
@@ -61,8 +63,31 @@ public final class TlsCredentials implements AutoCloseable {
    */
   public static TlsCredentials open(String purpose, TlsOptions options) throws TlsException {
     TlsCredentials opened = load(purpose, options, InstantSource.system());
-    opened.tasks.forkEvery("files", INTERVAL, opened::follow);
-    return opened;
+    try {
+      opened.material.flaws().requireNoneBut(new Flaws());
+    } catch (TlsException e) {
+      opened.close();
+      throw e;
+    }
+    return opened.followed();
+  }
+
+  /**
+   * Like {@link #open}, but only warns of files with which etcd starts too, such as an expired
+   * certificate.
+   *
+   * @throws TlsException if a file cannot be used
+   */
+  public static TlsCredentials openForServer(String purpose, TlsOptions options) throws TlsException {
+    TlsCredentials opened = load(purpose, options, InstantSource.system());
+    opened.warnOfFlaws(new Flaws());
+    return opened.followed();
+  }
+
+  private TlsCredentials followed() {
+    warnOfExpiry();
+    tasks.forkEvery("files", INTERVAL, this::follow);
+    return this;
   }
 
   /** Reads and checks the files once. The caller calls {@link #follow}. */
@@ -70,9 +95,7 @@ public final class TlsCredentials implements AutoCloseable {
       throws TlsException {
     FileContents contents = FileContents.read(options.files());
     TlsMaterial material = TlsMaterial.of(options, contents, clock.instant());
-    TlsCredentials loaded = new TlsCredentials(purpose, options, clock, contents, material);
-    loaded.warnOfExpiry();
-    return loaded;
+    return new TlsCredentials(purpose, options, clock, contents, material);
   }
 
   /** Reads the files, and uses them if they have changed since the last but one time. */
@@ -80,17 +103,27 @@ public final class TlsCredentials implements AutoCloseable {
     FileContents found = FileContents.read(options.files());
     boolean settled = found.equals(last);
     last = found;
-    boolean trustChanged = !clock.instant().isBefore(material.trustChange());
-    if (settled && (!found.equals(judged) || trustChanged)) {
+    if (settled && !found.equals(judged)) {
       judged = found;
       use(found);
+    }
+    if (!clock.instant().isBefore(material.trustChange())) {
+      use(used);
     }
     warnOfExpiry();
   }
 
   private void use(FileContents contents) {
     try {
-      material = TlsMaterial.of(options, contents, clock.instant());
+      TlsMaterial next = TlsMaterial.of(options, contents, clock.instant());
+      Flaws known = material.flaws();
+      if (!contents.equals(used)) {
+        // Unlike at the start, there are better files to go on with.
+        next.flaws().requireNoneBut(known);
+      }
+      used = contents;
+      material = next;
+      warnOfFlaws(known);
       nextWarning = Instant.MIN;
       LOG.atInfo()
           .addKeyValue("for", purpose)
@@ -102,6 +135,17 @@ public final class TlsCredentials implements AutoCloseable {
           .addKeyValue("for", purpose)
           .addKeyValue("because", e.getMessage())
           .log("files for TLS have changed and cannot be used, going on with the earlier ones");
+    }
+  }
+
+  private void warnOfFlaws(Flaws known) {
+    for (String flaw : material.flaws().all()) {
+      if (!known.all().contains(flaw)) {
+        LOG.atWarn()
+            .addKeyValue("for", purpose)
+            .addKeyValue("because", flaw)
+            .log("a file for TLS has a flaw and is used all the same, connections may fail; replace it");
+      }
     }
   }
 
@@ -151,7 +195,7 @@ public final class TlsCredentials implements AutoCloseable {
                   .addKeyValue("for", purpose)
                   .addKeyValue("file", next.getKey())
                   .addKeyValue("expiry", next.getValue())
-                  .log("certificate expires soon, replace the file");
+                  .log(next.getValue().isBefore(now) ? "certificate has expired, replace the file" : "certificate expires soon, replace the file");
             });
   }
 

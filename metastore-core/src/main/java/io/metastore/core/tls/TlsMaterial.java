@@ -1,5 +1,7 @@
 package io.metastore.core.tls;
 
+import javax.net.ssl.CertPathTrustManagerParameters;
+import java.security.cert.PKIXBuilderParameters;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -25,9 +27,10 @@ import org.jspecify.annotations.Nullable;
  * @param check check of the certificate of the other side
  * @param expiries end of the validity of each certificate of this process, by file
  * @param trustChange time at which a trusted authority expires, so that the files must be read anew
+ * @param flaws what is wrong with the files although they can be used
  */
 record TlsMaterial(
-    SSLContext context, PeerCheck check, Map<Path, Instant> expiries, Instant trustChange) {
+    SSLContext context, PeerCheck check, Map<Path, Instant> expiries, Instant trustChange, Flaws flaws) {
   /**
    * Time in which a client can connect again without a new check of its certificate. So one that
    * expires is refused after this time at most.
@@ -42,21 +45,27 @@ record TlsMaterial(
   static TlsMaterial of(TlsOptions options, FileContents contents, Instant now)
       throws TlsException {
     Map<Path, Instant> expiries = new TreeMap<>();
+    Flaws flaws = new Flaws();
     OwnKeys keys = OwnKeys.none();
     if (options.identity().isPresent()) {
-      OwnCertificate server = OwnCertificate.read(options.identity().get(), contents, now);
+      OwnCertificate server = OwnCertificate.read(options.identity().get(), contents, now, flaws);
       OwnCertificate client = server;
       if (options.clientIdentity().isPresent()) {
-        client = OwnCertificate.read(options.clientIdentity().get(), contents, now);
+        client = OwnCertificate.read(options.clientIdentity().get(), contents, now, flaws);
       }
       expiries.put(client.file(), client.expiry());
       expiries.put(server.file(), server.expiry());
       keys = OwnKeys.of(server, client);
+      X509Certificate shown = server.chain().getFirst();
+ // The names of an adapted certificate are unknown.
+ if (!(shown instanceof AdaptedCertificate) && CertificateNames.namesNoHost(shown)) {
+        flaws.slight(server.file(), "has no subject alternative name, so that etcd and its clients accept it for no host; issue it with the hosts of the advertised URLs");
+      }
     }
     TrustOptions trust = options.trust();
     List<X509Certificate> authorities = List.of();
     if (trust.authorities().isPresent()) {
-      authorities = authorities(trust.authorities().get(), contents, now);
+      authorities = authorities(trust.authorities().get(), contents, now, flaws);
     }
     List<X509CRL> revocations = List.of();
     if (trust.revocations().isPresent()) {
@@ -66,26 +75,26 @@ record TlsMaterial(
         trust.authorities().isPresent() || trust.verified() == TrustOptions.Verified.NONE;
     try {
       PeerCheck check =
-          new PeerCheck(jdkCheck(usesOwnList ? store(authorities) : null), revocations, trust);
+          new PeerCheck(jdkCheck(usesOwnList ? authorities : null), revocations, trust);
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(new KeyManager[] {keys}, new TrustManager[] {check}, null);
       context.getServerSessionContext().setSessionTimeout(RESUMPTION_SECONDS_MAX);
       return new TlsMaterial(
-          new ConfinedContext(context), check, expiries, Certificates.earliestExpiry(authorities));
+          new ConfinedContext(context), check, expiries, Certificates.earliestExpiry(authorities), flaws);
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalStateException("the JDK lacks a part of TLS", e);
     }
   }
 
   /** Returns the authorities in a file that have not expired. */
-  private static List<X509Certificate> authorities(Path file, FileContents contents, Instant now)
+  private static List<X509Certificate> authorities(Path file, FileContents contents, Instant now, Flaws flaws)
       throws TlsException {
     List<X509Certificate> valid =
-        Certificates.read(file, contents).stream()
+        Certificates.readAuthorities(file, contents, flaws).stream()
             .filter(authority -> authority.getNotAfter().toInstant().isAfter(now))
             .toList();
     if (valid.isEmpty()) {
-      throw new TlsException(file, "every certificate in it has expired");
+      flaws.serious(new TlsException(file, "every certificate in it has expired"));
     }
     return valid;
   }
@@ -100,11 +109,17 @@ record TlsMaterial(
     return store;
   }
 
-  /** Returns the JDK's check, with the authorities that the JDK trusts if there is no store. */
-  private static X509ExtendedTrustManager jdkCheck(@Nullable KeyStore store)
-      throws GeneralSecurityException {
+  /** Returns the JDK's check, with the authorities that the JDK trusts if there is no list. */
+  private static X509ExtendedTrustManager jdkCheck(@Nullable List<X509Certificate> authorities) throws GeneralSecurityException, IOException {
     TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-    factory.init(store);
+    if (authorities == null || authorities.isEmpty()) {
+      factory.init(authorities == null ? null : store(authorities));
+    } else {
+      PKIXBuilderParameters rules = new PKIXBuilderParameters(store(authorities), null);
+      rules.setRevocationEnabled(false); // PeerCheck has the lists
+      rules.setPolicyQualifiersRejected(false); // as in Go
+      factory.init(new CertPathTrustManagerParameters(rules));
+    }
     for (TrustManager manager : factory.getTrustManagers()) {
       if (manager instanceof X509ExtendedTrustManager found) {
         return found;

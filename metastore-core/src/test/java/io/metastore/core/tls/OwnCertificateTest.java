@@ -49,7 +49,10 @@ final class OwnCertificateTest {
 
   private static PrivateKey read(KeyFiles keys) throws TlsException {
     FileContents contents = FileContents.read(List.of(keys.certificate(), keys.key()));
-    return OwnCertificate.read(keys, contents, Instant.now()).key();
+    Flaws flaws = new Flaws();
+    PrivateKey key = OwnCertificate.read(keys, contents, Instant.now(), flaws).key();
+    flaws.requireNoneBut(new Flaws());
+    return key;
   }
 
   private static String pem(String type, byte[] content) {

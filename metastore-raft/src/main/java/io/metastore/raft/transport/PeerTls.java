@@ -34,7 +34,7 @@ public final class PeerTls implements AutoCloseable {
    * @throws TlsException if a file cannot be used
    */
   public static PeerTls open(TlsOptions options) throws TlsException {
-    return new PeerTls(TlsCredentials.open("peers", options));
+    return new PeerTls(TlsCredentials.openForServer("peers", options));
   }
 
   /** Returns the end of the validity of each certificate of this member, by file. */

@@ -1,6 +1,5 @@
 package io.metastore.core;
 
-import io.metastore.core.quota.DiskAlarm;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnknownOutcomeException;
@@ -12,6 +11,7 @@ import io.metastore.core.message.Proposal;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.quota.Alarms;
+import io.metastore.core.quota.DiskAlarm;
 import io.metastore.core.quota.Quota;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,5 @@
 package io.metastore.core;
 
-import io.metastore.core.quota.DiskAlarm;
-import io.metastore.core.message.AlarmType;
-import io.metastore.core.message.AlarmRequest;
 import static io.metastore.core.StoreRig.REQUEST_BYTES_MAX;
 import static io.metastore.core.StoreRig.TIMEOUT;
 import static io.metastore.core.StoreRig.header;
@@ -16,12 +13,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.core.consensus.ConsensusStatus;
+import io.metastore.core.message.AlarmRequest;
+import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.DeleteRangeRequest;
 import io.metastore.core.message.DeleteRangeResponse;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.StatusResponse;
+import io.metastore.core.quota.DiskAlarm;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -175,7 +175,9 @@ final class ReplicatedStoreTest {
   @DisplayName("82: a put that the alarm of a disk refuses takes no space in the log")
   void aFullDiskKeepsPutsFromTheLog() throws Exception {
     AlarmRequest.Builder raise =
-        AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.ACTIVATE).setAlarm(AlarmType.NOSPACE);
+        AlarmRequest.newBuilder()
+            .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+            .setAlarm(AlarmType.NOSPACE);
     rig.put("a");
     store.alarm(raise.setMemberID(7).build(), TIMEOUT).get();
     assertEquals(ErrorCode.NO_SPACE, refusedPut(StoreRig.put("a", "b")));
@@ -183,7 +185,8 @@ final class ReplicatedStoreTest {
     store.alarm(raise.setMemberID(DiskAlarm.of(7).getMemberID()).build(), TIMEOUT).get();
     assertEquals(ErrorCode.NO_SPACE, refusedPut(StoreRig.put("a", "b")));
     assertEquals(4, rig.published.state().appliedIndex());
-    DeleteRangeRequest delete = DeleteRangeRequest.newBuilder().setKey(StoreRig.put("a", "").getKey()).build();
+    DeleteRangeRequest delete =
+        DeleteRangeRequest.newBuilder().setKey(StoreRig.put("a", "").getKey()).build();
     assertEquals(1, store.deleteRange(delete, TIMEOUT).get().getDeleted());
   }
 }

@@ -1,8 +1,10 @@
 package io.metastore.raft;
 
 import io.metastore.core.consensus.ConsensusStatus;
+import io.metastore.core.member.MemberTable;
 import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.AlarmRequest;
+import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.apply.LogRetention;
 import io.metastore.raft.disk.DiskSpace;
@@ -85,6 +87,15 @@ final class SpaceGuard implements SpaceAlarm.Cluster {
     return followers.silentMillis().keySet().stream()
         .mapToLong(Long::longValue)
         .filter(member -> followers.isActive(member, within));
+  }
+
+  @Override
+  public boolean canLoseMember(long committedIndex) {
+    try (PublishedView view = parts.views.acquire()) {
+      long voters =
+          MemberTable.list(view.view()).stream().filter(member -> !member.getIsLearner()).count();
+      return voters >= 3 && parts.log.everywhere() >= committedIndex;
+    }
   }
 
   @Override

@@ -1,7 +1,5 @@
 package io.metastore.raft;
 
-import org.junit.jupiter.api.Test;
-import io.metastore.core.quota.DiskAlarm;
 import static io.metastore.raft.Nodes.TIMEOUT;
 import static io.metastore.raft.Nodes.delete;
 import static io.metastore.raft.Nodes.options;
@@ -23,6 +21,7 @@ import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.HashKVRequest;
 import io.metastore.core.message.HashKVResponse;
 import io.metastore.core.message.PutRequest;
+import io.metastore.core.quota.DiskAlarm;
 import io.metastore.raft.options.MaintenanceOptions;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.testkit.storage.TestThreads;
@@ -34,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compaction and quota of a whole node with real engines and a real log. */
@@ -107,16 +107,21 @@ final class NodeMaintenanceTest {
   }
 
   @Test
-  @DisplayName("82: on a disk with space, the alarm of the disk ends, and that of an operator stays")
+  @DisplayName(
+      "82: on a disk with space, the alarm of the disk ends, and that of an operator stays")
   void onlyTheAlarmOfTheDiskEndsByItself() throws Exception {
     try (Node node = Node.start(options(temp.resolve("data"), "memory"))) {
       assertTrue(node.awaitReady(TIMEOUT));
       long member = node.consensus().memberId();
       AlarmRequest.Builder raise =
-          AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.ACTIVATE).setAlarm(AlarmType.NOSPACE);
+          AlarmRequest.newBuilder()
+              .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+              .setAlarm(AlarmType.NOSPACE);
       List<AlarmMember> operators =
           result(node.store().alarm(raise.setMemberID(member).build(), TIMEOUT)).getAlarmsList();
-      result(node.store().alarm(raise.setMemberID(DiskAlarm.of(member).getMemberID()).build(), TIMEOUT));
+      result(
+          node.store()
+              .alarm(raise.setMemberID(DiskAlarm.of(member).getMemberID()).build(), TIMEOUT));
       TestThreads.await("one alarm ends", () -> node.store().alarms().equals(operators));
     }
   }

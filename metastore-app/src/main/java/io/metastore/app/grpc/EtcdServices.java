@@ -1,6 +1,5 @@
 package io.metastore.app.grpc;
 
-import io.metastore.core.hash.StoreHash;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
@@ -21,6 +20,7 @@ import io.metastore.core.auth.Identity;
 import io.metastore.core.auth.Permissions;
 import io.metastore.core.backup.send.SnapshotStream;
 import io.metastore.core.consensus.Backlog;
+import io.metastore.core.hash.StoreHash;
 import io.metastore.core.member.ClusterStore;
 import io.metastore.core.member.Upgrades;
 import io.metastore.core.message.AlarmRequest;
@@ -284,7 +284,9 @@ public final class EtcdServices implements AutoCloseable {
     methods.add(
         service,
         MaintenanceGrpc.getHashKVMethod(),
-        admin((caller, request, timeout) -> store.hashKv(request, timeout).thenApply(StoreHash::forClients)));
+        admin(
+            (caller, request, timeout) ->
+                store.hashKv(request, timeout).thenApply(StoreHash::forClients)));
     methods.add(service, MaintenanceGrpc.getMoveLeaderMethod(), moveLeader());
     methods.add(
         service,

@@ -1,19 +1,19 @@
 package io.metastore.app.http;
 
-import org.jspecify.annotations.Nullable;
-import java.util.regex.Pattern;
-import java.util.Optional;
-import java.util.Deque;
-import java.util.ArrayDeque;
 import io.metastore.api.error.ErrorCode;
+import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Table of endpoints by path. A path that ends in a slash stands for all paths that begin with it;
- * the longest one counts. As in etcd, a path with doubled slashes or with dot segments is redirected
- * to its normal form. Immutable.
+ * the longest one counts. As in etcd, a path with doubled slashes or with dot segments is
+ * redirected to its normal form. Immutable.
  */
 public final class Router implements Endpoint {
   /** Target of a request that can be repeated in a header. */

@@ -232,7 +232,7 @@ public final class NodeGauges {
         "Which version is running. 1 for 'cluster_version' label with current cluster version",
         "cluster_version",
         // Without the patch number, unlike in /version.
-Versions.ETCD_CLUSTER.substring(0, Versions.ETCD_CLUSTER.lastIndexOf('.')));
+        Versions.ETCD_CLUSTER.substring(0, Versions.ETCD_CLUSTER.lastIndexOf('.')));
     Info.builder()
         .name("metastore_build_info")
         .help("The version of MetaStore.")

@@ -96,7 +96,8 @@ public final class ServerMetrics implements NodeMetrics {
             DISK_SECONDS);
     diskStalls = newDiskStalls();
     diskFree = gauge("metastore_disk_free_bytes", "Free space on a disk.", "disk");
-    diskReserve = gauge("metastore_disk_reserve_bytes", "Free space below which puts are refused.", "disk");
+    diskReserve =
+        gauge("metastore_disk_reserve_bytes", "Free space below which puts are refused.", "disk");
     slowApplies =
         counter(
             "etcd_server_slow_apply_total",

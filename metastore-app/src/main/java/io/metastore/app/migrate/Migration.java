@@ -1,10 +1,10 @@
 package io.metastore.app.migrate;
 
-import io.metastore.core.hash.StoreHash;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.app.grpc.stub.AuthGrpc;
 import io.metastore.app.snapshot.RemoteSnapshot;
+import io.metastore.core.hash.StoreHash;
 import io.metastore.core.message.AuthRoleListRequest;
 import io.metastore.core.message.AuthStatusRequest;
 import io.metastore.core.message.AuthStatusResponse;

@@ -11,7 +11,11 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.metastore.app.ServerProcess;
 import io.metastore.app.grpc.stub.KVGrpc;
+import io.metastore.core.message.CompactionRequest;
+import io.metastore.core.message.DeleteRangeRequest;
+import io.metastore.core.message.DeleteRangeResponse;
 import io.metastore.core.message.PutRequest;
+import io.metastore.testkit.Await;
 import io.metastore.testkit.TestThread;
 import io.metastore.testkit.network.FreePorts;
 import java.nio.file.Path;
@@ -19,22 +23,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Test of the errors that clients and the operator see when a disk fills up during writes. */
+/** Test of what clients and the operator see when puts fill a disk, and when others do. */
 final class FullDiskIT {
   private static final int DISK_MEGABYTES = 96;
   private static final int CLIENTS = 8;
-  private static final ByteString VALUE = ByteString.copyFrom(new byte[1_000_000]);
+  private static final int VALUE_BYTES = 1_000_000;
+  private static final ByteString KEYS_END = ByteString.copyFromUtf8("l");
 
   @TempDir private Path folder;
 
   @ParameterizedTest
   @ValueSource(strings = {"memory", "rocksdb"})
-  void clientsAreToldWhyAndTheLogNamesTheFileSystem(String engine) throws Exception {
+  void putsAreRefusedInTimeAndOnlyAFullDiskStopsTheMember(String engine) throws Exception {
     Path directory = folder.resolve("disk");
     Optional<SmallDisk> mounted = SmallDisk.mount(directory, DISK_MEGABYTES);
     assumeTrue(mounted.isPresent(), "a file system of its own needs root, and unshare and nsenter");
@@ -48,52 +56,92 @@ final class FullDiskIT {
                 "--storage=" + engine,
                 "--data-dir=" + directory.resolve("data"))) {
       server.awaitServing();
-      Queue<Status> ends = new ConcurrentLinkedQueue<>();
-      List<Thread> clients =
-          java.util.stream.IntStream.range(0, CLIENTS)
-              .mapToObj(i -> TestThread.start(() -> ends.add(writeUntilItEnds(server, i))))
-              .toList();
-      for (Thread client : clients) {
-        client.join();
+      ManagedChannel channel =
+          NettyChannelBuilder.forAddress("127.0.0.1", server.clientPort()).usePlaintext().build();
+      try {
+        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
+        fillAndRecover(kv);
+        disk.fill();
+        assertStops(kv);
+      } finally {
+        channel.shutdownNow();
       }
       assertEquals(1, server.exitCode());
-      assertTrue(
-          ends.stream().allMatch(end -> end.getCode() == Status.Code.UNAVAILABLE), ends::toString);
-      assertTrue(
-          ends.stream()
-              .anyMatch(
-                  end ->
-                      "etcdserver: server stopped: its disk is full".equals(end.getDescription())),
-          ends::toString);
-      List<String> troubles =
-          server.log().stream().filter(line -> !line.contains(" INFO ")).toList();
-      assertEquals(1, troubles.size(), troubles::toString);
-      assertTrue(
-          troubles
-              .getFirst()
-              .matches(
-                  ".* ERROR member stops name=default because=.*"
-                      + " file-system=\""
-                      + directory
-                      + " \\(tmpfs\\)\" free-mb=\\d+ size-mb="
-                      + DISK_MEGABYTES),
-          troubles::toString);
+      assertLogged(server, ".* WARN +the disk is running out of space.* free-mb=\\d+ .*");
+      assertLogged(server, ".* ERROR the disk is nearly full, NOSPACE refuses puts.*");
+      assertLogged(
+          server,
+          ".* ERROR member stops name=default because=.* file-system=\""
+              + directory
+              + " \\(tmpfs\\)\" free-mb=\\d+ size-mb="
+              + DISK_MEGABYTES);
     }
   }
 
-  private static Status writeUntilItEnds(ServerProcess server, int client) {
-    ManagedChannel channel =
-        NettyChannelBuilder.forAddress("127.0.0.1", server.clientPort()).usePlaintext().build();
+  private static void assertLogged(ServerProcess server, String pattern) throws Exception {
+    List<String> log = server.log();
+    assertTrue(log.stream().anyMatch(line -> line.matches(pattern)), log::toString);
+  }
+
+  private static void fillAndRecover(KVGrpc.KVBlockingStub kv) {
+    Random random = new Random(1);
+    byte[] value = new byte[VALUE_BYTES];
+    Status refusal = Status.OK;
+    int puts = 0;
+    for (; refusal.isOk(); puts++) {
+      random.nextBytes(value);
+      PutRequest put =
+          PutRequest.newBuilder()
+              .setKey(ByteString.copyFromUtf8("k" + puts))
+              .setValue(ByteString.copyFrom(value))
+              .build();
+      refusal = status(() -> kv.put(put));
+    }
+    assertEquals("etcdserver: mvcc: database space exceeded", refusal.getDescription());
+    assertTrue(puts > DISK_MEGABYTES / 8, "refused after " + puts);
+    ByteString first = ByteString.copyFromUtf8("k");
+    DeleteRangeResponse deleted =
+        kv.deleteRange(DeleteRangeRequest.newBuilder().setKey(first).setRangeEnd(KEYS_END).build());
+    assertEquals(puts - 1, deleted.getDeleted());
+    var unused =
+        kv.compact(
+            CompactionRequest.newBuilder().setRevision(deleted.getHeader().getRevision()).build());
+    PutRequest small = PutRequest.newBuilder().setKey(first).build();
+    Await.until("puts are accepted again", () -> status(() -> kv.put(small)).isOk());
+  }
+
+  private static void assertStops(KVGrpc.KVBlockingStub kv) throws InterruptedException {
+    // Deletes are never refused, and take space in the log.
+    DeleteRangeRequest delete =
+        DeleteRangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[VALUE_BYTES])).build();
+    Queue<Status> ends = new ConcurrentLinkedQueue<>();
+    Runnable client =
+        () -> {
+          Status end = Status.OK;
+          while (end.isOk()) {
+            end = status(() -> kv.deleteRange(delete));
+          }
+          ends.add(end);
+        };
+    for (Thread thread :
+        Stream.generate(() -> TestThread.start(client::run)).limit(CLIENTS).toList()) {
+      thread.join();
+    }
+    assertTrue(
+        ends.stream().allMatch(end -> end.getCode() == Status.Code.UNAVAILABLE), ends::toString);
+    assertTrue(
+        ends.stream()
+            .anyMatch(
+                end -> "etcdserver: server stopped: its disk is full".equals(end.getDescription())),
+        ends::toString);
+  }
+
+  private static Status status(Supplier<?> call) {
     try {
-      KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
-      for (int i = 0; ; i++) {
-        ByteString key = ByteString.copyFromUtf8(client + "/" + i);
-        var unused = kv.put(PutRequest.newBuilder().setKey(key).setValue(VALUE).build());
-      }
+      var unused = call.get();
+      return Status.OK;
     } catch (StatusRuntimeException e) {
       return e.getStatus();
-    } finally {
-      channel.shutdownNow();
     }
   }
 }

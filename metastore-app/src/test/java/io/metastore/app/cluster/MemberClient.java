@@ -186,7 +186,9 @@ final class MemberClient implements AutoCloseable {
   private static Outcome failure(StatusRuntimeException e) {
     String reason = e.getStatus().getCode() + " " + e.getStatus().getDescription();
     boolean refused =
-        e.getCause() instanceof ConnectException || reason.endsWith("too many requests");
+        e.getCause() instanceof ConnectException
+            || reason.endsWith("too many requests")
+            || reason.endsWith("database space exceeded");
     return refused ? new Outcome.Failed(reason) : new Outcome.Unknown(reason);
   }
 

@@ -1,7 +1,6 @@
 package io.metastore.app.tls;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.app.TestServer;
@@ -11,7 +10,6 @@ import io.metastore.core.tls.CertificateRequest;
 import io.metastore.core.tls.CertificateRequest.Usage;
 import io.metastore.core.tls.CertifiedKey;
 import io.metastore.core.tls.KeyFiles;
-import io.metastore.raft.options.StartException;
 import io.metastore.testkit.network.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +25,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -165,7 +162,8 @@ final class ServerCertificateIT {
         authority.issue(
             CertifiedKey.newKey(),
             new CertificateRequest(
-                "late", List.of("127.0.0.1"),
+                "late",
+                List.of("127.0.0.1"),
                 Set.of(Usage.SERVER),
                 now.minus(DAY.multipliedBy(2)),
                 now.minus(DAY)));

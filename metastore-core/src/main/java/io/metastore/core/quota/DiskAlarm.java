@@ -4,8 +4,8 @@ import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.AlarmType;
 
 /**
- * NOSPACE alarm for a member's disk. It is an ordinary alarm, which every release applies alike, but
- * for an id that no member has: {@code d15cf011} and the last eight hexadecimal digits of the
+ * NOSPACE alarm for a member's disk. It is an ordinary alarm, which every release applies alike,
+ * but for an id that no member has: {@code d15cf011} and the last eight hexadecimal digits of the
  * member's id. So it can end by itself while an alarm of the quota or of an operator stays.
  */
 public final class DiskAlarm {

@@ -45,10 +45,11 @@ final class AdaptedCertificate extends X509Certificate {
   }
 
   /**
-   * Returns a chain in which the first certificate is adapted. The key usage of authorities counts in
-   * Go too, and so does the extended key usage.
+   * Returns a chain in which the first certificate is adapted. The key usage of authorities counts
+   * in Go too, and so does the extended key usage.
    */
-  static X509Certificate[] withoutKeyUsage(X509Certificate[] chain) throws CertificateEncodingException {
+  static X509Certificate[] withoutKeyUsage(X509Certificate[] chain)
+      throws CertificateEncodingException {
     X509Certificate[] adapted = chain.clone();
     adapted[0] = new AdaptedCertificate(chain[0], chain[0].getEncoded());
     return adapted;
@@ -75,7 +76,8 @@ final class AdaptedCertificate extends X509Certificate {
   }
 
   @Override
-  public void checkValidity(Date date) throws CertificateExpiredException, CertificateNotYetValidException {
+  public void checkValidity(Date date)
+      throws CertificateExpiredException, CertificateNotYetValidException {
     read.checkValidity(date);
   }
 
@@ -197,13 +199,22 @@ final class AdaptedCertificate extends X509Certificate {
   }
 
   @Override
-  public void verify(PublicKey key) throws CertificateException, NoSuchAlgorithmException, InvalidKeyException, NoSuchProviderException, SignatureException {
+  public void verify(PublicKey key)
+      throws CertificateException,
+          NoSuchAlgorithmException,
+          InvalidKeyException,
+          NoSuchProviderException,
+          SignatureException {
     read.verify(key);
   }
 
   @Override
-  public void verify(PublicKey key, String provider) throws CertificateException, NoSuchAlgorithmException, InvalidKeyException, NoSuchProviderException, SignatureException {
+  public void verify(PublicKey key, String provider)
+      throws CertificateException,
+          NoSuchAlgorithmException,
+          InvalidKeyException,
+          NoSuchProviderException,
+          SignatureException {
     read.verify(key, provider);
   }
-
 }

@@ -42,7 +42,8 @@ public final class AutoCertificate {
     FileContents contents = FileContents.read(List.of(files.certificate(), files.key()));
     try {
       Flaws flaws = new Flaws();
-      OwnCertificate own = OwnCertificate.read(files, contents, Instant.now().plus(TIME_LEFT_MIN), flaws);
+      OwnCertificate own =
+          OwnCertificate.read(files, contents, Instant.now().plus(TIME_LEFT_MIN), flaws);
       flaws.requireNoneBut(new Flaws());
       return hosts.stream()
           .allMatch(host -> CertificateNames.matches(own.chain().getFirst(), host));

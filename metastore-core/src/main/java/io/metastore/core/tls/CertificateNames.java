@@ -75,7 +75,7 @@ public final class CertificateNames {
    */
   public static boolean isFrom(X509Certificate certificate, InetAddress address) {
     return namesNoHost(certificate)
-|| matches(certificate, address.getHostAddress())
+        || matches(certificate, address.getHostAddress())
         || matches(certificate, address.getCanonicalHostName())
         || hostNames(certificate).anyMatch(host -> isAt(host, address));
   }

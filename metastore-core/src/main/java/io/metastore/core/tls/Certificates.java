@@ -1,9 +1,7 @@
 package io.metastore.core.tls;
 
-import javax.security.auth.x500.X500Principal;
-import java.util.Set;
-import java.io.IOException;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.CRLException;
 import java.security.cert.CertificateException;
@@ -14,6 +12,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import javax.security.auth.x500.X500Principal;
 
 /** Reader of certificates and of lists of revoked certificates. */
 final class Certificates {
@@ -28,8 +28,8 @@ final class Certificates {
   private Certificates() {}
 
   /**
-   * Returns the certificates that this process shows, at least one. The JDK need not be able to read
-   * more of them than key and validity, because only the other side checks them.
+   * Returns the certificates that this process shows, at least one. The JDK need not be able to
+   * read more of them than key and validity, because only the other side checks them.
    *
    * @throws TlsException if there is none, or one is damaged
    */
@@ -60,7 +60,8 @@ final class Certificates {
       try {
         X509Certificate authority = parse(block.content());
         // After the certificate, OpenSSL may have written what it is not trusted for.
-        if (block.type().equals(CERTIFICATE) || authority.getEncoded().length == block.content().length) {
+        if (block.type().equals(CERTIFICATE)
+            || authority.getEncoded().length == block.content().length) {
           found.add(authority);
         }
       } catch (CertificateException e) {
@@ -75,8 +76,8 @@ final class Certificates {
     return found;
   }
 
-  private static List<PemBlock> blocks(Path file, FileContents contents, Set<String> types, Flaws flaws)
-      throws TlsException {
+  private static List<PemBlock> blocks(
+      Path file, FileContents contents, Set<String> types, Flaws flaws) throws TlsException {
     List<PemBlock> blocks = contents.blocks(file, types::contains, flaws);
     if (blocks.isEmpty()) {
       throw none(file);
@@ -93,7 +94,8 @@ final class Certificates {
   }
 
   /**
-   * Returns a certificate without its names and extensions, about which the JDK is stricter than Go.
+   * Returns a certificate without its names and extensions, about which the JDK is stricter than
+   * Go.
    *
    * @throws TlsException if the rest cannot be read either
    */

@@ -1,20 +1,20 @@
 package io.metastore.core.tls;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.io.IOException;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 
 /**
- * Writer and reader of DER, the encoding of keys and certificates (ITU-T X.690). Every value is a tag, a
- * length and the content; the content of a sequence is other values.
+ * Writer and reader of DER, the encoding of keys and certificates (ITU-T X.690). Every value is a
+ * tag, a length and the content; the content of a sequence is other values.
  */
 final class Der {
   static final int BOOLEAN = 0x01;

@@ -1,8 +1,5 @@
 package io.metastore.core.tls;
 
-import java.util.function.Predicate;
-import java.util.ArrayList;
-import java.util.List;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -10,8 +7,11 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Contents of several files at one time. Two are equal if every file has the same contents. So a
@@ -89,7 +89,8 @@ record FileContents(Map<Path, Content> files) {
   List<PemBlock> blocks(Path path, Predicate<String> types, Flaws flaws) throws TlsException {
     List<TlsException> damaged = new ArrayList<>();
     List<PemBlock> blocks =
-        PemBlock.parse(path, new String(bytes(path), StandardCharsets.ISO_8859_1), damaged::add).stream()
+        PemBlock.parse(path, new String(bytes(path), StandardCharsets.ISO_8859_1), damaged::add)
+            .stream()
             .filter(block -> types.test(block.type()))
             .toList();
     if (blocks.isEmpty() && !damaged.isEmpty()) {

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Flaws of files with which etcd serves all the same. A server starts with them and warns. Belongs to
- * the thread that reads the files, and is not changed afterwards.
+ * Flaws of files with which etcd serves all the same. A server starts with them and warns. Belongs
+ * to the thread that reads the files, and is not changed afterwards.
  */
 final class Flaws {
   private final List<TlsException> serious = new ArrayList<>();

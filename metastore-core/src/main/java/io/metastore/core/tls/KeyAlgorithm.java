@@ -1,6 +1,5 @@
 package io.metastore.core.tls;
 
-import java.util.List;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.AlgorithmParameters;
@@ -10,6 +9,7 @@ import java.security.PublicKey;
 import java.security.Signature;
 import java.security.interfaces.ECPublicKey;
 import java.security.spec.ECParameterSpec;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +64,8 @@ enum KeyAlgorithm {
       throws GeneralSecurityException, IOException {
     // Only in PKCS#8 the version is followed by a sequence, which names the algorithm.
     List<byte[]> parts = Der.parts(block.content());
-    return parts.size() > 1 && parts.get(1)[0] == Der.SEQUENCE ? block.content()
+    return parts.size() > 1 && parts.get(1)[0] == Der.SEQUENCE
+        ? block.content()
         : Der.sequence(
             Der.integer(BigInteger.ZERO),
             keyIdentifier(curve),

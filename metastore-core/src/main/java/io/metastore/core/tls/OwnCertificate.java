@@ -1,6 +1,5 @@
 package io.metastore.core.tls;
 
-import java.util.ArrayList;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -9,13 +8,15 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Certificate of this process, with those of intermediate authorities, and its private key.
  *
  * @param file file of the certificate
- * @param expiry end of the validity of the certificate, or of an authority in the chain that expires next
+ * @param expiry end of the validity of the certificate, or of an authority in the chain that
+ *     expires next
  */
 record OwnCertificate(Path file, List<X509Certificate> chain, PrivateKey key, Instant expiry) {
   /**
@@ -32,7 +33,11 @@ record OwnCertificate(Path file, List<X509Certificate> chain, PrivateKey key, In
     for (X509Certificate authority : chain.subList(1, chain.size())) {
       if (authority.getNotAfter().toInstant().isBefore(now)) {
         // The other side may have another path to an authority that it trusts.
-        flaws.slight(file, "the certificate of " + authority.getSubjectX500Principal() + " in it has expired; remove or renew it");
+        flaws.slight(
+            file,
+            "the certificate of "
+                + authority.getSubjectX500Principal()
+                + " in it has expired; remove or renew it");
       } else {
         counted.add(authority);
       }
@@ -44,7 +49,8 @@ record OwnCertificate(Path file, List<X509Certificate> chain, PrivateKey key, In
     return new OwnCertificate(file, chain, key, expiry);
   }
 
-  private static PrivateKey key(KeyFiles files, FileContents contents, X509Certificate certificate, Flaws flaws)
+  private static PrivateKey key(
+      KeyFiles files, FileContents contents, X509Certificate certificate, Flaws flaws)
       throws TlsException {
     Path file = files.key();
     KeyAlgorithm algorithm =

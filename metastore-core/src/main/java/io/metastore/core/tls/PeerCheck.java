@@ -57,7 +57,8 @@ final class PeerCheck extends X509ExtendedTrustManager {
     if (jdk.getAcceptedIssuers().length == 0) {
       throw new CertificateException(describe(chain[0]) + NOT_TRUSTED + ": all have expired");
     }
-    try { check.run(AdaptedCertificate.withoutKeyUsage(chain));
+    try {
+      check.run(AdaptedCertificate.withoutKeyUsage(chain));
     } catch (CertificateException e) {
       // The JDK chooses the alert for the other side by the cause.
       throw new CertificateException(

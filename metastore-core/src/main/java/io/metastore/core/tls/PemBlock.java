@@ -1,10 +1,10 @@
 package io.metastore.core.tls;
 
-import java.util.function.Consumer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Block of a PEM file: Base64 between a line {@code -----BEGIN type-----} and a line {@code

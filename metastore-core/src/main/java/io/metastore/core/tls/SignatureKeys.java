@@ -147,7 +147,8 @@ public record SignatureKeys(PublicKey verifying, Optional<PrivateKey> signing) {
                           Der.sequence(
                               KeyAlgorithm.RSA.keyIdentifier(null), Der.bits(block.content()))));
               case "CERTIFICATE" ->
-                  Optional.of(Certificates.readOwn(file, contents, new Flaws()).getFirst().getPublicKey());
+                  Optional.of(
+                      Certificates.readOwn(file, contents, new Flaws()).getFirst().getPublicKey());
               default -> Optional.empty();
             };
         if (key.isPresent() && type.isOf(key.get())) {

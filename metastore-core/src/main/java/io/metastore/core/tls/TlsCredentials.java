@@ -78,7 +78,8 @@ public final class TlsCredentials implements AutoCloseable {
    *
    * @throws TlsException if a file cannot be used
    */
-  public static TlsCredentials openForServer(String purpose, TlsOptions options) throws TlsException {
+  public static TlsCredentials openForServer(String purpose, TlsOptions options)
+      throws TlsException {
     TlsCredentials opened = load(purpose, options, InstantSource.system());
     opened.warnOfFlaws(new Flaws());
     return opened.followed();
@@ -144,7 +145,8 @@ public final class TlsCredentials implements AutoCloseable {
         LOG.atWarn()
             .addKeyValue("for", purpose)
             .addKeyValue("because", flaw)
-            .log("a file for TLS has a flaw and is used all the same, connections may fail; replace it");
+            .log(
+                "a file for TLS has a flaw and is used all the same, connections may fail; replace it");
       }
     }
   }
@@ -195,7 +197,10 @@ public final class TlsCredentials implements AutoCloseable {
                   .addKeyValue("for", purpose)
                   .addKeyValue("file", next.getKey())
                   .addKeyValue("expiry", next.getValue())
-                  .log(next.getValue().isBefore(now) ? "certificate has expired, replace the file" : "certificate expires soon, replace the file");
+                  .log(
+                      next.getValue().isBefore(now)
+                          ? "certificate has expired, replace the file"
+                          : "certificate expires soon, replace the file");
             });
   }
 

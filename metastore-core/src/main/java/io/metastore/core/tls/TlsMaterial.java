@@ -1,11 +1,10 @@
 package io.metastore.core.tls;
 
-import javax.net.ssl.CertPathTrustManagerParameters;
-import java.security.cert.PKIXBuilderParameters;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.PKIXBuilderParameters;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -30,7 +30,11 @@ import org.jspecify.annotations.Nullable;
  * @param flaws what is wrong with the files although they can be used
  */
 record TlsMaterial(
-    SSLContext context, PeerCheck check, Map<Path, Instant> expiries, Instant trustChange, Flaws flaws) {
+    SSLContext context,
+    PeerCheck check,
+    Map<Path, Instant> expiries,
+    Instant trustChange,
+    Flaws flaws) {
   /**
    * Time in which a client can connect again without a new check of its certificate. So one that
    * expires is refused after this time at most.
@@ -57,9 +61,11 @@ record TlsMaterial(
       expiries.put(server.file(), server.expiry());
       keys = OwnKeys.of(server, client);
       X509Certificate shown = server.chain().getFirst();
- // The names of an adapted certificate are unknown.
- if (!(shown instanceof AdaptedCertificate) && CertificateNames.namesNoHost(shown)) {
-        flaws.slight(server.file(), "has no subject alternative name, so that etcd and its clients accept it for no host; issue it with the hosts of the advertised URLs");
+      // The names of an adapted certificate are unknown.
+      if (!(shown instanceof AdaptedCertificate) && CertificateNames.namesNoHost(shown)) {
+        flaws.slight(
+            server.file(),
+            "has no subject alternative name, so that etcd and its clients accept it for no host; issue it with the hosts of the advertised URLs");
       }
     }
     TrustOptions trust = options.trust();
@@ -80,15 +86,19 @@ record TlsMaterial(
       context.init(new KeyManager[] {keys}, new TrustManager[] {check}, null);
       context.getServerSessionContext().setSessionTimeout(RESUMPTION_SECONDS_MAX);
       return new TlsMaterial(
-          new ConfinedContext(context), check, expiries, Certificates.earliestExpiry(authorities), flaws);
+          new ConfinedContext(context),
+          check,
+          expiries,
+          Certificates.earliestExpiry(authorities),
+          flaws);
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalStateException("the JDK lacks a part of TLS", e);
     }
   }
 
   /** Returns the authorities in a file that have not expired. */
-  private static List<X509Certificate> authorities(Path file, FileContents contents, Instant now, Flaws flaws)
-      throws TlsException {
+  private static List<X509Certificate> authorities(
+      Path file, FileContents contents, Instant now, Flaws flaws) throws TlsException {
     List<X509Certificate> valid =
         Certificates.readAuthorities(file, contents, flaws).stream()
             .filter(authority -> authority.getNotAfter().toInstant().isAfter(now))
@@ -110,7 +120,8 @@ record TlsMaterial(
   }
 
   /** Returns the JDK's check, with the authorities that the JDK trusts if there is no list. */
-  private static X509ExtendedTrustManager jdkCheck(@Nullable List<X509Certificate> authorities) throws GeneralSecurityException, IOException {
+  private static X509ExtendedTrustManager jdkCheck(@Nullable List<X509Certificate> authorities)
+      throws GeneralSecurityException, IOException {
     TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
     if (authorities == null || authorities.isEmpty()) {
       factory.init(authorities == null ? null : store(authorities));

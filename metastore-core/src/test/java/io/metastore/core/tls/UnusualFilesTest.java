@@ -1,14 +1,10 @@
 package io.metastore.core.tls;
 
-import java.util.Arrays;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import io.metastore.core.tls.TrustOptions.Verified;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -20,12 +16,16 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Certificate files with which etcd serves, although the JDK or RFC 5280 would not. */
@@ -75,8 +75,10 @@ final class UnusualFilesTest {
             Der.sequence(Der.time(now.minus(Duration.ofDays(9))), Der.time(end)),
             new X500Principal(subject).getEncoded(),
             keys.getPublic().getEncoded(),
-            Der.value(Der.CONTEXT | Der.CONSTRUCTED | 3, Der.sequence(encoded.toArray(byte[][]::new))));
-    return Der.sequence(content, algorithm, Der.bits(KeyAlgorithm.ECDSA.sign(authority.key(), content)));
+            Der.value(
+                Der.CONTEXT | Der.CONSTRUCTED | 3, Der.sequence(encoded.toArray(byte[][]::new))));
+    return Der.sequence(
+        content, algorithm, Der.bits(KeyAlgorithm.ECDSA.sign(authority.key(), content)));
   }
 
   private static String pem(String type, byte[] content) {
@@ -104,7 +106,8 @@ final class UnusualFilesTest {
 
   private String flaws(KeyFiles own) throws TlsException {
     TlsOptions options = options(own);
-    return String.join("\n", TlsMaterial.of(options, FileContents.read(options.files()), now).flaws().all());
+    return String.join(
+        "\n", TlsMaterial.of(options, FileContents.read(options.files()), now).flaws().all());
   }
 
   private void assertFlaw(String expected, KeyFiles own) throws TlsException {
@@ -117,9 +120,11 @@ final class UnusualFilesTest {
     Handshake.run(load(usual), load(own), "localhost");
   }
 
-  private void assertRefused(String reason, TlsCredentials server, KeyFiles client) throws Exception {
+  private void assertRefused(String reason, TlsCredentials server, KeyFiles client)
+      throws Exception {
     TlsCredentials caller = load(client);
-    IOException refused = assertThrows(IOException.class, () -> Handshake.run(server, caller, "localhost"));
+    IOException refused =
+        assertThrows(IOException.class, () -> Handshake.run(server, caller, "localhost"));
     assertTrue(refused.toString().contains(reason), refused::toString);
   }
 
@@ -163,12 +168,14 @@ final class UnusualFilesTest {
     "no subject and names that are not critical, CN=authority, '', " + LOCALHOST,
     "critical names with a relative URI, CN=authority, CN=own, 551d11!=3003860161"
   })
-  void aCertificateThatJavaCannotReadIsShownAsItIs(String name, String issuer, String subject, String names)
-      throws Exception {
+  void aCertificateThatJavaCannotReadIsShownAsItIs(
+      String name, String issuer, String subject, String names) throws Exception {
     byte[] certificate = certificate(issuer, subject, names);
     KeyFiles own = write(certificate);
     X509Certificate shown =
-        OwnCertificate.read(own, FileContents.read(options(own).files()), now, new Flaws()).chain().getFirst();
+        OwnCertificate.read(own, FileContents.read(options(own).files()), now, new Flaws())
+            .chain()
+            .getFirst();
     assertArrayEquals(certificate, shown.getEncoded(), name);
     assertEquals(keys.getPublic(), shown.getPublicKey());
     assertFlaw("with a subject", own);
@@ -217,7 +224,8 @@ final class UnusualFilesTest {
     String block = pem("CERTIFICATE", former.certificate().getEncoded());
     append(trusted, "#" + block + block.replaceAll("(?m)^", "# "));
     assertEquals("", flaws(usual));
-    assertRefused("not issued by a trusted", load(usual), files.write("x", TestFiles.member(former, "x")));
+    assertRefused(
+        "not issued by a trusted", load(usual), files.write("x", TestFiles.member(former, "x")));
   }
 
   @ParameterizedTest
@@ -232,7 +240,8 @@ final class UnusualFilesTest {
   @Test
   void anExpiredCertificateThatThePathDoesNotNeedIsNoObstacle() throws Exception {
     end = now.minus(Duration.ofDays(1));
-    append(usual.certificate(), pem("CERTIFICATE", certificate("CN=old", "CN=authority", AUTHORITY)));
+    append(
+        usual.certificate(), pem("CERTIFICATE", certificate("CN=old", "CN=authority", AUTHORITY)));
     assertConnectsBothWays(usual);
     assertFlaw("CN=authority in it has expired", usual);
     assertTrue(load(usual).expiries().values().stream().allMatch(now::isBefore));

@@ -29,6 +29,9 @@ public record DiskSpace(String disk, Path path, long totalBytes, long freeBytes,
 
   private static final long WARNING_BYTES = 1L << 30;
 
+  /** Less than the log needs to grow once more. */
+  private static final long EXHAUSTED_BYTES = 4L << 20;
+
   /** Measures a disk. */
   public static DiskSpace of(WatchedDisk disk, long storeBytes) {
     // Not Files.getFileStore, which fails in some containers.
@@ -52,6 +55,11 @@ public record DiskSpace(String disk, Path path, long totalBytes, long freeBytes,
   /** Returns the free space below which puts are refused. */
   public long reserveBytes() {
     return workingBytes() + rewriteBytes();
+  }
+
+  /** Returns true if there is no room even for deletes. */
+  boolean isExhausted() {
+    return freeBytes < Math.min(EXHAUSTED_BYTES, reserveBytes());
   }
 
   /** Returns the free space from which puts are accepted again. */

@@ -16,6 +16,9 @@ public final class EarlyFlushes {
 
   static final Duration INTERVAL = Duration.ofSeconds(2);
 
+  /** Room for the small files that every flush writes. */
+  private static final long FLUSH_BYTES_MIN = 1L << 20;
+
   private final int flushesMax;
   private long lastNanos;
   private long lastLoggedBytes;
@@ -38,9 +41,13 @@ public final class EarlyFlushes {
    * @param loggedBytes size of all entries since the start
    * @param unflushedBytes the part of them since the last flush
    */
-  public boolean isDue(List<DiskSpace> disks, long loggedBytes, long unflushedBytes, long nowNanos) {
+  public boolean isDue(
+      List<DiskSpace> disks, long loggedBytes, long unflushedBytes, long nowNanos) {
     // A flush that does not fit would stop the member.
-    if (disks.stream().anyMatch(disk -> disk.freeBytes() < Math.min(unflushedBytes, disk.storeBytes()))) {
+    if (disks.stream()
+        .anyMatch(
+            disk ->
+                disk.freeBytes() < FLUSH_BYTES_MIN + Math.min(unflushedBytes, disk.storeBytes()))) {
       return false;
     }
     boolean grown = loggedBytes != lastLoggedBytes;

@@ -19,6 +19,10 @@ import org.slf4j.spi.LoggingEventBuilder;
  * and disarms it when all have space again. The leader disarms those of members that are stopped or
  * removed: puts do not fill their disks, and nobody else would.
  *
+ * <p>If others have filled the disk of one member to the end, deletes cannot help it. It then
+ * withdraws its alarm, provided that the cluster can do without it, and stops at a write that
+ * fails.
+ *
  * <p>Belongs to one task.
  */
 public final class SpaceAlarm {
@@ -26,6 +30,9 @@ public final class SpaceAlarm {
 
   /** Silence after which a member counts as stopped. */
   static final Duration SILENCE_MAX = Duration.ofSeconds(10);
+
+  /** Time in which other members raise their alarms if their disks are full too. */
+  static final Duration ALONE_AFTER = Duration.ofSeconds(3);
 
   /** The cluster as one member sees it. No method blocks. */
   public interface Cluster {
@@ -38,6 +45,9 @@ public final class SpaceAlarm {
     /** Returns the ids of the members that have answered this leader within a time. */
     LongStream answering(Duration within);
 
+    /** Returns true if there are three voters or more, and all members have committed an index. */
+    boolean canLoseMember(long committedIndex);
+
     /** Proposes a change. The result is complete when it is applied here, or has failed. */
     CompletableFuture<?> propose(AlarmRequest request);
   }
@@ -47,6 +57,10 @@ public final class SpaceAlarm {
   private CompletableFuture<?> proposed = CompletableFuture.completedFuture(null);
   private long ledTerm = -1;
   private long ledSinceNanos;
+  // True while this member is the only one with an exhausted disk.
+  private boolean alone;
+  private long aloneSinceNanos;
+  private long aloneSinceIndex;
 
   /** Creates the keeper of the member with this name. */
   public SpaceAlarm(String name, Cluster cluster) {
@@ -68,7 +82,10 @@ public final class SpaceAlarm {
     AlarmMember own = DiskAlarm.of(status.memberId());
     Optional<DiskSpace> full =
         disks.stream().filter(disk -> disk.freeBytes() < disk.reserveBytes()).findFirst();
-    if (!raised.contains(own) && full.isPresent() && !status.learner()) {
+    boolean withdrawn = isDispensable(disks, raised, status, nowNanos);
+    if (raised.contains(own) && withdrawn) {
+      disarm(own, "only this member's disk is full, its NOSPACE alarm is disarmed and it may stop");
+    } else if (!raised.contains(own) && full.isPresent() && !status.learner() && !withdrawn) {
       raise(own, full.get());
     } else if (raised.contains(own)
         && disks.stream().allMatch(disk -> disk.freeBytes() >= disk.resumeBytes())) {
@@ -76,10 +93,31 @@ public final class SpaceAlarm {
     } else if (status.isLeader() && nowNanos - ledSinceNanos >= SILENCE_MAX.toNanos()) {
       raised.stream()
           .filter(alarm -> DiskAlarm.matches(alarm) && !alarm.equals(own))
-          .filter(alarm -> cluster.answering(SILENCE_MAX).mapToObj(DiskAlarm::of).noneMatch(alarm::equals))
+          .filter(
+              alarm ->
+                  cluster.answering(SILENCE_MAX).mapToObj(DiskAlarm::of).noneMatch(alarm::equals))
           .findFirst()
-          .ifPresent(alarm -> disarm(alarm, "a member with a full disk is gone, its NOSPACE alarm is disarmed"));
+          .ifPresent(
+              alarm ->
+                  disarm(
+                      alarm, "a member with a full disk is gone, its NOSPACE alarm is disarmed"));
     }
+  }
+
+  private boolean isDispensable(
+      List<DiskSpace> disks, List<AlarmMember> raised, ConsensusStatus status, long nowNanos) {
+    AlarmMember own = DiskAlarm.of(status.memberId());
+    boolean wasAlone = alone;
+    alone =
+        disks.stream().anyMatch(DiskSpace::isExhausted)
+            && raised.stream().filter(DiskAlarm::matches).allMatch(own::equals);
+    if (!wasAlone) {
+      aloneSinceNanos = nowNanos;
+      aloneSinceIndex = status.committedIndex();
+    }
+    return alone
+        && nowNanos - aloneSinceNanos >= ALONE_AFTER.toNanos()
+        && cluster.canLoseMember(aloneSinceIndex);
   }
 
   private void raise(AlarmMember alarm, DiskSpace disk) {

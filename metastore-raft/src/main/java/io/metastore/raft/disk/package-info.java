@@ -4,7 +4,7 @@
  * in each limit.
  *
  * <p>Any thread may announce a write. A disk stalls if one call is still running after a whole
- * limit; {@code DiskGuard} in the root package reacts (ADR 41). 
+ * limit; {@code DiskGuard} in the root package reacts (ADR 41).
  *
  * <p>The package also has the rules for a disk that is running out of space: {@link
  * io.metastore.raft.disk.DiskSpace} has the limits, and one task, {@code SpaceGuard} in the root

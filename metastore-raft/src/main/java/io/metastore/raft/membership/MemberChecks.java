@@ -211,8 +211,8 @@ final class MemberChecks {
   }
 
   /**
-   * Requires that the voters that answer are a majority also with one more voter, as which a learner
-   * counts too. A cluster of one may always grow.
+   * Requires that the voters that answer are a majority also with one more voter, as which a
+   * learner counts too. A cluster of one may always grow.
    */
   private void requireHealth(List<Member> members, Followers followers) {
     List<Member> voters = members.stream().filter(member -> !member.getIsLearner()).toList();

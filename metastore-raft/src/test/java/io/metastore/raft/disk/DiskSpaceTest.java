@@ -4,17 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import java.nio.file.Path;
-import java.util.List;
 
 class DiskSpaceTest {
   private static final long MIB = 1 << 20;
 
   static List<DiskSpace> disk(long totalMib, long storeMib, long freeMib) {
-    return List.of(new DiskSpace("store", Path.of("data"), totalMib * MIB, freeMib * MIB, storeMib * MIB));
+    return List.of(
+        new DiskSpace("store", Path.of("data"), totalMib * MIB, freeMib * MIB, storeMib * MIB));
   }
 
   @ParameterizedTest(name = "{0}")
@@ -57,16 +58,21 @@ class DiskSpaceTest {
     "no space and a recent flush, 200, 1, 0, false",
     "no space even for the flush, 20, 30, 1, false"
   })
-  void flushesComeEarlyWhenSpaceIsScarce(String name, long free, long logMib, int intervals, boolean due) {
+  void flushesComeEarlyWhenSpaceIsScarce(
+      String name, long free, long logMib, int intervals, boolean due) {
     long now = intervals * EarlyFlushes.INTERVAL.toNanos();
-    assertEquals(due, new EarlyFlushes(8, 0).isDue(disk(1000, 100, free), logMib * MIB, logMib * MIB, now), name);
+    assertEquals(
+        due,
+        new EarlyFlushes(8, 0).isDue(disk(1000, 100, free), logMib * MIB, logMib * MIB, now),
+        name);
   }
 
   @Test
   void earlyFlushesEndWhenTheLogCannotShrinkFurther() {
     EarlyFlushes flushes = new EarlyFlushes(3, 0);
     for (int i = 1; i < 9; i++) {
-      assertEquals(i <= 4, flushes.isDue(disk(1000, 100, 200), 1, 0, i * EarlyFlushes.INTERVAL.toNanos()));
+      assertEquals(
+          i <= 4, flushes.isDue(disk(1000, 100, 200), 1, 0, i * EarlyFlushes.INTERVAL.toNanos()));
     }
   }
 }

@@ -2,7 +2,6 @@ package io.metastore.raft.disk;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import org.junit.jupiter.api.Test;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.AlarmRequest;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 
 class SpaceAlarmTest implements SpaceAlarm.Cluster {
   private static final long SELF = -1;
@@ -22,6 +22,7 @@ class SpaceAlarmTest implements SpaceAlarm.Cluster {
   private static final AlarmMember OWN = DiskAlarm.of(SELF);
 
   // Free MiB on a disk with a reserve of 128, which accepts puts again from 192.
+  private static final long EXHAUSTED = 3;
   private static final long FULL = 127;
   private static final long BETWEEN = 191;
   private static final long FREE = 192;
@@ -30,6 +31,7 @@ class SpaceAlarmTest implements SpaceAlarm.Cluster {
   private final List<AlarmMember> raised = new ArrayList<>();
   private ConsensusStatus status = new ConsensusStatus(9, SELF, ANSWERING, 1, 0, 0, false);
   private CompletableFuture<?> outcome = CompletableFuture.completedFuture(null);
+  private boolean canLoseMember = true;
   private int proposals;
   private long now;
 
@@ -46,6 +48,11 @@ class SpaceAlarmTest implements SpaceAlarm.Cluster {
   @Override
   public LongStream answering(Duration within) {
     return status.isLeader() ? LongStream.of(ANSWERING) : LongStream.empty();
+  }
+
+  @Override
+  public boolean canLoseMember(long committedIndex) {
+    return canLoseMember;
   }
 
   @Override
@@ -121,5 +128,18 @@ class SpaceAlarmTest implements SpaceAlarm.Cluster {
     assertAlarms(FULL, all);
     now += SpaceAlarm.SILENCE_MAX.toNanos();
     assertAlarms(FULL, DiskAlarm.of(ANSWERING), noSpace(GONE), OWN);
+  }
+
+  @Test
+  void oneExhaustedDiskDoesNotStopAClusterThatCanDoWithoutIt() {
+    assertAlarms(EXHAUSTED, OWN);
+    now += SpaceAlarm.ALONE_AFTER.toNanos();
+    canLoseMember = false;
+    assertAlarms(EXHAUSTED, OWN);
+    canLoseMember = true;
+    assertAlarms(EXHAUSTED);
+    raised.add(DiskAlarm.of(ANSWERING));
+    now += SpaceAlarm.ALONE_AFTER.toNanos();
+    assertAlarms(EXHAUSTED, DiskAlarm.of(ANSWERING), OWN);
   }
 }

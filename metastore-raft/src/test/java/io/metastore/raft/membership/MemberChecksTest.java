@@ -1,12 +1,12 @@
 package io.metastore.raft.membership;
 
-import io.metastore.raft.options.ClusterOptions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberCommand;
 import io.metastore.raft.log.Followers;
+import io.metastore.raft.options.ClusterOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,7 +24,8 @@ class MemberChecksTest {
     "3,1,false,accepted", "4,1,true,accepted", "5,1,true,accepted", "5,2,true,UNHEALTHY"
   })
   @DisplayName("80: a voter or a learner is added if those that answer stay a majority")
-  void anAdditionNeedsAMajorityWithTheNewMember(int voters, int down, boolean strict, String outcome) {
+  void anAdditionNeedsAMajorityWithTheNewMember(
+      int voters, int down, boolean strict, String outcome) {
     List<Member> members = new ArrayList<>();
     Map<Long, Long> silentMillis = new HashMap<>();
     for (long id = 1; id <= voters; id++) {
@@ -45,7 +46,8 @@ class MemberChecksTest {
   private static String add(MemberChecks checks, List<Member> members, boolean learner) {
     try {
       checks.check(
-          members, MemberCommand.newBuilder().setAdd(Member.newBuilder().setIsLearner(learner)).build());
+          members,
+          MemberCommand.newBuilder().setAdd(Member.newBuilder().setIsLearner(learner)).build());
       return "accepted";
     } catch (MetastoreException e) {
       return e.code().name();
@@ -103,6 +105,5 @@ class MemberChecksTest {
     public CompletableFuture<Boolean> transfer(long transferee, Duration timeout) {
       throw new UnsupportedOperationException();
     }
-
   }
 }

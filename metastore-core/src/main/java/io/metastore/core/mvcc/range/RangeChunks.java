@@ -22,8 +22,8 @@ import java.util.Arrays;
  *
  * <p>The first chunks are small, so that the first keys arrive soon. Later ones double or halve
  * their number of keys to approach {@link #CHUNK_BYTES}. Only the last chunk has header, count and
- * more. All chunks merged are equal to the response to Range. A sort target other than the key needs all
- * keys at once, so that response is one chunk.
+ * more. All chunks merged are equal to the response to Range. A sort target other than the key
+ * needs all keys at once, so that response is one chunk.
  *
  * <p>Not thread-safe, but one thread may hand it to another.
  */
@@ -69,13 +69,15 @@ public final class RangeChunks {
    *
    * @param state the newest published view, held by the caller during the call
    * @return the chunk. The last one has a header, with the revision only
-   * @throws MetastoreException if the revision does not exist yet, or is compacted by now, or if a sorted response is too large
+   * @throws MetastoreException if the revision does not exist yet, or is compacted by now, or if a
+   *     sorted response is too large
    */
   public RangeResponse.Builder next(ReadState state) {
     if (request.getSortTarget() != RangeRequest.SortTarget.KEY) {
       return RangeReader.range(state, request);
     }
-    if (!started) { headerRevision = state.revisionToRead();
+    if (!started) {
+      headerRevision = state.revisionToRead();
       revision = request.getRevision() <= 0 ? headerRevision : request.getRevision();
       if (revision > headerRevision) {
         throw MetastoreException.of(ErrorCode.FUTURE_REV);

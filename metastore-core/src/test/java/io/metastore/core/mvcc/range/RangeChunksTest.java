@@ -1,8 +1,5 @@
 package io.metastore.core.mvcc.range;
 
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.metastore.core.message.RangeRequest.SortTarget;
 import static io.metastore.core.StoreUnderTest.bytes;
 import static io.metastore.core.StoreUnderTest.compaction;
 import static io.metastore.core.StoreUnderTest.delete;
@@ -16,6 +13,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.StoreUnderTest;
 import io.metastore.core.message.RangeRequest;
+import io.metastore.core.message.RangeRequest.SortTarget;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.mvcc.PublishedView;
 import java.nio.file.Path;
@@ -26,6 +24,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 final class RangeChunksTest {
   private static final RangeRequest ALL =

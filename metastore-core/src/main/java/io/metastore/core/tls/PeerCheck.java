@@ -110,8 +110,8 @@ final class PeerCheck extends X509ExtendedTrustManager {
     }
     check(
         chain,
-        () -> {
-          jdk.checkServerTrusted(chain, authType);
+        shown -> {
+          jdk.checkServerTrusted(shown, authType);
           ServerNames.check(chain[0], host.get());
         });
   }

@@ -3,6 +3,7 @@ package io.metastore.raft.membership;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.metastore.api.error.MetastoreException;
+import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberCommand;
 import io.metastore.raft.log.Followers;
@@ -36,6 +37,7 @@ class MemberChecksTest {
         new MemberChecks(
             new LeadersLog(new Followers(silentMillis, Map.of())),
             () -> 1,
+            ClusterVersion.NEWEST::number,
             1,
             new ClusterOptions(Map.of(), "token", false, false, true, strict, 1),
             Duration.ofSeconds(1));

@@ -123,8 +123,7 @@ final class FullDiskIT {
           }
           ends.add(end);
         };
-    for (Thread thread :
-        Stream.generate(() -> TestThread.start(client::run)).limit(CLIENTS).toList()) {
+    for (Thread thread : Stream.generate(() -> TestThread.start(client)).limit(CLIENTS).toList()) {
       thread.join();
     }
     assertTrue(

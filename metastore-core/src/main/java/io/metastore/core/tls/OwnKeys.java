@@ -7,6 +7,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,15 @@ final class OwnKeys extends X509ExtendedKeyManager {
   @Override
   public @Nullable String chooseEngineServerAlias(
       String keyType, Principal @Nullable [] issuers, SSLEngine engine) {
+    OwnCertificate own = certificates.get(SERVER);
+    SSLSession session = engine.getHandshakeSession();
+    if (own != null
+        && session != null
+        && own.chain().stream().anyMatch(AdaptedCertificate.class::isInstance)) {
+      // The JDK would put the chain into a session ticket, and fail when it reads that. A session
+      // with a value gets no such ticket.
+      session.putValue(OwnKeys.class.getName(), true);
+    }
     return alias(SERVER, List.of(keyType));
   }
 

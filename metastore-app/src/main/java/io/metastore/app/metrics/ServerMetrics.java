@@ -37,7 +37,7 @@ public final class ServerMetrics implements NodeMetrics {
   private final Histogram applySeconds;
   private final Histogram engineCommit;
   private final Histogram logSync;
-  private final Counter diskStalls;
+  private final DiskMetrics disks;
   private final Counter slowApplies;
   private final Counter slowBarriers;
   private final Histogram barrierReaders;
@@ -50,8 +50,7 @@ public final class ServerMetrics implements NodeMetrics {
   private final Counter leasesExpired;
   private final PeerMetrics peers;
   private final LearnerMetrics learners;
-  private final Gauge diskFree;
-  private final Gauge diskReserve;
+
   private final Gauge snapshotsInstalling;
   private final Gauge snapshotBytes;
   private final Gauge snapshotTime;
@@ -67,6 +66,8 @@ public final class ServerMetrics implements NodeMetrics {
       Counter receivesFailed,
       Counter lost,
       Counter heartbeatsFailed) {}
+
+  private record DiskMetrics(Counter stalls, Gauge free, Gauge reserve) {}
 
   /** Metrics of promotions. Gauges, because names of counters must end with _total here. */
   private record LearnerMetrics(Gauge promoted, Gauge refused) {}
@@ -94,10 +95,7 @@ public final class ServerMetrics implements NodeMetrics {
             "etcd_disk_wal_fsync_duration_seconds",
             "The latency distributions of fsync called by WAL.",
             DISK_SECONDS);
-    diskStalls = newDiskStalls();
-    diskFree = gauge("metastore_disk_free_bytes", "Free space on a disk.", "disk");
-    diskReserve =
-        gauge("metastore_disk_reserve_bytes", "Free space below which puts are refused.", "disk");
+    disks = newDiskMetrics();
     slowApplies =
         counter(
             "etcd_server_slow_apply_total",
@@ -146,7 +144,7 @@ public final class ServerMetrics implements NodeMetrics {
             "Unix time at which a client had received it. 0 if there is none.");
   }
 
-  private Counter newDiskStalls() {
+  private DiskMetrics newDiskMetrics() {
     Counter stalls =
         counter(
             "metastore_disk_stalled_seconds_total",
@@ -155,7 +153,10 @@ public final class ServerMetrics implements NodeMetrics {
     for (String disk : List.of("log", "store")) {
       stalls.initLabelValues(disk);
     }
-    return stalls;
+    return new DiskMetrics(
+        stalls,
+        gauge("metastore_disk_free_bytes", "Free space on a disk.", "disk"),
+        gauge("metastore_disk_reserve_bytes", "Free space below which puts are refused.", "disk"));
   }
 
   private LearnerMetrics newLearnerMetrics() {
@@ -268,13 +269,13 @@ public final class ServerMetrics implements NodeMetrics {
 
   @Override
   public void diskMeasured(String disk, long freeBytes, long reserveBytes) {
-    diskFree.labelValues(disk).set((double) freeBytes);
-    diskReserve.labelValues(disk).set((double) reserveBytes);
+    disks.free().labelValues(disk).set((double) freeBytes);
+    disks.reserve().labelValues(disk).set((double) reserveBytes);
   }
 
   @Override
   public void diskStalled(String disk, long durationNanos) {
-    diskStalls.labelValues(disk).inc(durationNanos / NANOS_PER_SECOND);
+    disks.stalls().labelValues(disk).inc(durationNanos / NANOS_PER_SECOND);
   }
 
   @Override

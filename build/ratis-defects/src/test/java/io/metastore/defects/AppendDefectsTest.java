@@ -113,6 +113,15 @@ class AppendDefectsTest {
     Defect.shown(a.voters().equals("abc"), "FollowerAppends' own handling of repeated entries");
   }
 
+  @Test
+  void aConflictMakesAFollowerForgetTheNewConfiguration() throws Exception {
+    Server a = group.start("a", "abc");
+    a.take(append("b", 1, entry(1, 0), entry(1, 1)));
+    a.take(append("c", 2, entry(2, 1), joint(2, 2, "abc", "abcd")).setPreviousLog(at(1, 0)));
+    assertTrue(a.log().get(2).hasConfigurationEntry());
+    Defect.shown(a.voters().equals("abc"), "OverwrittenEntries");
+  }
+
   /** Each context has its entry, which the limit of the log's cache therefore does not free. */
   @Test
   void aFollowerKeepsEveryEntryOnTheHeapUntilItIsApplied() throws Exception {

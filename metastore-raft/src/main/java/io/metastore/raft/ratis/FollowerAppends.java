@@ -1,13 +1,16 @@
 package io.metastore.raft.ratis;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.OverwrittenEntries;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -64,9 +67,16 @@ final class FollowerAppends {
     if (writing) {
       throw new ServerNotReadyException("earlier entries are still being written");
     }
+    RaftLog log = division.getRaftLog();
+    List<LogEntryProto> entries = request.getEntriesList();
+    boolean overwrites = entries.getFirst().getIndex() < log.getNextIndex();
     CompletableFuture<AppendEntriesReplyProto> reply = toRatis(division, request);
     writing = true;
-    return reply.whenComplete((done, failure) -> writing = false);
+    reply = reply.whenComplete((done, failure) -> writing = false);
+    if (overwrites && log.contains(TermIndex.valueOf(entries.getLast()))) {
+      OverwrittenEntries.adopt(division, entries);
+    }
+    return reply;
   }
 
   /**

@@ -87,7 +87,11 @@ final class Promises {
           long heardTerm = Objects.requireNonNullElse(heard.floor(voteTerm), 0L);
           Vote first =
               votes.computeIfAbsent(voteTerm, none -> new Vote(candidate, last, heardTerm));
-          String earlier = inherited.getOrDefault(voteTerm, first.candidate());
+          // A rolled-back copy may be a candidate until it meets a peer. It then counts no votes.
+          String earlier =
+              candidate.equals(member)
+                  ? first.candidate()
+                  : inherited.getOrDefault(voteTerm, first.candidate());
           if (!earlier.equals(candidate)) {
             trace.violation(
                 Invariant.ONE_VOTE,

@@ -171,6 +171,19 @@ class PeerRequestsTest {
     assertEquals(List.of(1L, 2L, 3L, 4L), follower.voters());
   }
 
+  @Test
+  void entriesThatOverwriteOthersKeepTheirConfiguration() throws Exception {
+    append(entries(2, 1, follower.configuration(1, 0, 1, 2, 3), entry(1, 1)));
+    append(
+        entries(
+            3,
+            2,
+            follower.configuration(1, 0, 1, 2, 3),
+            entry(2, 1),
+            follower.configuration(2, 2, 1, 2, 3, 4)));
+    assertEquals(List.of(1L, 2L, 3L, 4L), follower.voters());
+  }
+
   private InstallSnapshotResult notice(long leader, long term) throws Exception {
     InstallSnapshotRequestProto.Builder notice =
         InstallSnapshotRequestProto.newBuilder()

@@ -117,7 +117,7 @@ public record ServerConfig(
   public record Remarks(List<String> ignored, List<String> warnings, Map<String, String> spelled) {}
 
   private static final Duration REQUEST_TIMEOUT_BASE = Duration.ofSeconds(5);
-  private static final String SUFFIX = ".metastore";
+
   private static final int HEARTBEATS_PER_ELECTION_MIN = 5;
 
   /**
@@ -138,7 +138,7 @@ public record ServerConfig(
         Resolution.absolute(
             found.present(Settings.DATA_DIR)
                 ? found.get(Settings.DATA_DIR)
-                : Path.of(name + SUFFIX));
+                : defaultDirectory(found));
     ClientSecurity security = ClientSecurity.of(found, dataDirectory);
     Value clientUrls = found.value(Settings.LISTEN_CLIENT_URLS);
     security.port().check(TlsFlags.CLIENTS, clientUrls, listen.clients());
@@ -187,7 +187,7 @@ public record ServerConfig(
                     .flatMap(List::stream)
                     .toList(),
                 environment),
-            spelled(found, name)));
+            spelled(found)));
   }
 
   private static RaftLogOptions raftLog(Resolution found) throws ConfigException {
@@ -235,11 +235,16 @@ public record ServerConfig(
             found.get(LoggingSettings.LOG_OUTPUTS)));
   }
 
-  private static Map<String, String> spelled(Resolution found, String name) {
+  private static Path defaultDirectory(Resolution found) {
+    return DefaultDirectory.of(found.value(Settings.NAME), Path.of(""));
+  }
+
+  private static Map<String, String> spelled(Resolution found) {
     Map<String, String> spelled = new HashMap<>(found.spelled());
     if (!found.present(Settings.DATA_DIR)) {
       spelled.put(
-          Settings.DATA_DIR.name(), Settings.DATA_DIR.flag() + "=" + name + SUFFIX + " (default)");
+          Settings.DATA_DIR.name(),
+          Settings.DATA_DIR.flag() + "=" + defaultDirectory(found) + " (default)");
     }
     return spelled;
   }

@@ -28,6 +28,11 @@ record Value(String text, boolean given, String spelled) {
     return new Value(text, false, setting.flag() + "=" + quoted(text) + " (default)");
   }
 
+  /** Returns true if a file has this value under a key. */
+  boolean isOfFile(String key) {
+    return spelled.endsWith(": " + key + ": " + quoted(text));
+  }
+
   /** Returns the value with another text, which is what the operator's spelling stands for. */
   Value meaning(String meant) {
     return new Value(meant, given, spelled);

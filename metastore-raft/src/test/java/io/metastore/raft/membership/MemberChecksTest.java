@@ -74,6 +74,11 @@ class MemberChecksTest {
     }
 
     @Override
+    public List<Member> indispensable() {
+      return List.of();
+    }
+
+    @Override
     public boolean isBeingRemoved() {
       throw new UnsupportedOperationException();
     }

@@ -23,6 +23,9 @@ final class SnapshotNotices {
   private final long term;
   // True if the follower's store still ends where its last answer said, as far as is known.
   private boolean answered;
+  // The notice that the follower may be working on. Until it is done, the follower refuses entries,
+  // and names the end of its old log as the next index.
+  private Optional<TermIndex> unfinished = Optional.empty();
 
   SnapshotNotices(LogAppender sender, PeerServer peers, long term) {
     this.sender = sender;
@@ -41,8 +44,8 @@ final class SnapshotNotices {
             && next == follower.getSnapshotIndex() + 1
             && next == sender.getRaftLog().getStartIndex();
     return continues
-        ? Optional.empty()
-        : Optional.ofNullable(sender.shouldNotifyToInstallSnapshot());
+        ? unfinished
+        : Optional.ofNullable(sender.shouldNotifyToInstallSnapshot()).or(() -> unfinished);
   }
 
   /** Called after a failed request. The follower may have got it, and moved on. */
@@ -62,6 +65,7 @@ final class SnapshotNotices {
       throw new IOException("no notice of a snapshot", e);
     }
     sender.getFollower().updateLastRpcSendTime(false);
+    unfinished = Optional.of(firstInLog);
     byte[] answer = connection.ask(RequestKind.SNAPSHOT, request);
     sender.getFollower().updateLastRpcResponseTime();
     return InstallSnapshotReplyProto.parseFrom(answer);
@@ -75,11 +79,15 @@ final class SnapshotNotices {
         long installed = reply.getSnapshotIndex();
         follower.setSnapshotIndex(installed);
         answered = true;
+        unfinished = Optional.empty();
         follower.setAttemptedToInstallSnapshot();
         sender.getLeaderState().onFollowerCommitIndex(follower, installed);
         follower.updateNextIndex(installed + 1);
       }
-      case SUCCESS, SNAPSHOT_UNAVAILABLE -> follower.setAttemptedToInstallSnapshot();
+      case SUCCESS, SNAPSHOT_UNAVAILABLE -> {
+        unfinished = Optional.empty();
+        follower.setAttemptedToInstallSnapshot();
+      }
       case NOT_LEADER -> {
         return false;
       }

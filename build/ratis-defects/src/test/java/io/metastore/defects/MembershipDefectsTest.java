@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
@@ -97,6 +98,24 @@ class MembershipDefectsTest {
         refuses(a, vote("d", 2, at(1, 4))), "UnfinishedChange.vote for unknown candidates");
   }
 
+  @Test
+  void aMemberThatIsElectedDuringAPromotionAppendsNothing() throws Exception {
+    Server a = group.start("a", "ac");
+    Server b = group.start("b", "abc");
+    Server c = group.start("c", "ac");
+    LogEntryProto.Builder promotion = joint(1, 0, "ac", "abc").toBuilder();
+    promotion.getConfigurationEntryBuilder().addOldListeners(learner("b").getRaftPeerProto());
+    a.take(append("c", 1, promotion.build()));
+    a.peers.votes.put("b", b.raft::requestVote);
+    a.peers.votes.put("c", c.raft::requestVote);
+    a.timeOut();
+    a.await("it is elected", a.info()::isLeader);
+    // Its election holds this monitor until the leader has started.
+    synchronized (a.division) {
+      Defect.shown(a.log().getNextIndex() == 1, "UnfinishedChange.prepareToLead");
+    }
+  }
+
   private static boolean refuses(Server voter, RequestVoteRequestProto.Builder request)
       throws IOException {
     try {
@@ -122,13 +141,13 @@ class MembershipDefectsTest {
           a.beat();
           return b.log().getFlushIndex() == 1;
         },
-        "EntrySender.lastToSend");
+        "SendLimit");
 
     // A crash would leave entry 0 to the leader.
     a.peers.appends.clear();
     assertEquals(0, a.log().getFlushIndex());
     assertEquals("a", b.voters());
-    Defect.shown(refuses(b, vote("a", 2, at(1, 0))), "EntrySender.lastToSend");
+    Defect.shown(refuses(b, vote("a", 2, at(1, 0))), "SendLimit");
   }
 
   @Test

@@ -82,8 +82,12 @@ public final class SpaceAlarm {
     AlarmMember own = DiskAlarm.of(status.memberId());
     Optional<DiskSpace> full =
         disks.stream().filter(disk -> disk.freeBytes() < disk.reserveBytes()).findFirst();
+    boolean wasAlone = alone;
     boolean withdrawn = isDispensable(disks, raised, status, nowNanos);
-    if (raised.contains(own) && withdrawn) {
+    if (raised.contains(own) && alone && !wasAlone) {
+      // A new entry shows who runs. A stopped member has committed the old ones too.
+      propose(AlarmAction.ACTIVATE, own, () -> {});
+    } else if (raised.contains(own) && withdrawn) {
       disarm(own, "only this member's disk is full, its NOSPACE alarm is disarmed and it may stop");
     } else if (!raised.contains(own) && full.isPresent() && !status.learner() && !withdrawn) {
       raise(own, full.get());
@@ -117,7 +121,7 @@ public final class SpaceAlarm {
     }
     return alone
         && nowNanos - aloneSinceNanos >= ALONE_AFTER.toNanos()
-        && cluster.canLoseMember(aloneSinceIndex);
+        && cluster.canLoseMember(aloneSinceIndex + 1);
   }
 
   private void raise(AlarmMember alarm, DiskSpace disk) {

@@ -32,6 +32,7 @@ class SpaceAlarmTest implements SpaceAlarm.Cluster {
   private ConsensusStatus status = new ConsensusStatus(9, SELF, ANSWERING, 1, 0, 0, false);
   private CompletableFuture<?> outcome = CompletableFuture.completedFuture(null);
   private boolean canLoseMember = true;
+  private long everywhere = Long.MAX_VALUE;
   private int proposals;
   private long now;
 
@@ -52,7 +53,7 @@ class SpaceAlarmTest implements SpaceAlarm.Cluster {
 
   @Override
   public boolean canLoseMember(long committedIndex) {
-    return canLoseMember;
+    return canLoseMember && committedIndex <= everywhere;
   }
 
   @Override
@@ -128,6 +129,18 @@ class SpaceAlarmTest implements SpaceAlarm.Cluster {
     assertAlarms(FULL, all);
     now += SpaceAlarm.SILENCE_MAX.toNanos();
     assertAlarms(FULL, DiskAlarm.of(ANSWERING), noSpace(GONE), OWN);
+  }
+
+  @Test
+  void onlyANewEntryShowsThatTheOthersRun() {
+    assertAlarms(FULL, OWN);
+    everywhere = status.committedIndex();
+    assertAlarms(EXHAUSTED, OWN);
+    now += SpaceAlarm.ALONE_AFTER.toNanos();
+    assertAlarms(EXHAUSTED, OWN);
+    assertEquals(2, proposals);
+    everywhere++;
+    assertAlarms(EXHAUSTED);
   }
 
   @Test

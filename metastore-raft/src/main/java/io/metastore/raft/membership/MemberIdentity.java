@@ -65,8 +65,8 @@ public final class MemberIdentity {
   }
 
   /**
-   * Refuses a new name if the options show that it is the name of another member, which was given
-   * the wrong directory or a copy. Two processes would run under one id.
+   * Refuses a new name if it may be the name of another member, which was given the wrong directory
+   * or a copy. Two processes would run under one id.
    */
   public static void requireNotOfAnother(NodeOptions options) throws StartException {
     String name = options.member().name();
@@ -77,10 +77,12 @@ public final class MemberIdentity {
       return;
     }
     DataDirectory.Identity owner = renamed.get();
-    Map<Long, String> others = new HashMap<>(owner.founders());
-    others.remove(owner.memberId());
+    String address = PeerUrls.address(options.member().advertisePeerUrls());
+    // A restore without flags makes one founder, with a default address.
+    boolean own =
+        owner.founders().size() == 1 || address.equals(owner.founders().get(owner.memberId()));
     boolean listed = options.cluster().initialCluster().containsKey(owner.name());
-    if (listed || others.containsValue(PeerUrls.address(options.member().advertisePeerUrls()))) {
+    if (listed || !own) {
       throw new StartException(
           "name",
           name,
@@ -88,9 +90,13 @@ public final class MemberIdentity {
               .formatted(
                   path,
                   owner.name(),
-                  listed ? "--initial-cluster has both names" : "the peer URL is another member's",
+                  listed
+                      ? "--initial-cluster has both names"
+                      : "the peer URL may be another member's",
                   owner.name(),
-                  listed ? "leave the old name out" : "keep its peer URL for one start"));
+                  listed
+                      ? "leave the old name out"
+                      : "start it once with the peer URL that it was founded with, or remove and add it"));
     }
   }
 

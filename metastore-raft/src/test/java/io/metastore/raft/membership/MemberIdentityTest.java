@@ -85,12 +85,12 @@ final class MemberIdentityTest {
   @ParameterizedTest
   @CsvSource({
     "renamed, http://a:1, n2,",
-    "renamed, http://moved:1, n2,",
+    "renamed, http://moved:1, n2, the peer URL may be another member's",
     "n1, http://b:1, n2,",
-    "n2, http://b:1, n3, the peer URL is another member's",
+    "n2, http://b:1, n3, the peer URL may be another member's",
     "added, http://c:1, n1, --initial-cluster has both names",
   })
-  void newNameIsRefusedOnlyIfItIsAnotherMembers(
+  void newNameIsRefusedIfItMayBeAnotherMembers(
       String name, URI url, String alsoListed, @Nullable String refusal) throws Exception {
     DataDirectory.open(
             data,

@@ -278,7 +278,11 @@ public final class ReplicatedStore implements MetadataStore {
 
   @Override
   public SnapshotStream snapshot(SnapshotRequest request) {
-    return parts.maintenance().snapshots().open(request);
+    return parts.maintenance().snapshots().open(request, storageVersion());
+  }
+
+  private String storageVersion() {
+    return parts.settings().serverVersion().replaceFirst("\\.[^.]*$", ".0");
   }
 
   @Override
@@ -333,7 +337,7 @@ public final class ReplicatedStore implements MetadataStore {
             .setRaftAppliedIndex(Math.max(status.appliedIndex(), 0))
             .setIsLearner(status.learner())
             .setDbSizeQuota(parts.maintenance().quota().bytes())
-            .setStorageVersion(version.replaceFirst("\\.[^.]*$", ".0"))
+            .setStorageVersion(storageVersion())
             .setDowngradeInfo(reads.downgrade());
     if (!status.hasLeader()) {
       response.addErrors(ErrorCode.NO_LEADER.text());

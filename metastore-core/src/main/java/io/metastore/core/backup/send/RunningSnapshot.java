@@ -32,6 +32,7 @@ final class RunningSnapshot implements SnapshotStream {
 
   private final SnapshotSender sender;
   private final boolean own;
+  private final String version;
   private final AtomicBoolean closed = new AtomicBoolean();
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, as are the fields below. Both are null until the first piece is read.
@@ -50,10 +51,12 @@ final class RunningSnapshot implements SnapshotStream {
    * Creates a snapshot.
    *
    * @param own true for MetaStore's own format, false for that of etcd
+   * @param version of the server; only etcd's format states it
    */
-  RunningSnapshot(SnapshotSender sender, boolean own) {
+  RunningSnapshot(SnapshotSender sender, boolean own, String version) {
     this.sender = sender;
     this.own = own;
+    this.version = own ? "" : version;
   }
 
   @Override
@@ -131,7 +134,7 @@ final class RunningSnapshot implements SnapshotStream {
     return SnapshotResponse.newBuilder()
         .setRemainingBytes(left)
         .setBlob(UnsafeByteOperations.unsafeWrap(piece))
-        .setVersion(from.version())
+        .setVersion(version)
         .build();
   }
 

@@ -27,9 +27,6 @@ sealed interface SnapshotContents extends Closeable {
   /** Returns the size of the hash after the file, which is a piece of its own; 0 for none. */
   int hashBytes();
 
-  /** Returns the version of the schema that clients get; empty for none. */
-  String version();
-
   /**
    * Copies a store.
    *
@@ -78,11 +75,6 @@ sealed interface SnapshotContents extends Closeable {
     }
 
     @Override
-    public String version() {
-      return EtcdFileBuilder.STORAGE_VERSION;
-    }
-
-    @Override
     public void close() throws IOException {
       builder.close();
     }
@@ -124,11 +116,6 @@ sealed interface SnapshotContents extends Closeable {
     @Override
     public int hashBytes() {
       return 0;
-    }
-
-    @Override
-    public String version() {
-      return "";
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.metastore.core.backup.send;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.backup.StoreSource;
+import io.metastore.core.backup.etcd.EtcdFileBuilder;
 import io.metastore.core.backup.file.BackupFile;
 import io.metastore.core.consensus.Backlog;
 import io.metastore.core.consensus.NodeMetrics;
@@ -73,8 +74,18 @@ public final class SnapshotSender implements AutoCloseable {
 
   /** Opens a snapshot. The store is read when the first piece is requested. */
   public SnapshotStream open(SnapshotRequest request) {
+    return open(request, EtcdFileBuilder.STORAGE_VERSION);
+  }
+
+  /**
+   * Opens a snapshot of a server with a version.
+   *
+   * @param version stated by the pieces of etcd's format; not empty. The file may state an older
+   *     one
+   */
+  public SnapshotStream open(SnapshotRequest request, String version) {
     return free.tryAcquire()
-        ? new RunningSnapshot(this, request.getMetastoreFormat())
+        ? new RunningSnapshot(this, request.getMetastoreFormat(), version)
         : new Refused();
   }
 

@@ -62,16 +62,26 @@ final class HistoryCopy {
               + mirror.revision()
               + ": the source has lost revisions; migrate into another new cluster");
     }
+    // Revision up to which the source must send fragments, because a response was too large.
+    long fragmented = 0;
     while (!has(revision)) {
       EventPieces pieces = new EventPieces(mirror, leases);
       if (isCompactedAt(pieces.startRevision())) {
         return overtaken();
       }
-      try (SourceWatch watch = SourceWatch.open(source, pieces.startRevision())) {
-        if (!copy(watch, pieces, revision)) {
+      boolean fragments = pieces.startRevision() <= fragmented;
+      try (SourceWatch watch = SourceWatch.open(source, pieces.startRevision(), fragments)) {
+        if (!copy(watch, pieces, fragments ? Math.min(fragmented, revision) : revision)) {
           return false;
         }
       } catch (StatusRuntimeException e) {
+        if (!fragments && e.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED) {
+          progress.step(
+              "The source's changes do not fit into a quarter of the heap. Asking for fragments,"
+                  + " which etcd makes slowly of small events; METASTORE_JAVA_OPTS=-Xmx8g avoids it.");
+          fragmented = Math.max(source.revision(), pieces.startRevision());
+          continue;
+        }
         if (!RemoteCluster.isTransient(e.getStatus())) {
           throw new MigrationException(
               "the source at "

@@ -1,9 +1,11 @@
 package io.metastore.app.migrate;
 
+import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
 import io.metastore.app.grpc.stub.WatchGrpc;
@@ -15,40 +17,63 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Watch of all keys of the source. It requires a leader, because a member that is cut off would
- * never send an event. Large revisions come in fragments.
+ * never send an event.
  *
- * <p>Belongs to one thread. gRPC's thread fills the queue with at most {@link #WINDOW} responses.
+ * <p>etcd's time for a fragment grows with the square of its events, to minutes for one large
+ * delete. So fragments are requested only where a whole response does not fit into memory.
+ *
+ * <p>Belongs to one thread. gRPC's thread fills the queue until it has {@link #WAITING_BYTES_MAX}.
  */
 final class SourceWatch implements AutoCloseable {
   private static final Metadata.Key<String> HAS_LEADER =
       Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** Number of responses that may wait. */
-  private static final int WINDOW = 16;
+  private static final MethodDescriptor<WatchRequest, EncodedResponse> METHOD =
+      WatchGrpc.getWatchMethod().toBuilder(
+              WatchGrpc.getWatchMethod().getRequestMarshaller(), EncodedResponse.MARSHALLER)
+          .build();
+
+  /** Largest response: a quarter of the heap, because one is decoded while the next one waits. */
+  private static final int RESPONSE_BYTES_MAX =
+      (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 4);
+
+  /** Size of the waiting responses at which no further one is requested. */
+  private static final long WAITING_BYTES_MAX = 4 << 20;
 
   /** Response, or the end of the stream, whose status is then not null. */
-  private record Arrival(WatchResponse response, @Nullable Status end) {}
+  private record Arrival(EncodedResponse response, @Nullable Status end) {}
 
   private final BlockingQueue<Arrival> arrivals = new LinkedBlockingQueue<>();
-  private final ClientCall<WatchRequest, WatchResponse> call;
+  private final AtomicLong waitingBytes = new AtomicLong();
+  private final ClientCall<WatchRequest, EncodedResponse> call;
+  // Response of which fragments remain to be returned.
+  private @Nullable EncodedResponse present;
 
-  private SourceWatch(ClientCall<WatchRequest, WatchResponse> call) {
+  private SourceWatch(ClientCall<WatchRequest, EncodedResponse> call) {
     this.call = call;
   }
 
-  /** Opens a watch that begins at a revision. */
-  static SourceWatch open(RemoteCluster source, long revision) throws IOException {
+  /**
+   * Opens a watch that begins at a revision.
+   *
+   * @param fragments true to let the source split large responses. Otherwise one that is too large
+   *     ends the watch with {@code RESOURCE_EXHAUSTED}
+   */
+  static SourceWatch open(RemoteCluster source, long revision, boolean fragments)
+      throws IOException {
     Metadata headers = new Metadata();
     headers.put(HAS_LEADER, "true");
     SourceWatch watch =
         new SourceWatch(
             ClientInterceptors.intercept(
                     source.channel(), MetadataUtils.newAttachHeadersInterceptor(headers))
-                .newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT));
+                .newCall(
+                    METHOD, CallOptions.DEFAULT.withMaxInboundMessageSize(RESPONSE_BYTES_MAX)));
     watch.call.start(watch.new Listener(), new Metadata());
     watch.call.sendMessage(
         WatchRequest.newBuilder()
@@ -57,32 +82,42 @@ final class SourceWatch implements AutoCloseable {
                     .setKey(AllKeys.FIRST)
                     .setRangeEnd(AllKeys.FIRST)
                     .setStartRevision(revision)
-                    .setFragment(true))
+                    .setFragment(fragments))
             .build());
-    watch.call.request(WINDOW);
+    watch.call.request(1);
     return watch;
   }
 
   /**
-   * Returns the next response; empty if none arrives in time.
+   * Returns the next response, a large one in fragments; empty if none arrives in time.
    *
    * @throws io.grpc.StatusRuntimeException if the stream has ended
    */
   Optional<WatchResponse> next(long timeoutNanos) throws InterruptedException {
-    Arrival arrival = arrivals.poll(timeoutNanos, TimeUnit.NANOSECONDS);
-    if (arrival == null) {
-      return Optional.empty();
+    EncodedResponse response = present;
+    if (response == null) {
+      Arrival arrival = arrivals.poll(timeoutNanos, TimeUnit.NANOSECONDS);
+      if (arrival == null) {
+        return Optional.empty();
+      }
+      if (arrival.end() != null) {
+        throw arrival.end().asRuntimeException();
+      }
+      response = arrival.response();
+      long before = waitingBytes.getAndAdd(-response.bytes());
+      // The listener has requested nothing since the queue became full.
+      if (before >= WAITING_BYTES_MAX && before - response.bytes() < WAITING_BYTES_MAX) {
+        call.request(1);
+      }
     }
-    if (arrival.end() != null) {
-      throw arrival.end().asRuntimeException();
-    }
-    call.request(1);
-    return Optional.of(arrival.response());
+    WatchResponse next = response.next();
+    present = response.bytes() > 0 ? response : null;
+    return Optional.of(next);
   }
 
   /** Returns true if a response waits. */
   boolean hasNext() {
-    return !arrivals.isEmpty();
+    return present != null || !arrivals.isEmpty();
   }
 
   @Override
@@ -90,17 +125,21 @@ final class SourceWatch implements AutoCloseable {
     call.cancel("the migration goes on without this watch", null);
   }
 
-  private final class Listener extends ClientCall.Listener<WatchResponse> {
+  private final class Listener extends ClientCall.Listener<EncodedResponse> {
     @Override
-    public void onMessage(WatchResponse response) {
+    public void onMessage(EncodedResponse response) {
+      boolean room = waitingBytes.addAndGet(response.bytes()) < WAITING_BYTES_MAX;
       arrivals.add(new Arrival(response, null));
+      if (room) {
+        call.request(1);
+      }
     }
 
     @Override
     public void onClose(Status status, Metadata trailers) {
       arrivals.add(
           new Arrival(
-              WatchResponse.getDefaultInstance(), status.isOk() ? Status.UNAVAILABLE : status));
+              new EncodedResponse(ByteString.EMPTY), status.isOk() ? Status.UNAVAILABLE : status));
     }
   }
 }

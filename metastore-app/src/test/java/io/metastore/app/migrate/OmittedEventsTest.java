@@ -14,10 +14,12 @@ import io.metastore.app.differential.OurNode;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.DeleteRangeRequest;
+import io.metastore.core.message.Event;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.TxnRequest;
+import io.metastore.core.message.WatchResponse;
 import io.metastore.testkit.Etcd;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -95,12 +97,23 @@ final class OmittedEventsTest {
     direct = channel(source);
     from = source;
     if (omitsDeletions) {
-      OmittingProxy proxy = new OmittingProxy(old(), () -> omitted.run());
+      WatchProxy proxy = new WatchProxy(old(), (watch, response) -> withoutDeletions(response));
       open.add(proxy);
       from = proxy.port();
     }
     write(old(), put(DELETED.toStringUtf8()));
     assertExit(0, "--verify");
+  }
+
+  private WatchResponse withoutDeletions(WatchResponse response) {
+    List<Event> puts =
+        response.getEventsList().stream()
+            .filter(event -> event.getType() == Event.EventType.PUT)
+            .toList();
+    if (puts.size() < response.getEventsCount()) {
+      omitted.run();
+    }
+    return response.toBuilder().clearEvents().addAllEvents(puts).build();
   }
 
   /** Returns the connection to the source that does not pass the proxy. */

@@ -10,33 +10,38 @@ import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyServerBuilder;
 import io.metastore.app.grpc.stub.AuthGrpc;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.grpc.stub.LeaseGrpc;
 import io.metastore.app.grpc.stub.MaintenanceGrpc;
 import io.metastore.app.grpc.stub.WatchGrpc;
-import io.metastore.core.message.Event;
+import io.metastore.core.message.WatchCreateRequest;
+import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 
-/** Proxy of a server whose watches show no deletions. */
-final class OmittingProxy implements AutoCloseable {
+/** Proxy of a server that changes the responses of watches. */
+final class WatchProxy implements AutoCloseable {
   private final Channel target;
-  private final Runnable omitted;
+  private final BiFunction<WatchCreateRequest, WatchResponse, WatchResponse> change;
   private final Server server;
 
   /**
    * Starts a proxy.
    *
-   * @param omitted called for each response from which something was left out
+   * @param change returns what the client gets, or throws the status that ends the stream
    */
-  OmittingProxy(Channel target, Runnable omitted) throws IOException {
+  WatchProxy(Channel target, BiFunction<WatchCreateRequest, WatchResponse, WatchResponse> change)
+      throws IOException {
     this.target = target;
-    this.omitted = omitted;
+    this.change = change;
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     for (ServiceDescriptor service :
@@ -63,17 +68,29 @@ final class OmittingProxy implements AutoCloseable {
 
   private <Q, R> ServerCall.Listener<Q> forward(ServerCall<Q, R> in) {
     ClientCall<Q, R> out = target.newCall(in.getMethodDescriptor(), CallOptions.DEFAULT);
+    AtomicReference<WatchCreateRequest> watch =
+        new AtomicReference<>(WatchCreateRequest.getDefaultInstance());
+    AtomicReference<Status> ended = new AtomicReference<>(Status.OK);
     in.sendHeaders(new Metadata());
     out.start(
         new ClientCall.Listener<>() {
           @Override
           public void onMessage(R response) {
-            in.sendMessage(withoutDeletions(response));
+            try {
+              if (ended.get().isOk()) {
+                in.sendMessage(changed(watch.get(), response));
+              }
+            } catch (StatusRuntimeException e) {
+              ended.set(e.getStatus());
+              in.close(e.getStatus(), new Metadata());
+            }
           }
 
           @Override
           public void onClose(Status status, Metadata trailers) {
-            in.close(status, new Metadata());
+            if (ended.get().isOk()) {
+              in.close(status, new Metadata());
+            }
           }
         },
         new Metadata());
@@ -82,6 +99,9 @@ final class OmittingProxy implements AutoCloseable {
     return new ServerCall.Listener<>() {
       @Override
       public void onMessage(Q request) {
+        if (request instanceof WatchRequest created) {
+          watch.set(created.getCreateRequest());
+        }
         out.sendMessage(request);
       }
 
@@ -99,18 +119,8 @@ final class OmittingProxy implements AutoCloseable {
 
   // The response is replaced by one of the same class.
   @SuppressWarnings("unchecked")
-  private <R> R withoutDeletions(R response) {
-    if (!(response instanceof WatchResponse watched)) {
-      return response;
-    }
-    List<Event> puts =
-        watched.getEventsList().stream()
-            .filter(event -> event.getType() == Event.EventType.PUT)
-            .toList();
-    if (puts.size() < watched.getEventsCount()) {
-      omitted.run();
-    }
-    return (R) watched.toBuilder().clearEvents().addAllEvents(puts).build();
+  private <R> R changed(WatchCreateRequest watch, R response) {
+    return response instanceof WatchResponse watched ? (R) change.apply(watch, watched) : response;
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.metastore.app.config.value.Setting;
 import io.metastore.app.plugin.StorageEngines;
 import io.metastore.app.snapshot.SnapshotFile;
 import io.metastore.core.archive.RestorePoint;
+import io.metastore.core.backup.etcd.EtcdDirectory;
 import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.StartException;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.ArgGroupSpec;
@@ -63,7 +65,8 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "<file>",
-      description = "Snapshot of MetaStore or of etcd, or the directory of an archive.")
+      description =
+          "Snapshot of MetaStore or of etcd, the data directory of a stopped etcd, or the directory of an archive.")
   private Path file = Path.of("");
 
   @Option(
@@ -93,6 +96,12 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
       description = "Accept the database file of a stopped etcd, which has no hash at its end.")
   private boolean skipHashCheck;
 
+  @Option(
+      names = "--etcd-wal-dir",
+      paramLabel = "<path>",
+      description = "The --wal-dir of the etcd whose data directory is restored, if it had one.")
+  private @Nullable Path etcdWal;
+
   private SnapshotRestoreCommand(Map<String, String> environment, PrintStream out) {
     this.environment = environment;
     this.out = out;
@@ -118,6 +127,17 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "--bump-revision must be above 0 and with --mark-compacted");
     }
+    boolean ofEtcd = EtcdDirectory.isOne(file);
+    if (etcdWal != null && !ofEtcd) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--etcd-wal-dir needs the data directory of etcd, with member/snap/db");
+    }
+    if (!until.equals(RestorePoint.NEWEST) && (ofEtcd || !Files.isDirectory(file))) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--until needs the directory of an archive, not " + (ofEtcd ? "that of etcd" : "a file"));
+    }
     ServerConfig config = ServerConfig.of(SettingFlags.given(spec), environment);
     StorageEngines engines = StorageEngines.installed(config);
     MemberRestore restore =
@@ -130,20 +150,33 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
             config.cluster(),
             config.engine().log().directory());
     try {
-      if (Files.isDirectory(file)) {
+      if (ofEtcd) {
+        takeOver(restore);
+      } else if (Files.isDirectory(file)) {
         print(restore, restore.run(ArchivePoint.series(spec, file, until), until, bump));
-      } else if (until.equals(RestorePoint.NEWEST)) {
+      } else {
         try (SnapshotFile snapshot = SnapshotFile.open(file, !skipHashCheck)) {
           print(restore, restore.run(snapshot.contents(), bump));
         }
-      } else {
-        throw new ParameterException(
-            spec.commandLine(), "--until needs the directory of an archive, not a file");
       }
       return 0;
     } catch (StartException e) {
       spec.commandLine().getErr().println("metastore: " + config.describe(e));
       return CommandLineInterface.exitCode(e);
+    }
+  }
+
+  private void takeOver(MemberRestore restore) throws IOException, StartException {
+    try (EtcdDirectory etcd =
+        etcdWal == null ? EtcdDirectory.open(file) : EtcdDirectory.open(file, etcdWal)) {
+      print(restore, restore.run(etcd.contents(), bump));
+      int members = etcd.members();
+      if (members > 1) {
+        out.println(
+            ("etcd had %d members, and the others may have later writes. Restore all members from"
+                    + " copies of one directory: the one that gives the highest revision.")
+                .formatted(members));
+      }
     }
   }
 

@@ -23,8 +23,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
@@ -54,9 +56,16 @@ public final class EtcdFile implements BackupSource, Closeable {
    */
   public static EtcdFile open(Path path, boolean hashRequired) throws IOException {
     FileHash hash = FileHash.read(path);
-    if (!hash.isPresent() && (hashRequired || !hash.isWholeSectors())) {
+    if (!hash.isPresent() && !hash.isWholeSectors()) {
       throw new BackupException(
           path + " is cut, or is no snapshot: it has no hash at its end, byte " + hash.fileBytes());
+    }
+    if (!hash.isPresent() && hashRequired) {
+      throw new BackupException(
+          path
+              + " is cut, or is a copy of etcd's member/snap/db: it has no hash at its end, byte "
+              + hash.fileBytes()
+              + ". Restore such a copy with --skip-hash-check, or better etcd's whole data directory");
     }
     BoltFile bolt = BoltFile.open(path, hash.fileBytes());
     try {
@@ -122,6 +131,19 @@ public final class EtcdFile implements BackupSource, Closeable {
     file.forEach(
         bucket, (key, value, at) -> fields.put(new String(key, StandardCharsets.UTF_8), value));
     return fields;
+  }
+
+  /** Returns the ids of all leases. */
+  Set<Long> leaseIds() throws IOException {
+    Set<Long> ids = new HashSet<>();
+    file.forEach(
+        EtcdSchema.LEASES, (key, value, at) -> ids.add(parse(Lease.parser(), value, at).getID()));
+    return ids;
+  }
+
+  /** Returns the number of members in the cluster that wrote the file. */
+  int members() throws IOException {
+    return fields(EtcdSchema.MEMBERS).size();
   }
 
   private static long number(Map<String, byte[]> fields, String name) {

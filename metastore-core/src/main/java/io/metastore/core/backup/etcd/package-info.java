@@ -4,7 +4,8 @@
  *
  * <p>{@link io.metastore.core.backup.etcd.EtcdFileBuilder} writes files that {@code etcdctl
  * snapshot} and {@code etcdutl snapshot} accept, and from which etcd 3.4 and later can start.
- * {@link io.metastore.core.backup.etcd.EtcdFile} reads such files of the same releases.
+ * {@link io.metastore.core.backup.etcd.EtcdFile} reads such files of the same releases, and {@link
+ * io.metastore.core.backup.etcd.EtcdDirectory} the data directory of a stopped etcd.
  *
  * <p>The contents are those of a store whose compaction is complete. Members are written for those
  * who look into the file, and are not read: etcd and MetaStore both give a restored store new ones.

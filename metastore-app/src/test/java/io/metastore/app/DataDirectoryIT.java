@@ -123,12 +123,12 @@ final class DataDirectoryIT {
   }
 
   @Test
-  void foreignFilesAreLeftAlone() throws Exception {
-    Files.createDirectory(folder.resolve("data"));
-    Files.writeString(folder.resolve("data/thesis.tex"), "\\begin{document}");
+  void foreignFilesInThePlaceOfTheStoreAreLeftAlone() throws Exception {
+    Files.createDirectories(folder.resolve("data/store"));
+    Files.writeString(folder.resolve("data/store/thesis.tex"), "\\begin{document}");
     assertEquals(
-        "metastore: --data-dir=FOLDER/data: is not empty and holds no MetaStore data (thesis.tex):"
-            + " name an empty or new directory",
+        "metastore: --data-dir=FOLDER/data: has no identity, but store, where a member keeps data:"
+            + " if that is not left of a member, move it away; otherwise name a new directory",
         refusal());
   }
 

@@ -136,11 +136,11 @@ final class DevIT {
   @Test
   void memberThatCannotStartEndsItWithTheReason() throws Exception {
     Path data = Files.createDirectories(folder.resolve("metastore-dev/n1/data"));
-    Files.writeString(data.resolve("diary"), "private");
+    Files.writeString(data.resolve("store"), "private");
     Process started = start(Map.of(), ProcessBuilder.Redirect.PIPE);
     try (BufferedReader output = started.inputReader()) {
       String ended = await(output, "n1 ended with exit code 2");
-      assertTrue(ended.contains("is not empty and holds no MetaStore data"), ended);
+      assertTrue(ended.contains("has no identity, but store"), ended);
       assertEquals(1, started.waitFor());
     }
   }

@@ -278,11 +278,11 @@ class MemberRestoreTest {
       cluster.awaitReady();
       assertEquals(KEYS, keys(cluster.node("n1")));
       Path letters = Files.createDirectory(temp.resolve("letters"));
-      Files.writeString(letters.resolve("letter.txt"), "dear");
+      Files.writeString(letters.resolve("store"), "dear");
       MemberRestore elsewhere =
           new MemberRestore("n1", letters, restore.engine(), restore.cluster());
-      assertRefused(elsewhere, backup, "is not empty (letter.txt)");
-      assertEquals(List.of("letter.txt"), names(letters));
+      assertRefused(elsewhere, backup, "has no identity, but store");
+      assertEquals(List.of("store"), names(letters));
     }
   }
 

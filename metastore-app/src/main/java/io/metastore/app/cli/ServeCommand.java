@@ -147,6 +147,7 @@ final class ServeCommand implements Callable<Integer> {
           .log("ignoring flags of etcd that have no effect");
     }
     warn(config.remarks().warnings());
+    warn(EtcdDataCheck.run(config));
     StorageEngines engines = StorageEngines.installed(config);
     warn(engines.warnings());
     StorageEngineProvider engine = engines.named(config.engine().name(), config.spelled("storage"));

@@ -117,7 +117,7 @@ public record ServerConfig(
   public record Remarks(List<String> ignored, List<String> warnings, Map<String, String> spelled) {}
 
   private static final Duration REQUEST_TIMEOUT_BASE = Duration.ofSeconds(5);
-
+  private static final String DEFAULT = " (default)";
   private static final int HEARTBEATS_PER_ELECTION_MIN = 5;
 
   /**
@@ -243,10 +243,14 @@ public record ServerConfig(
     Map<String, String> spelled = new HashMap<>(found.spelled());
     if (!found.present(Settings.DATA_DIR)) {
       spelled.put(
-          Settings.DATA_DIR.name(),
-          Settings.DATA_DIR.flag() + "=" + defaultDirectory(found) + " (default)");
+          Settings.DATA_DIR.name(), Settings.DATA_DIR.flag() + "=" + defaultDirectory(found) + DEFAULT);
     }
     return spelled;
+  }
+
+  /** Returns true if the operator has not named a data directory. */
+  public boolean hasDefaultDataDirectory() {
+    return spelled(Settings.DATA_DIR.name()).endsWith(SUFFIX + DEFAULT);
   }
 
   /** Returns a setting and its value as the operator wrote them, for messages. */

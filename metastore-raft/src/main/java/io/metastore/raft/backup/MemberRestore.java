@@ -35,7 +35,7 @@ import java.util.Optional;
  * Restore of one member of a new cluster from a backup.
  *
  * @param name name of the member, one of those in the initial cluster
- * @param dataDirectory directory to fill; empty or absent
+ * @param dataDirectory directory to fill; absent, or without a member's data
  * @param cluster the new cluster; the options must have been checked
  * @param logDirectory directory for the Raft log; empty for a folder of the data directory
  */

@@ -39,6 +39,11 @@ public final class StoppedMember implements AutoCloseable {
     this.view = view;
   }
 
+  /** Returns true if a directory belongs to a member, running or not. */
+  public static boolean isIn(Path dataDirectory) {
+    return DataDirectory.holdsMember(dataDirectory);
+  }
+
   /**
    * Returns the name of the engine that a member uses.
    *

@@ -8,7 +8,6 @@ import io.metastore.raft.ratis.file.NewLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -33,17 +32,15 @@ import java.util.function.UnaryOperator;
  *   store/     files of the storage engine ({@link StoreFolders})
  * </pre>
  *
- * <p>Closing twice is harmless. Thread-safe.
+ * <p>Other entries are left alone ({@link MemberFiles}). Closing twice is harmless. Thread-safe.
  */
 public final class DataDirectory implements AutoCloseable {
   private static final String SETTING = "data-dir";
   static final String IDENTITY_FILE = "identity";
   static final String IDENTITY_UNFINISHED = IDENTITY_FILE + ".tmp";
   static final String LOCK_FILE = "lock";
-  static final String TOKEN_FILE = "token";
-  static final String CERTIFICATES = "fixtures";
   static final String LOG = "log";
-  private static final String LOG_MARK = "log-mark";
+  static final String LOG_MARK = "log-mark";
 
   /**
    * Identity of the member that owns a data directory.
@@ -180,7 +177,7 @@ public final class DataDirectory implements AutoCloseable {
     // On Linux this deletes the file when it is opened, so no crash leaves it.
     try (SeekableByteChannel probe =
         Files.newByteChannel(
-            path.resolve("room"),
+            path.resolve("room-probe"),
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE,
             StandardOpenOption.DELETE_ON_CLOSE)) {
@@ -230,20 +227,7 @@ public final class DataDirectory implements AutoCloseable {
       throw refused(
           path, "holds a restore that was interrupted: run it again, or name another directory");
     }
-    try (DirectoryStream<Path> entries = Files.newDirectoryStream(path)) {
-      for (Path entry : entries) {
-        if (!UnfinishedStart.mayLeave(entry)) {
-          if (Files.exists(path.resolve(LOCK_FILE)) && Files.exists(path.resolve(LOG))) {
-            throw StartException.damaged(path.resolve(IDENTITY_FILE) + " is missing");
-          }
-          throw refused(
-              path,
-              "is not empty and holds no MetaStore data ("
-                  + entry.getFileName()
-                  + "): name an empty or new directory");
-        }
-      }
-    }
+    MemberFiles.requireVacant(path);
   }
 
   private void check(Identity found, Identity expected) throws StartException {
@@ -364,7 +348,7 @@ public final class DataDirectory implements AutoCloseable {
       try (lock) {
         logMark.close();
         if (abandoned) {
-          UnfinishedStart.remove(path, created);
+          MemberFiles.remove(path, created);
         }
       }
     }

@@ -9,8 +9,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Data directory that a restore fills. It belongs to a member when {@link #complete} has written
@@ -20,8 +18,8 @@ import java.util.stream.Stream;
  * <p>Belongs to one thread. Closing twice is harmless.
  */
 public final class RestoredDirectory implements AutoCloseable {
-  private static final String MARKER = "unfinished-restore";
-  private static final String TEMPORARY = "temporary";
+  static final String MARKER = "unfinished-restore";
+  static final String TEMPORARY = "temporary";
 
   private final Path path;
   private final boolean created;
@@ -43,8 +41,8 @@ public final class RestoredDirectory implements AutoCloseable {
   /**
    * Begins to fill a directory. Creates it if it does not exist.
    *
-   * @throws StartException if the directory cannot be used, or is neither empty nor left by an
-   *     interrupted restore; it is then unchanged
+   * @throws StartException if the directory cannot be used, or has data that no interrupted restore
+   *     has left; it is then unchanged
    */
   public static RestoredDirectory begin(Path path) throws StartException {
     boolean created = !Files.exists(path);
@@ -72,13 +70,7 @@ public final class RestoredDirectory implements AutoCloseable {
     try {
       // The marker comes first and goes last, so that nothing unfinished is without it.
       SealedFile.write(path.resolve(MARKER), new byte[0]);
-      for (Path entry : entries(path)) {
-        if (entry.endsWith(DataDirectory.LOG)) {
-          LogPlace.delete(entry);
-        } else if (!entry.endsWith(MARKER) && !entry.endsWith(DataDirectory.LOCK_FILE)) {
-          StoreFolders.delete(entry);
-        }
-      }
+      MemberFiles.removeData(path);
       return directory;
     } catch (IOException e) {
       directory.close();
@@ -97,20 +89,8 @@ public final class RestoredDirectory implements AutoCloseable {
               + IdentityFile.read(path.resolve(DataDirectory.IDENTITY_FILE)).identity().name()
               + ": a restore never replaces data, so name an empty or new directory");
     }
-    if (isUnfinished(path)) {
-      return;
-    }
-    for (Path entry : entries(path)) {
-      if (!entry.endsWith(DataDirectory.LOCK_FILE)) {
-        throw DataDirectory.refused(
-            path, "is not empty (" + entry.getFileName() + "): name an empty or new directory");
-      }
-    }
-  }
-
-  private static List<Path> entries(Path path) throws IOException {
-    try (Stream<Path> entries = Files.list(path)) {
-      return entries.toList();
+    if (!isUnfinished(path)) {
+      MemberFiles.requireVacant(path);
     }
   }
 
@@ -159,7 +139,7 @@ public final class RestoredDirectory implements AutoCloseable {
     Files.delete(path.resolve(MARKER));
   }
 
-  /** Unlocks the directory. Removes everything in it unless it is complete. */
+  /** Unlocks the directory. Removes what the restore has written unless it is complete. */
   @Override
   public void close() throws IOException {
     if (closed) {
@@ -168,8 +148,7 @@ public final class RestoredDirectory implements AutoCloseable {
     closed = true;
     try (lock) {
       if (!complete) {
-        LogPlace.delete(path.resolve(DataDirectory.LOG));
-        UnfinishedStart.remove(path, created);
+        MemberFiles.remove(path, created);
       }
     }
   }

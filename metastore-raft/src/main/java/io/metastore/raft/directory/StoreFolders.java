@@ -7,8 +7,10 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -16,7 +18,7 @@ import java.util.stream.Stream;
  *
  * <pre>
  *   store/, store-2/, ...   stores; the file "current-store" names the one in use
- *   snapshots/              snapshots that other members fetch
+ *   snapshots/1/, ...       snapshots that other members fetch
  *   incoming/               snapshot that this member fetches
  * </pre>
  *
@@ -26,6 +28,10 @@ import java.util.stream.Stream;
 public final class StoreFolders {
   private static final String FIRST = "store";
   private static final String CURRENT_FILE = "current-store";
+  private static final String INCOMING = "incoming";
+  private static final Pattern OURS =
+      Pattern.compile(FIRST + "(-\\d+)?|" + CURRENT_FILE + "|" + INCOMING);
+  private static final Pattern SNAPSHOT = Pattern.compile("\\d+");
 
   private final Path directory;
 
@@ -63,15 +69,33 @@ public final class StoreFolders {
     return name.matches(FIRST + "-\\d+") ? directory.resolve(name) : current();
   }
 
+  /** Returns all stores and snapshots that exist, and the file that names the current store. */
+  List<Path> all() throws IOException {
+    List<Path> all = new ArrayList<>(named(directory, OURS));
+    // Only the numbered folders: an operator may keep backups under the same name.
+    if (Files.isDirectory(snapshots()) && Files.isReadable(snapshots())) {
+      all.addAll(named(snapshots(), SNAPSHOT));
+    }
+    return all;
+  }
+
+  private static List<Path> named(Path folder, Pattern names) throws IOException {
+    return entries(folder).stream()
+        .filter(entry -> names.matcher(entry.getFileName().toString()).matches())
+        .toList();
+  }
+
+  static List<Path> entries(Path folder) throws IOException {
+    try (Stream<Path> entries = Files.list(folder)) {
+      return entries.toList();
+    }
+  }
+
   /** Removes other stores and snapshots, which a crash may have left. */
   public void removeOthers(Path current) throws IOException {
-    try (Stream<Path> entries = Files.list(directory)) {
-      for (Path entry : entries.toList()) {
-        String name = entry.getFileName().toString();
-        boolean otherStore = name.startsWith(FIRST) && !entry.equals(current);
-        if (otherStore || entry.equals(snapshots()) || entry.equals(incoming())) {
-          delete(entry);
-        }
+    for (Path entry : all()) {
+      if (!entry.equals(current) && !entry.endsWith(CURRENT_FILE)) {
+        delete(entry);
       }
     }
   }
@@ -99,7 +123,7 @@ public final class StoreFolders {
 
   /** Returns the folder of the snapshot that this member fetches. */
   public Path incoming() {
-    return directory.resolve("incoming");
+    return directory.resolve(INCOMING);
   }
 
   /** Removes a file, or a folder with its contents, if it exists. */

@@ -1,11 +1,11 @@
 package io.metastore.raft.embedded;
 
 import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.directory.MemberFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * Random cluster token of an embedded store with one member. Without it, all such stores would have
@@ -20,8 +20,8 @@ final class ClusterToken {
   /**
    * Returns the token for a directory, and creates it for a new member.
    *
-   * @param otherwise token for a member that has its ids already, or that was created without a
-   *     random token
+   * @param otherwise token for a member that has its ids already, and for a directory that the
+   *     start will refuse
    */
   static String of(Path directory, String otherwise) throws IOException {
     if (DataDirectory.holdsMember(directory)) {
@@ -32,10 +32,8 @@ final class ClusterToken {
       return Files.readString(file);
     }
     Files.createDirectories(directory);
-    try (Stream<Path> entries = Files.list(directory)) {
-      if (entries.findAny().isPresent()) {
-        return otherwise;
-      }
+    if (!MemberFiles.isVacant(directory)) {
+      return otherwise;
     }
     String token = UUID.randomUUID().toString();
     Files.writeString(file, token);

@@ -163,15 +163,6 @@ final class DataDirectoryTest {
   }
 
   @Test
-  void foreignContentIsRefusedAndLeftAsItIs() throws Exception {
-    Files.createDirectories(path);
-    Files.writeString(path.resolve("letter.txt"), "dear");
-    Map<String, String> before = contents(path);
-    assertContains(refused(OWN), "not empty", "letter.txt", "name an empty or new directory");
-    assertEquals(before, contents(path));
-  }
-
-  @Test
   void aNewNameIsRecorded() throws Exception {
     openAndClose(OWN);
     DataDirectory.Identity renamed = identity(0xF1, 0xF2, "n2", "memory");

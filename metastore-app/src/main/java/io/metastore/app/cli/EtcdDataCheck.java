@@ -1,0 +1,92 @@
+package io.metastore.app.cli;
+
+import io.metastore.app.config.ConfigException;
+import io.metastore.app.config.ServerConfig;
+import io.metastore.core.backup.etcd.EtcdDirectory;
+import io.metastore.raft.backup.StoppedMember;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Check for data that etcd would serve with the settings of a server. Somebody who replaces only
+ * the program must not get an empty store, without users, in its place. Stateless.
+ */
+final class EtcdDataCheck {
+  private EtcdDataCheck() {}
+
+  /**
+   * Checks the settings of a server.
+   *
+   * @return a warning if the member has data of its own, and etcd's lies beside it
+   * @throws ConfigException if the member is new; the message has the command that takes the data
+   *     over
+   */
+  static List<String> run(ServerConfig config) throws ConfigException {
+    Path ours = config.member().dataDirectory();
+    boolean unnamed = config.hasDefaultDataDirectory();
+    Path etcd = unnamed ? Path.of(config.member().name() + ".etcd").toAbsolutePath() : ours;
+    // etcd lets only its own user look into its directory.
+    boolean closed = unnamed && Files.isDirectory(etcd) && !Files.isExecutable(etcd);
+    if (!closed && !EtcdDirectory.isOne(etcd)) {
+      return List.of();
+    }
+    if (StoppedMember.isIn(ours)) {
+      return unnamed
+          ? List.of(
+              ("%s holds data of etcd, which is not served: this member has its own in %s. To take"
+                      + " it over, run metastore snapshot restore %s --data-dir=<new directory>;"
+                      + " if that is done, move it away")
+                  .formatted(etcd, ours, quoted(etcd.toString())))
+          : List.of();
+    }
+    if (unnamed) {
+      throw new ConfigException(
+          ("%s holds the data of etcd, and this member would be empty. To begin empty, add"
+                  + " --data-dir=%s. To take the data over, stop etcd and run: %s")
+              .formatted(etcd, quoted(ours.toString()), restore(config, etcd, ours)));
+    }
+    // Inside, because the directory may be the only one that this user can write, or a volume.
+    Path inside = etcd.resolve("metastore");
+    throw new ConfigException(
+        ("%s: holds the data of etcd, which a member cannot use in place: start with"
+                + " --data-dir=%s after you have taken it over by: %s")
+            .formatted(
+                config.spelled("data-dir"),
+                quoted(inside.toString()),
+                restore(config, etcd, inside)));
+  }
+
+  /** Returns the command that makes this member from etcd's directory. */
+  private static String restore(ServerConfig config, Path etcd, Path target) {
+    List<String> members = new ArrayList<>();
+    new TreeMap<>(config.cluster().initialCluster())
+        .forEach((name, urls) -> urls.forEach(url -> members.add(name + "=" + url)));
+    List<String> words = new ArrayList<>(List.of("metastore", "snapshot", "restore"));
+    words.add(etcd.toString());
+    words.add("--data-dir=" + target);
+    words.add("--name=" + config.member().name());
+    words.add("--initial-cluster=" + String.join(",", members));
+    words.add("--initial-cluster-token=" + config.cluster().token());
+    words.add(
+        config.member().advertisePeerUrls().stream()
+            .map(URI::toString)
+            .collect(Collectors.joining(",", "--initial-advertise-peer-urls=", "")));
+    words.add("--storage=" + config.engine().name());
+    config
+        .engine()
+        .log()
+        .directory()
+        .ifPresent(wal -> words.addAll(List.of("--etcd-wal-dir=" + wal, "--wal-dir=" + wal)));
+    return words.stream().map(EtcdDataCheck::quoted).collect(Collectors.joining(" "));
+  }
+
+  /** Returns a word as a shell needs it. */
+  private static String quoted(String word) {
+    return word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+  }
+}

@@ -1,0 +1,119 @@
+package io.metastore.raft.directory;
+
+import io.metastore.core.backup.etcd.EtcdDirectory;
+import io.metastore.raft.options.StartException;
+import io.metastore.raft.ratis.file.LogFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Entries of a data directory that a member writes, told from all others by their names. The
+ * others, such as {@code lost+found} in the root of a volume, are never opened or removed.
+ * Stateless.
+ */
+public final class MemberFiles {
+  /** Entries that exist only while the directory has an identity, or is being restored. */
+  private static final Set<String> OF_MEMBER =
+      Set.of(DataDirectory.LOG_MARK, "joined", "forced-new-cluster", RestoredDirectory.TEMPORARY);
+
+  private MemberFiles() {}
+
+  /** Returns true if a directory, which must exist, has no data of a member or of etcd. */
+  public static boolean isVacant(Path directory) throws IOException {
+    return !DataDirectory.holdsMember(directory)
+        && !RestoredDirectory.isUnfinished(directory)
+        && !EtcdDirectory.isOne(directory)
+        && remnant(directory).isEmpty();
+  }
+
+  /**
+   * Checks that a directory without an identity can become that of a new member.
+   *
+   * @throws StartException if it has the data of etcd, or a part of a member's
+   */
+  static void requireVacant(Path directory) throws IOException, StartException {
+    if (EtcdDirectory.isOne(directory)) {
+      throw DataDirectory.refused(
+          directory,
+          "holds the data of etcd: take it over into another directory, and use that one:"
+              + " metastore snapshot restore "
+              + directory
+              + " --data-dir=<new directory>");
+    }
+    Optional<Path> remnant = remnant(directory);
+    if (remnant.isEmpty()) {
+      return;
+    }
+    if (Files.exists(directory.resolve(DataDirectory.LOCK_FILE))
+        && Files.exists(directory.resolve(DataDirectory.LOG))) {
+      throw StartException.damaged(directory.resolve(DataDirectory.IDENTITY_FILE) + " is missing");
+    }
+    throw DataDirectory.refused(
+        directory,
+        "has no identity, but "
+            + directory.relativize(remnant.get())
+            + ", where a member keeps data: if that is not left of a member, move it away;"
+            + " otherwise name a new directory");
+  }
+
+  /** Returns an entry that no first start has left before it wrote the identity. */
+  private static Optional<Path> remnant(Path directory) throws IOException {
+    Path log = directory.resolve(DataDirectory.LOG);
+    return Files.exists(log, LinkOption.NOFOLLOW_LINKS) && !isUnusedLog(log)
+        ? Optional.of(log)
+        : data(directory).stream().sorted().findFirst();
+  }
+
+  private static boolean isUnusedLog(Path log) throws IOException {
+    try {
+      return Files.isDirectory(log) && LogFiles.isUnused(log.toRealPath());
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  /** Returns the entries with a member's data, except the identity and the log. */
+  private static List<Path> data(Path directory) throws IOException {
+    List<Path> data = new ArrayList<>(new StoreFolders(directory).all());
+    OF_MEMBER.stream()
+        .map(directory::resolve)
+        .filter(entry -> Files.exists(entry, LinkOption.NOFOLLOW_LINKS))
+        .forEach(data::add);
+    return data;
+  }
+
+  /**
+   * Removes the data of a first start or a restore that did not finish. The token of an embedded
+   * cluster and the certificates stay, because they are older.
+   */
+  static void removeData(Path directory) throws IOException {
+    // The identity first: without it the other files have no owner.
+    Files.deleteIfExists(directory.resolve(DataDirectory.IDENTITY_FILE));
+    Files.deleteIfExists(directory.resolve(DataDirectory.IDENTITY_UNFINISHED));
+    for (Path entry : data(directory)) {
+      StoreFolders.delete(entry);
+    }
+    LogPlace.delete(directory.resolve(DataDirectory.LOG));
+  }
+
+  /**
+   * Removes the data, the mark of a restore and the lock file.
+   *
+   * @param created true to remove the directory too, unless it has other entries
+   */
+  static void remove(Path directory, boolean created) throws IOException {
+    removeData(directory);
+    Files.deleteIfExists(directory.resolve(RestoredDirectory.MARKER));
+    Files.deleteIfExists(directory.resolve(DataDirectory.LOCK_FILE));
+    if (created && StoreFolders.entries(directory).isEmpty()) {
+      Files.delete(directory);
+    }
+  }
+}

@@ -243,7 +243,8 @@ public record ServerConfig(
     Map<String, String> spelled = new HashMap<>(found.spelled());
     if (!found.present(Settings.DATA_DIR)) {
       spelled.put(
-          Settings.DATA_DIR.name(), Settings.DATA_DIR.flag() + "=" + defaultDirectory(found) + DEFAULT);
+          Settings.DATA_DIR.name(),
+          Settings.DATA_DIR.flag() + "=" + defaultDirectory(found) + DEFAULT);
     }
     return spelled;
   }

@@ -12,6 +12,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Notices of the leader to one follower that it needs a snapshot, which it fetches by itself. For
@@ -25,7 +26,7 @@ final class SnapshotNotices {
   private boolean answered;
   // The notice that the follower may be working on. Until it is done, the follower refuses entries,
   // and names the end of its old log as the next index.
-  private Optional<TermIndex> unfinished = Optional.empty();
+  private @Nullable TermIndex unfinished;
 
   SnapshotNotices(LogAppender sender, PeerServer peers, long term) {
     this.sender = sender;
@@ -43,9 +44,8 @@ final class SnapshotNotices {
         answered
             && next == follower.getSnapshotIndex() + 1
             && next == sender.getRaftLog().getStartIndex();
-    return continues
-        ? unfinished
-        : Optional.ofNullable(sender.shouldNotifyToInstallSnapshot()).or(() -> unfinished);
+    TermIndex first = continues ? null : sender.shouldNotifyToInstallSnapshot();
+    return Optional.ofNullable(first == null ? unfinished : first);
   }
 
   /** Called after a failed request. The follower may have got it, and moved on. */
@@ -65,7 +65,7 @@ final class SnapshotNotices {
       throw new IOException("no notice of a snapshot", e);
     }
     sender.getFollower().updateLastRpcSendTime(false);
-    unfinished = Optional.of(firstInLog);
+    unfinished = firstInLog;
     byte[] answer = connection.ask(RequestKind.SNAPSHOT, request);
     sender.getFollower().updateLastRpcResponseTime();
     return InstallSnapshotReplyProto.parseFrom(answer);
@@ -79,13 +79,13 @@ final class SnapshotNotices {
         long installed = reply.getSnapshotIndex();
         follower.setSnapshotIndex(installed);
         answered = true;
-        unfinished = Optional.empty();
+        unfinished = null;
         follower.setAttemptedToInstallSnapshot();
         sender.getLeaderState().onFollowerCommitIndex(follower, installed);
         follower.updateNextIndex(installed + 1);
       }
       case SUCCESS, SNAPSHOT_UNAVAILABLE -> {
-        unfinished = Optional.empty();
+        unfinished = null;
         follower.setAttemptedToInstallSnapshot();
       }
       case NOT_LEADER -> {

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 
 /** Data directory of a member without {@code --data-dir}. Stateless. */
 final class DefaultDirectory {
-  private static final String SUFFIX = ".metastore";
+  static final String SUFFIX = ".metastore";
   private static final Pattern DECIMAL =
       Pattern.compile("-?\\d++(\\.\\d*+([eE][-+]?\\d++)?|[eE][-+]?\\d++)");
 

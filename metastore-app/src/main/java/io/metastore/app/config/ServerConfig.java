@@ -251,7 +251,7 @@ public record ServerConfig(
 
   /** Returns true if the operator has not named a data directory. */
   public boolean hasDefaultDataDirectory() {
-    return spelled(Settings.DATA_DIR.name()).endsWith(SUFFIX + DEFAULT);
+    return spelled(Settings.DATA_DIR.name()).endsWith(DefaultDirectory.SUFFIX + DEFAULT);
   }
 
   /** Returns a setting and its value as the operator wrote them, for messages. */

@@ -228,6 +228,7 @@ public final class DataDirectory implements AutoCloseable {
           path, "holds a restore that was interrupted: run it again, or name another directory");
     }
     MemberFiles.requireVacant(path);
+    MemberFiles.requireNoneBelow(path);
   }
 
   private void check(Identity found, Identity expected) throws StartException {

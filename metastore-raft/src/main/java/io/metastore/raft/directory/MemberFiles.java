@@ -63,6 +63,17 @@ public final class MemberFiles {
             + " otherwise name a new directory");
   }
 
+  /** Refuses to found a member in the folder above the data that its operator has meant. */
+  static void requireNoneBelow(Path directory) throws IOException, StartException {
+    for (Path child : StoreFolders.entries(directory)) {
+      if (DataDirectory.holdsMember(child) || Files.exists(child.resolve("member/snap/db"))) {
+        throw DataDirectory.refused(
+            directory,
+            "has no member, but " + child + " has data: use that, or name a new directory");
+      }
+    }
+  }
+
   /** Returns an entry that no first start has left before it wrote the identity. */
   private static Optional<Path> remnant(Path directory) throws IOException {
     Path log = directory.resolve(DataDirectory.LOG);

@@ -29,9 +29,10 @@ public final class StoreFolders {
   private static final String FIRST = "store";
   private static final String CURRENT_FILE = "current-store";
   private static final String INCOMING = "incoming";
+  // Longer numbers are dates in the names of an operator's copies.
   private static final Pattern OURS =
-      Pattern.compile(FIRST + "(-\\d+)?|" + CURRENT_FILE + "|" + INCOMING);
-  private static final Pattern SNAPSHOT = Pattern.compile("\\d+");
+      Pattern.compile(FIRST + "(-\\d{1,5})?|" + CURRENT_FILE + "|" + INCOMING);
+  private static final Pattern SNAPSHOT = Pattern.compile("\\d{1,5}");
 
   private final Path directory;
 

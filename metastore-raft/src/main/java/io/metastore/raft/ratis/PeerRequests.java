@@ -115,6 +115,10 @@ final class PeerRequests {
           if (!isEligible(division)) {
             throw new ServerNotReadyException("this member does not have its log on the disk yet");
           }
+          // No transfer begins during a change, so this request is late.
+          if (!division.getRaftConf().getPreviousPeers().isEmpty()) {
+            throw new ServerNotReadyException("the members change");
+          }
           return division.getRaftServer().startLeaderElection(request).toByteArray();
         });
   }

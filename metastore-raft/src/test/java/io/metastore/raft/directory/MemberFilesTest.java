@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Directories that are not empty before their first use. */
 final class MemberFilesTest {
@@ -36,6 +37,8 @@ final class MemberFilesTest {
           "backup.db",
           "store.tar",
           "store-old/CURRENT",
+          "store-20261226/CURRENT",
+          "snapshots/20261226/backup.db",
           "snapshots/monday.db",
           "fixtures/notes",
           "logs/server.log",
@@ -65,6 +68,17 @@ final class MemberFilesTest {
           .sorted()
           .toList();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"n1.metastore/identity", "default.etcd/member/snap/db"})
+  void noMemberIsFoundedAboveData(String entry) throws IOException {
+    make(temp, entry);
+    StartException refusal =
+        assertThrows(
+            StartException.class,
+            () -> DataDirectory.open(temp, RaftLogOptions.DEFAULT, OWN).close());
+    assertTrue(refusal.toString().contains("has data: use that"), refusal::toString);
   }
 
   private static RaftLogOptions in(Path directory) {

@@ -113,6 +113,12 @@ public final class EtcdDirectory implements Closeable {
                 + ": use another member's directory, or a snapshot. "
                 + withoutWal(file));
       }
+      if (tail.lastIndex() < applied) {
+        throw new BackupException(
+            files.getLast()
+                + " is older than the database: name the WAL that etcd used with --etcd-wal-dir. "
+                + withoutWal(file));
+      }
       if (!tail.isInDatabase(database.leaseIds())) {
         throw new BackupException(
             ("etcd's WAL has entries that %s lacks (%d to %d), which may be acknowledged writes:"

@@ -70,6 +70,12 @@ final class EtcdDirectoryTest {
     assertTrue(String.valueOf(refusal.getMessage()).contains(reason), refusal::toString);
   }
 
+  @Test
+  void aLogThatEndsBeforeTheDatabaseIsRefused() throws IOException {
+    write("at:9 empty");
+    assertRefused("is older than the database");
+  }
+
   /** Adds records: a word each, some with a number. */
   private void write(String records) throws IOException {
     long index = APPLIED + 1;

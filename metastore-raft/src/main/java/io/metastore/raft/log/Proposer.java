@@ -27,11 +27,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Path of proposals into the log: a bounded queue, and one loop that makes one log entry of all
- * waiting proposals. Behind a small entry the next one follows at once, and the leader puts those
- * of all members together. Behind others it waits until the log has answered, so entries grow with
- * the load. After a large entry it is made earlier, as soon as the large one is executed: the log
- * writes it to the disk while the large one goes to the engine.
+ * Path of proposals into the log: a bounded queue, and one loop that batches all waiting proposals
+ * into one log entry. Up to four small entries are in flight, and the leader merges the entries of
+ * all members. After any other entry the loop waits for the log's acknowledgement, so batches grow
+ * with the load. After a large entry it waits only until that entry has been executed: the log then
+ * writes the next entry to disk while the engine commits the large one.
  *
  * <p>The apply loop reports the outcome of a proposal, through {@link LocalProposals}, so that a
  * caller with an answer can read its own write. The log reports failures only.
@@ -55,7 +55,7 @@ public final class Proposer implements Consensus.Log, LocalProposals {
    */
   static final int LARGE_MIN = 64;
 
-  /** Maximum number of proposals in a small entry, behind which the next one follows at once. */
+  /** Maximum number of proposals in a small entry. Small entries are pipelined. */
   static final int SMALL_MAX = 7;
 
   /** Maximum size of all waiting proposals. A single one can have more than a megabyte. */

@@ -23,11 +23,11 @@ import org.apache.ratis.server.RaftServer;
  * Read index of a leading member: the index up to which a member must have applied the log before
  * it answers a linearizable read (Raft thesis, section 6.4).
  *
- * <p>A leader may have been replaced without knowing it. So after the read has arrived, a majority
- * must know of no later term: the leader itself, the member with the read, and others that the
- * leader asks. If there are three members, a follower's read costs no further question. Ratis 3.3.0
- * asks only once for each commit index: a leader that is cut off would answer further reads from
- * its old data.
+ * <p>A leader may have been deposed without knowing it. So after the read has arrived, a quorum
+ * must know of no later term. The leader and the reading member count towards the quorum, and the
+ * leader asks other members for the rest. With three members, a follower's read therefore needs no
+ * further RPC. Ratis 3.3.0 confirms only once for each commit index, so a partitioned leader would
+ * serve stale reads.
  *
  * <p>Thread-safe; nothing blocks.
  */
@@ -64,7 +64,7 @@ final class LeaderReads {
   /**
    * Returns the read index for a read of this member or another one.
    *
-   * @param asker confirmation of the member with the read, made after the read had arrived there
+   * @param asker confirmation of the reading member, made after the read had arrived there
    * @return fails with {@link RetryableException} if this member does not lead, or not any more
    */
   CompletableFuture<ReadIndex> next(RaftServer.Division division, Confirmation asker) {

@@ -1,6 +1,7 @@
 package io.metastore.bench;
 
 import io.metastore.bench.http2.ServerAddress;
+import io.metastore.bench.load.ListKind;
 import java.time.Duration;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -17,6 +18,7 @@ import picocli.CommandLine.Command;
     subcommands = {
       PutCommand.class,
       RangeCommand.class,
+      ListCommand.class,
       TxnCommand.class,
       WatchCommand.class,
       WatchLatencyCommand.class,
@@ -45,6 +47,7 @@ public final class BenchCommand extends CommandWithHelp {
         .registerConverter(double.class, rate)
         .registerConverter(Duration.class, new OptionValues.Time())
         .registerConverter(ServerAddress.class, new OptionValues.Address())
+        .registerConverter(ListKind.class, new OptionValues.Kind())
         .setParameterExceptionHandler(
             (invalid, args) -> {
               CommandLine command = invalid.getCommandLine();

@@ -1,9 +1,12 @@
 package io.metastore.bench;
 
 import io.metastore.bench.http2.ServerAddress;
+import io.metastore.bench.load.ListKind;
 import java.time.Duration;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -72,6 +75,19 @@ final class OptionValues {
       } catch (IllegalArgumentException e) {
         throw new TypeConversionException(e.getMessage());
       }
+    }
+  }
+
+  /** Converter of the name of a kind of list. */
+  static final class Kind implements ITypeConverter<ListKind> {
+    @Override
+    public ListKind convert(String text) {
+      List<String> names = Stream.of(ListKind.values()).map(ListKind::toString).toList();
+      if (!names.contains(text)) {
+        throw new TypeConversionException(
+            "'" + text + "' must be one of " + String.join(", ", names));
+      }
+      return ListKind.values()[names.indexOf(text)];
     }
   }
 }

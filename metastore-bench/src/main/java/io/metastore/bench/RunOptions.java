@@ -31,7 +31,8 @@ final class RunOptions implements CheckedOptions {
   @Option(
       names = "--total",
       paramLabel = "<n>",
-      description = "Requests to measure (100000, with watches 1000; no limit with --duration).")
+      description =
+          "Requests to measure (100000, with watches 1000, of each list 3; no limit with --duration).")
   private @Nullable Long total;
 
   @Option(

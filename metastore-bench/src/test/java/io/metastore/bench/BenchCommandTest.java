@@ -47,6 +47,11 @@ final class BenchCommandTest {
           lease-keepalive --leases 0 | --leases      | '0'    | must be from 1 to
           lease-keepalive --conns 2 --streams 1 | --streams | '1' | must be from 2 to
           lease-keepalive --ttl 0   | --ttl          | '0'    | must be from 1 to
+          list --page-size 0        | --page-size    | '0'    | must be from 1 to
+          list --lists pages,all    | --lists        | 'all'  | must be one of pages, count, first, keys
+          list --puts-during some   | --puts-during  | 'some' | must be one of pages, count, first, keys
+          list --put-time 0s        | --put-time     | '0'    | must be longer than 0s
+          list --put-rate 0         | --put-rate     | '0'    | above 0 and at most
           compact --around 0s       | --around       | '0'    | must be longer than 0s
           verify --acked /nowhere/x | --acked        | '/nowhere/x' | must be a file that can be read
           range --frobnicate        | --frobnicate   | Unknown | option
@@ -70,6 +75,7 @@ final class BenchCommandTest {
         "put --help",
         "range -h",
         "verify --help",
+        "list --help",
         "txn --help",
         "watch --help",
         "watch-latency --help",

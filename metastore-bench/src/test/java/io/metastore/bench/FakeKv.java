@@ -41,6 +41,7 @@ final class FakeKv implements AutoCloseable {
   final AtomicInteger ranges = new AtomicInteger();
   final AtomicInteger txns = new AtomicInteger();
   final FakeWatches watches = new FakeWatches();
+  final FakeLists lists = new FakeLists();
   final FakeLeases leases = new FakeLeases();
   final AtomicLong revision = new AtomicLong(1);
   final AtomicLong compacted = new AtomicLong();
@@ -118,17 +119,18 @@ final class FakeKv implements AutoCloseable {
     }
     inFlightMax.accumulateAndGet(inFlight.incrementAndGet(), Math::max);
     Status status = putStatus.apply(puts.incrementAndGet());
-    if (status.isOk()) {
-      put(request);
-    }
+    long put = status.isOk() ? put(request) : 0;
     endCompaction();
     inFlight.decrementAndGet();
-    answer(status, PutResponse.getDefaultInstance(), out);
+    ResponseHeader header = ResponseHeader.newBuilder().setRevision(put).build();
+    answer(status, PutResponse.newBuilder().setHeader(header).build(), out);
   }
 
-  private void put(PutRequest request) {
+  private long put(PutRequest request) {
     stored.put(request.getKey(), request.getValue());
-    watches.put(request.getKey(), request.getValue(), revision);
+    KeyValue record = watches.put(request.getKey(), request.getValue(), revision);
+    lists.put(record);
+    return record.getModRevision();
   }
 
   /** Executes the success branch, if the transaction has one comparison and puts no key twice. */
@@ -176,6 +178,10 @@ final class FakeKv implements AutoCloseable {
     RangeResponse.Builder response =
         RangeResponse.newBuilder()
             .setHeader(ResponseHeader.newBuilder().setRevision(revision.get()));
+    if (!request.getRangeEnd().isEmpty()) {
+      lists.answer(request, response, out);
+      return;
+    }
     ByteString value = stored.get(request.getKey());
     if (value != null) {
       response.addKvs(KeyValue.newBuilder().setKey(request.getKey()).setValue(value)).setCount(1);

@@ -61,7 +61,7 @@ final class FakeWatches {
   }
 
   /** Sends an event to all watches of a key. The lock keeps events in the order of revisions. */
-  void put(ByteString key, ByteString value, AtomicLong revision) {
+  KeyValue put(ByteString key, ByteString value, AtomicLong revision) {
     lock.lock();
     try {
       KeyValue kv =
@@ -75,6 +75,7 @@ final class FakeWatches {
           event(watch, kv);
         }
       }
+      return kv;
     } finally {
       lock.unlock();
     }

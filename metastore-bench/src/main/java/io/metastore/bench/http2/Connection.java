@@ -1,5 +1,6 @@
 package io.metastore.bench.http2;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /** Connection to a server, shared by all requests and streams in flight on it. Thread-safe. */
@@ -10,6 +11,9 @@ public interface Connection extends Requester, AutoCloseable {
    */
   Stream open(EtcdMethod method, Receiver receiver);
 
+  /** Sends one request, whose answer is passed on in pieces as it arrives, and returns at once. */
+  void fetch(EtcdMethod method, byte[] message, LargeReply reply);
+
   /** Closes the connection; requests and streams in flight fail. */
   @Override
   void close();
@@ -18,6 +22,18 @@ public interface Connection extends Requester, AutoCloseable {
   interface Stream {
     /** Sends encoded messages, in order. Has no effect after the end of the stream. */
     void send(List<byte[]> messages);
+  }
+
+  /** Receiver of an answer of any size, called on the connection's event loop. */
+  interface LargeReply {
+    /** Receives the next bytes of the encoded answer; they are valid until this method returns. */
+    void onPiece(ByteBuffer piece);
+
+    /** Receives the end of a complete answer. */
+    void onEnd();
+
+    /** Receives a failure in place of the end. */
+    void onError(String text);
   }
 
   /** Receiver of the server's messages on a stream, called on the connection's event loop. */

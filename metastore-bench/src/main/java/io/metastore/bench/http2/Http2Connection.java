@@ -93,6 +93,11 @@ final class Http2Connection implements Connection {
   }
 
   @Override
+  public void fetch(EtcdMethod method, byte[] message, LargeReply reply) {
+    onLoop(() -> add(new LargeReplyCall(method, message, reply)));
+  }
+
+  @Override
   public Stream open(EtcdMethod method, Receiver receiver) {
     StreamingCall call = new StreamingCall(method, receiver);
     // Looked up again for each message: a new session does not know the call.

@@ -5,7 +5,7 @@ import io.netty.buffer.ByteBuf;
 /**
  * Call on an {@link Http2Session}, with its unsent bytes. Used by the session's event loop only.
  */
-abstract sealed class Http2Stream permits UnaryCall, StreamingCall {
+abstract sealed class Http2Stream permits UnaryCall, LargeReplyCall, StreamingCall {
   static final int MESSAGE_HEADER_BYTES = 5;
 
   final EtcdMethod method;

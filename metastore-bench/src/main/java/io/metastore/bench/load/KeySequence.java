@@ -1,5 +1,6 @@
 package io.metastore.bench.load;
 
+import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -56,6 +57,21 @@ public record KeySequence(String prefix, int size, long space, boolean sequentia
       rest /= 10;
     }
     return key;
+  }
+
+  /** Returns the first key of the range of all keys with the prefix, as etcd's API has it. */
+  ByteString rangeStart() {
+    return prefix.isEmpty() ? ByteString.copyFrom(new byte[1]) : ByteString.copyFromUtf8(prefix);
+  }
+
+  /** Returns the end of that range. */
+  ByteString rangeEnd() {
+    byte[] end = rangeStart().toByteArray();
+    if (!prefix.isEmpty()) {
+      // UTF-8 has no byte 0xff, so nothing is carried.
+      end[end.length - 1]++;
+    }
+    return ByteString.copyFrom(end);
   }
 
   private long random(long n) {

@@ -10,6 +10,12 @@ module io.metastore.api {
 
   exports io.metastore.api;
   exports io.metastore.api.error;
+  exports io.metastore.api.memory to
+      io.metastore.app,
+      io.metastore.backup,
+      io.metastore.core,
+      io.metastore.raft,
+      io.metastore.tools;
   exports io.metastore.api.net to
       io.metastore.app,
       io.metastore.client,

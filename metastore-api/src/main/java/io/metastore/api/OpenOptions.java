@@ -1,6 +1,7 @@
 package io.metastore.api;
 
 import io.metastore.api.error.ErrorCode;
+import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.net.HostPort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -25,6 +26,7 @@ import java.util.Optional;
  *     metastore-app}; port 0 chooses a free one; empty for no port
  * @param requestTimeout time that a call may take, positive; 7 seconds by default
  * @param maintenance limits of the store's size
+ * @param memoryBytes memory budget of the store; see {@link #withMemory}
  */
 public record OpenOptions(
     Optional<Path> directory,
@@ -33,12 +35,14 @@ public record OpenOptions(
     Member member,
     Optional<InetSocketAddress> clients,
     Duration requestTimeout,
-    Maintenance maintenance)
+    Maintenance maintenance,
+    long memoryBytes)
     implements FormerOpenOptions {
   /**
    * Copies the settings.
    *
-   * @throws IllegalArgumentException if the timeout is not positive
+   * @throws IllegalArgumentException if the timeout is not positive, or the memory budget is out of
+   *     range
    */
   public OpenOptions {
     Objects.requireNonNull(directory, "directory");
@@ -51,6 +55,27 @@ public record OpenOptions(
     if (!requestTimeout.isPositive()) {
       throw new IllegalArgumentException("requestTimeout must be positive: " + requestTimeout);
     }
+    MemoryBudget unused = new MemoryBudget(memoryBytes); // checks it
+  }
+
+  /** Creates options whose memory budget is the whole heap. */
+  public OpenOptions(
+      Optional<Path> directory,
+      String storage,
+      Map<String, String> storageSettings,
+      Member member,
+      Optional<InetSocketAddress> clients,
+      Duration requestTimeout,
+      Maintenance maintenance) {
+    this(
+        directory,
+        storage,
+        storageSettings,
+        member,
+        clients,
+        requestTimeout,
+        maintenance,
+        MemoryBudget.ofHeap().bytes());
   }
 
   /**
@@ -290,7 +315,14 @@ public record OpenOptions(
   /** Returns these options with a directory that keeps the log and the data, as {@link #at}. */
   public OpenOptions withDirectory(Path path) {
     return new OpenOptions(
-        Optional.of(path), storage, storageSettings, member, clients, requestTimeout, maintenance);
+        Optional.of(path),
+        storage,
+        storageSettings,
+        member,
+        clients,
+        requestTimeout,
+        maintenance,
+        memoryBytes);
   }
 
   /** Returns these options with another storage engine, by its name. */
@@ -300,13 +332,21 @@ public record OpenOptions(
 
   /** Returns these options with another storage engine and its settings. */
   public OpenOptions withStorage(String name, Map<String, String> settings) {
-    return new OpenOptions(directory, name, settings, member, clients, requestTimeout, maintenance);
+    return new OpenOptions(
+        directory, name, settings, member, clients, requestTimeout, maintenance, memoryBytes);
   }
 
   /** Returns these options with another identity: that of a member of a cluster. */
   public OpenOptions asMember(Member other) {
     return new OpenOptions(
-        directory, storage, storageSettings, other, clients, requestTimeout, maintenance);
+        directory,
+        storage,
+        storageSettings,
+        other,
+        clients,
+        requestTimeout,
+        maintenance,
+        memoryBytes);
   }
 
   /**
@@ -321,13 +361,27 @@ public record OpenOptions(
         member,
         Optional.of(address),
         requestTimeout,
-        maintenance);
+        maintenance,
+        memoryBytes);
   }
 
   /** Returns these options with another timeout for calls. */
   public OpenOptions withRequestTimeout(Duration timeout) {
     return new OpenOptions(
-        directory, storage, storageSettings, member, clients, timeout, maintenance);
+        directory, storage, storageSettings, member, clients, timeout, maintenance, memoryBytes);
+  }
+
+  /**
+   * Returns these options with another memory budget. The limits of the store's queues, watches,
+   * replies and caches are shares of it. The default is the whole heap, so a program that needs its
+   * heap for other things, or has several stores, should set less. The data of the memory engine
+   * are not counted.
+   *
+   * @throws IllegalArgumentException if it is below 16 MiB, or above the size of the heap
+   */
+  public OpenOptions withMemory(long bytes) {
+    return new OpenOptions(
+        directory, storage, storageSettings, member, clients, requestTimeout, maintenance, bytes);
   }
 
   /** Returns these options with a limited age of history: older history is discarded. */
@@ -357,7 +411,7 @@ public record OpenOptions(
   @Override
   public OpenOptions withMaintenance(Maintenance other) {
     return new OpenOptions(
-        directory, storage, storageSettings, member, clients, requestTimeout, other);
+        directory, storage, storageSettings, member, clients, requestTimeout, other, memoryBytes);
   }
 
   /**

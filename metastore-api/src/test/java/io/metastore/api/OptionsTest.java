@@ -4,7 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.memory.MemoryBudget;
+import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +34,26 @@ final class OptionsTest {
           "heartbeatInterval",
           () -> alone.withElections(time, alone.elections().electionTimeout()));
     }
+  }
+
+  @Test
+  void memoryBudgetIsWithinItsRangeAndSurvivesOtherChanges() {
+    OpenOptions options = OpenOptions.inMemory();
+    assertEquals(MemoryBudget.ofHeap().bytes(), options.memoryBytes());
+    for (long bytes : new long[] {-1, 0, (16 << 20) - 1}) {
+      assertRefused("at least 16777216 (16 MiB), is " + bytes, () -> options.withMemory(bytes));
+    }
+    assertRefused("raise -Xmx", () -> options.withMemory(options.memoryBytes() + 1));
+    OpenOptions changed =
+        options
+            .withMemory(16 << 20)
+            .withDirectory(Path.of("d"))
+            .withStorage("other")
+            .asMember(OpenOptions.Member.alone())
+            .servingClients(new InetSocketAddress(0))
+            .withRequestTimeout(Duration.ofSeconds(1))
+            .withQuota(1);
+    assertEquals(16 << 20, changed.memoryBytes());
   }
 
   @Test

@@ -43,12 +43,19 @@ final class ReadPath {
   private final Consensus consensus;
   private final Executor scans;
   private final Caller caller;
+  private final long replyBytesMax;
 
-  ReadPath(PublishedViews views, Consensus consensus, Executor scans, Caller caller) {
+  ReadPath(
+      PublishedViews views,
+      Consensus consensus,
+      Executor scans,
+      Caller caller,
+      long replyBytesMax) {
     this.views = views;
     this.consensus = consensus;
     this.scans = scans;
     this.caller = caller;
+    this.replyBytesMax = replyBytesMax;
   }
 
   /** Reads keys. The request must have been checked. */
@@ -86,7 +93,7 @@ final class ReadPath {
 
   /** Reads keys in pieces. The request must have been checked. */
   KeyStream rangeStream(RangeRequest request) {
-    RangeChunks chunks = new RangeChunks(request);
+    RangeChunks chunks = new RangeChunks(request, replyBytesMax);
     return () ->
         request.getSerializable() || chunks.started()
             ? runOnScanThread(() -> next(request, chunks))
@@ -158,7 +165,7 @@ final class ReadPath {
         caller.permissions().check(request);
       }
       views.operations().read(1);
-      RangeResponse.Builder response = RangeReader.range(view, request);
+      RangeResponse.Builder response = RangeReader.range(view, request, replyBytesMax);
       return response.setHeader(complete(response.getHeader())).build();
     }
   }
@@ -168,7 +175,7 @@ final class ReadPath {
       if (caller.isChecked()) {
         caller.permissions().check(request, view.view());
       }
-      TxnResponse.Builder response = Txns.read(view, request);
+      TxnResponse.Builder response = Txns.read(view, request, replyBytesMax);
       views.operations().read(Txns.countRanges(response));
       return response.setHeader(complete(response.getHeader())).build();
     }

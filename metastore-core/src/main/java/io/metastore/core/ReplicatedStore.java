@@ -2,6 +2,8 @@ package io.metastore.core;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryShare;
 import io.metastore.api.storage.StorageSizes;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.auth.Identity;
@@ -87,7 +89,13 @@ public final class ReplicatedStore implements MetadataStore {
             parts.maintenance().quota(),
             parts.settings().requestBytesMax(),
             caller);
-    this.reads = new ReadPath(parts.views(), parts.consensus(), parts.scans(), caller);
+    this.reads =
+        new ReadPath(
+            parts.views(),
+            parts.consensus(),
+            parts.scans(),
+            caller,
+            parts.settings().replyBytesMax());
     this.leases =
         new LeaseFacade(
             parts.consensus(),
@@ -132,9 +140,25 @@ public final class ReplicatedStore implements MetadataStore {
    * @param requestBytesMax largest proposal in bytes
    * @param txnOpsMax largest number of conditions, or of operations in a branch, of a transaction
    * @param serverVersion the version in the response to {@code Status}
+   * @param replyBytesMax size of the keys and values in the largest reply to a read
    */
   public record Settings(
-      long leaseTtlSecondsMin, int requestBytesMax, int txnOpsMax, String serverVersion) {}
+      long leaseTtlSecondsMin,
+      int requestBytesMax,
+      int txnOpsMax,
+      String serverVersion,
+      long replyBytesMax) {
+    /** Creates the settings of a member that has the JVM to itself. */
+    public Settings(
+        long leaseTtlSecondsMin, int requestBytesMax, int txnOpsMax, String serverVersion) {
+      this(
+          leaseTtlSecondsMin,
+          requestBytesMax,
+          txnOpsMax,
+          serverVersion,
+          MemoryBudget.ofHeap().bytes(MemoryShare.REPLY));
+    }
+  }
 
   @Override
   public ReplicatedStore as(Identity identity) {

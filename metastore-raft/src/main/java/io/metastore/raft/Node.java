@@ -2,6 +2,7 @@ package io.metastore.raft;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageSizes;
 import io.metastore.core.MetadataStore;
@@ -86,6 +87,14 @@ public interface Node extends AutoCloseable {
 
   /** Returns the sizes of what waits in this member's memory, and their limits. */
   List<Backlog> backlogs();
+
+  /**
+   * Returns the member's memory budget in bytes, from which a front end takes its limits too. The
+   * default is the whole heap.
+   */
+  default long memoryBytes() {
+    return MemoryBudget.ofHeap().bytes();
+  }
 
   /**
    * Returns the end of the validity of each certificate that this member shows to the others, by

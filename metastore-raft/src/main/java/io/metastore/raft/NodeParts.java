@@ -1,5 +1,7 @@
 package io.metastore.raft;
 
+import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryShare;
 import io.metastore.core.AuthFacade;
 import io.metastore.core.ReplicatedStore;
 import io.metastore.core.apply.ApplyListeners;
@@ -58,8 +60,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Parts of a member. The constructor creates them in the order in which they need each other;
@@ -68,8 +68,6 @@ import org.slf4j.LoggerFactory;
  * <p>Immutable. Each part says which threads may use it.
  */
 final class NodeParts {
-  private static final Logger LOG = LoggerFactory.getLogger(NodeParts.class);
-
   /** Longest time that a closing member waits for running proposals and a new leader. */
   static final Duration DRAIN_MAX = Duration.ofMillis(1500);
 
@@ -85,6 +83,7 @@ final class NodeParts {
 
   private final NodeOptions options;
   private final DataDirectory directory;
+  final MemoryBudget memory;
   final MemberDisks disks;
   final ReplaceableEngine engine;
   final PublishedStore views;
@@ -127,12 +126,15 @@ final class NodeParts {
       throws IOException, StartException {
     this.options = options;
     this.directory = directory;
+    memory = new MemoryBudget(options.tuning().memoryBytes());
 
     // The store: the state machine writes, all other parts read the published views.
     disks = MemberDisks.of(directory);
     engine =
         new ReplaceableEngine(
-            NodeStorage.open(options.engine(), directory), options.metrics(), disks.store());
+            NodeStorage.open(options.engine(), directory, memory.bytes()),
+            options.metrics(),
+            disks.store());
     closing.add("engine", engine::close);
     views = PublishedStore.open(engine);
     closing.add("state machine", views::close);
@@ -148,7 +150,7 @@ final class NodeParts {
             localPeer,
             disks.log(),
             () -> disks.work() && !views.isDistrusted());
-    log = new RatisRaftLog(ratis, requestTimeout(), options.tuning().electionTimeout());
+    log = newLog();
     questions =
         new PeerLink(options.member().name() + "/questions", ratis.localPeer(), ratis.silenceMax());
     peers = new PeerClient(questions, ratis::address);
@@ -157,15 +159,7 @@ final class NodeParts {
     consensus = new Consensus(proposer, barrier, log::status);
     ownBarrier = new ReadBarrier(log, 1, requestTimeout(), NodeMetrics.NONE);
     currency = newCurrency();
-    startup =
-        new Startup(
-            options,
-            directory.path(),
-            currency,
-            views,
-            log,
-            new RatisLogReader(ratis),
-            ratis::isIntact);
+    startup = newStartup();
     membership =
         new Membership(
             options, directory.identity(), new RatisMembership(ratis), consensus, views, peers);
@@ -192,6 +186,14 @@ final class NodeParts {
     archiver = options.maintenance().archive().map(this::newArchiver).orElse(null);
   }
 
+  private RatisRaftLog newLog() {
+    return new RatisRaftLog(
+        ratis,
+        requestTimeout(),
+        options.tuning().electionTimeout(),
+        memory.bytes(MemoryShare.ENTRIES));
+  }
+
   private StateMachine newStateMachine(TokenTable tokens) {
     return StateMachine.of(
         engine,
@@ -204,7 +206,19 @@ final class NodeParts {
             () -> {
               VersionGuard.changed(views, directory);
               membership.changed();
-            }));
+            }),
+        memory);
+  }
+
+  private Startup newStartup() {
+    return new Startup(
+        options,
+        directory.path(),
+        currency,
+        views,
+        log,
+        new RatisLogReader(ratis),
+        ratis::isIntact);
   }
 
   private Currency newCurrency() {
@@ -228,6 +242,7 @@ final class NodeParts {
         views::acquire,
         directory.identity()::clusterId,
         directory.path(),
+        memory.bytes(MemoryShare.SNAPSHOT_SORT),
         options.metrics());
   }
 
@@ -293,27 +308,6 @@ final class NodeParts {
     return archiver == null ? members : Math.min(members, archiver.archivedIndex());
   }
 
-  /** Logs that the store lacks entries of the log, and when it has them. */
-  void reportReplay() {
-    long last = log.lastIndex();
-    long missing = last - views.state().appliedIndex();
-    if (missing <= 0) {
-      return;
-    }
-    LOG.atInfo()
-        .addKeyValue("name", options.member().name())
-        .addKeyValue("entries", missing)
-        .log("replaying the log; until then, clients wait");
-    var unused =
-        log.applied(last)
-            .thenRun(
-                () ->
-                    LOG.atInfo()
-                        .addKeyValue("name", options.member().name())
-                        .addKeyValue("revision", views.state().revision())
-                        .log("log replayed"));
-  }
-
   /** Returns the sizes of what waits in memory. */
   List<Backlog> backlogs() {
     List<Backlog> backlogs = new ArrayList<>(watches.backlogs());
@@ -352,6 +346,7 @@ final class NodeParts {
         log,
         origin,
         options.tuning().limits().proposalQueueMax(),
+        memory.bytes(MemoryShare.PROPOSALS),
         DRAIN_MAX,
         options.tuning().leaderMissedWithin(),
         options.metrics());
@@ -363,7 +358,8 @@ final class NodeParts {
         revision -> consensus.status().header(revision),
         WatchHubOptions.of(
             options.tuning().watchProgressInterval(),
-            options.tuning().limits().requestBytesMax() + RECEIVE_OVERHEAD_BYTES));
+            options.tuning().limits().requestBytesMax() + RECEIVE_OVERHEAD_BYTES),
+        memory.bytes(MemoryShare.WATCHES));
   }
 
   private LeaseExpirer newLeaseExpirer() {
@@ -389,6 +385,7 @@ final class NodeParts {
                 LeaseExpirer.ttlSecondsMin(options.tuning().electionTimeout()),
                 options.tuning().limits().requestBytesMax(),
                 options.tuning().limits().txnOpsMax(),
-                options.serverVersion())));
+                options.serverVersion(),
+                memory.bytes(MemoryShare.REPLY))));
   }
 }

@@ -79,6 +79,7 @@ final class RaftNode implements Node, TestHooks {
             directory.folders(),
             options.engine().provider(),
             options.engine().settings(),
+            parts.memory,
             options.metrics());
     TaskScope scope = TaskScope.open(options.member().name(), this::failed);
     StoreReplacement replacement =
@@ -231,7 +232,7 @@ final class RaftNode implements Node, TestHooks {
           .addKeyValue("storage", options.engine().provider().name())
           .addKeyValue("stored-revision", stored)
           .log("member started");
-      node.parts.reportReplay();
+      ReplayReport.log(options.member().name(), parts.log, parts.views);
       // Last, because a node that has failed closes from here on.
       node.end.started();
       return node;
@@ -311,6 +312,11 @@ final class RaftNode implements Node, TestHooks {
   @Override
   public List<Backlog> backlogs() {
     return parts.backlogs();
+  }
+
+  @Override
+  public long memoryBytes() {
+    return parts.memory.bytes();
   }
 
   @Override

@@ -102,7 +102,8 @@ final class SoleMember {
   /** Checks the data, and repairs what a crash has left. Returns the state of the store. */
   private static StoreState state(NodeOptions options, DataDirectory directory)
       throws StartException, IOException {
-    try (StorageEngine engine = NodeStorage.open(options.engine(), directory);
+    try (StorageEngine engine =
+            NodeStorage.open(options.engine(), directory, options.tuning().memoryBytes());
         PublishedView view = StoreMeta.publish(engine)) {
       return view.state();
     }

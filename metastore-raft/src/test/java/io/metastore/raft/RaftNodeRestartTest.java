@@ -101,7 +101,14 @@ final class RaftNodeRestartTest {
     FakeRaftLog log = new FakeRaftLog();
     try (TaskScope scope = TaskScope.open("round")) {
       Proposer proposer =
-          new Proposer(log, 1, 10, Duration.ofMillis(1), Duration.ofSeconds(2), NodeMetrics.NONE);
+          new Proposer(
+              log,
+              1,
+              10,
+              Long.MAX_VALUE,
+              Duration.ofMillis(1),
+              Duration.ofSeconds(2),
+              NodeMetrics.NONE);
       ReadBarrier barrier = new ReadBarrier(log, 10, Nodes.TIMEOUT, NodeMetrics.NONE);
       proposer.start(scope);
       CompletableFuture<Reply> outcome =

@@ -70,12 +70,15 @@ record Rule(
   /** And its test holds one of them. */
   private static final String RATIS_SERVER_TEST = "FollowerStateTest.java";
 
+  /** Programs name its components and nested types, so none of them can move elsewhere. */
+  private static final String RELEASED_RECORD = "OpenOptions.java";
+
   static final List<Rule> ALL =
       List.of(
           new Rule(
               "filesAreShort",
               "a file is read in one sitting: split it by role",
-              source -> true,
+              source -> !source.path().endsWith(RELEASED_RECORD),
               source ->
                   source.lines() <= FILE_LINES_MAX
                       ? List.of()
@@ -88,7 +91,7 @@ record Rule(
           new Rule(
               "constructorsAreShort",
               "a long list of arguments hides their order: put those that belong together in a record",
-              source -> true,
+              source -> !source.path().endsWith(RELEASED_RECORD),
               Rule::longConstructors),
           new Rule(
               "commentsSayWhatAThingIs",
@@ -117,6 +120,11 @@ record Rule(
                           "MICROSECONDS.sleep",
                           "MILLISECONDS.sleep",
                           "SECONDS.sleep"))),
+          new Rule(
+              "onlyTheBudgetReadsTheHeapSize",
+              "a member may share its JVM: add a MemoryShare, and take it from the member's MemoryBudget",
+              source -> !source.path().endsWith("MemoryBudget.java"),
+              source -> names(source, Set.of("maxMemory"))),
           new Rule(
               "optionalIsAnAnswer",
               "an Optional is a result: a field is nullable, and a parameter is another method",

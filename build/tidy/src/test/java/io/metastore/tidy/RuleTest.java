@@ -29,6 +29,7 @@ class RuleTest {
         "constructorsAreShort|record R(int a, int b, int c, int d, int e, int f, int g, int h) {}",
         "constructorsAreShort|class C { C(C a, C b, C c, C d, C e, C f, C g, C h) {} }",
         "commentsSayWhatAThingIs|/** What waits. */ class C {}",
+        "onlyTheBudgetReadsTheHeapSize|long f = Runtime.getRuntime().maxMemory();",
         "nothingIsLeftToDo|// TODO: later",
         "logKeysAreKeys|void f() { LOG.info(\"done name={}\", name); }",
         "logKeysAreKeys|void f() { LOG.info(\"done because=\\\"{}\\\"\", cause); }",

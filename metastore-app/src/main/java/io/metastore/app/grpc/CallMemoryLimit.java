@@ -25,9 +25,10 @@ final class CallMemoryLimit implements ServerInterceptor {
   private final AtomicLong openBytes = new AtomicLong();
   private final long bytesMax;
 
-  /** Creates a limit that depends on the heap size of this process. */
-  CallMemoryLimit() {
-    this(Runtime.getRuntime().maxMemory());
+  /** Returns a limit under which the calls take at most this much memory. */
+  static CallMemoryLimit of(long shareBytes) {
+    // A call counts for at least this many times the memory that it takes.
+    return new CallMemoryLimit(PART_FOR_HEADERS * shareBytes);
   }
 
   CallMemoryLimit(long bytesMax) {

@@ -6,6 +6,8 @@ import io.grpc.ServerStreamTracer;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryShare;
 import io.metastore.app.auth.Logins;
 import io.metastore.app.grpc.stub.ClusterGrpc;
 import io.metastore.app.grpc.stub.KVGrpc;
@@ -55,9 +57,9 @@ public final class EtcdServices implements AutoCloseable {
   private final ServerStreamMethod<SnapshotRequest, SnapshotResponse> snapshot;
   private final LockServices locks;
   private final HealthStatusManager health = new HealthStatusManager();
-  private final CallMemoryLimit open = new CallMemoryLimit();
-  private final IncomingRequests incoming = new IncomingRequests();
-  private final UntakenResponses untaken = new UntakenResponses();
+  private final CallMemoryLimit open;
+  private final IncomingRequests incoming;
+  private final UntakenResponses untaken;
 
   /**
    * Stores that execute the calls.
@@ -90,32 +92,29 @@ public final class EtcdServices implements AutoCloseable {
    *
    * @param learner true while this member is a learner, which serves few methods
    * @param leaderKnown true while the cluster has a leader
-   * @param electionTimeout after three of them without a leader, the streams of clients that demand
-   *     one are ended
-   * @param requestTimeout longest time for the response to a request, unless its client sets a
-   *     shorter one
-   * @param requestBytesMax largest request, without the overhead of its encoding
    * @param metrics counters of the calls
    */
   public EtcdServices(
       Stores stores,
       BooleanSupplier learner,
       BooleanSupplier leaderKnown,
-      Duration electionTimeout,
-      Duration requestTimeout,
-      int requestBytesMax,
+      ServiceLimits limits,
       CallMetrics metrics) {
+    MemoryBudget memory = limits.memory();
+    open = CallMemoryLimit.of(memory.bytes(MemoryShare.CALLS));
+    incoming = new IncomingRequests(memory.bytes(MemoryShare.REQUESTS));
+    untaken = new UntakenResponses(memory.bytes(MemoryShare.UNTAKEN_RESPONSES));
     this.stores = stores;
     this.methods =
         new Methods(
             new Callers(stores.logins(), stores.store(), stores.currency()),
             learner,
             leaderKnown,
-            ReceiveLimit.of(requestBytesMax),
-            new UnsentReplies(),
-            requestTimeout,
+            ReceiveLimit.of(limits.requestBytesMax()),
+            new UnsentReplies(memory.bytes(MemoryShare.UNSENT_REPLIES)),
+            limits.requestTimeout(),
             metrics);
-    leaders = new LeaderMonitor(leaderKnown, electionTimeout);
+    leaders = new LeaderMonitor(leaderKnown, limits.electionTimeout());
     watch = new WatchMethod(methods.served(WatchGrpc.getWatchMethod()), stores.store(), leaders);
     keepAlive =
         new BidiMethod<>(

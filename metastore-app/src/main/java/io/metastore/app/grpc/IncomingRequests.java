@@ -26,18 +26,10 @@ final class IncomingRequests extends ServerStreamTracer.Factory {
   /** Smaller requests are not counted. */
   private static final int LARGE_BYTES_MIN = 64 << 10;
 
-  /** Network buffers may take as much memory as the heap, and replies need a part of it. */
-  private static final int PART_OF_HEAP = 4;
-
   private static final Context.Key<Incoming> INCOMING = Context.key("metastore-incoming");
 
   private final AtomicLong largeBytes = new AtomicLong();
   private final long largeBytesMax;
-
-  /** Creates a limit that depends on the heap size of this process. */
-  IncomingRequests() {
-    this(Runtime.getRuntime().maxMemory() / PART_OF_HEAP);
-  }
 
   IncomingRequests(long largeBytesMax) {
     this.largeBytesMax = largeBytesMax;

@@ -13,16 +13,8 @@ final class UnsentReplies {
   /** Smaller replies are not counted, because {@link CallMemoryLimit} limits their number. */
   static final int COUNTED_BYTES_MIN = 4 << 10;
 
-  /** Network buffers may take as much memory as the heap, and requests need a part of it. */
-  private static final int PART_OF_HEAP = 4;
-
   private final AtomicLong bytes = new AtomicLong();
   private final long bytesMax;
-
-  /** Creates a limit that depends on the heap size of this process. */
-  UnsentReplies() {
-    this(Runtime.getRuntime().maxMemory() / PART_OF_HEAP);
-  }
 
   UnsentReplies(long bytesMax) {
     this.bytesMax = bytesMax;

@@ -36,9 +36,6 @@ import org.slf4j.LoggerFactory;
 final class UntakenResponses implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(UntakenResponses.class);
 
-  /** Network buffers may take as much memory as the heap, and other replies need a part of it. */
-  private static final int PART_OF_HEAP = 8;
-
   /** Time for taking a response, when its memory is needed. */
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
@@ -53,11 +50,8 @@ final class UntakenResponses implements ServerInterceptor {
   private final Set<Call<?, ?>> held = new HashSet<>();
   private boolean checking;
 
-  /** Creates a limit that depends on the heap size of this process. */
-  UntakenResponses() {
-    this(
-        Runtime.getRuntime().maxMemory() / PART_OF_HEAP,
-        CompletableFuture.delayedExecutor(PATIENCE.toNanos(), TimeUnit.NANOSECONDS));
+  UntakenResponses(long bytesMax) {
+    this(bytesMax, CompletableFuture.delayedExecutor(PATIENCE.toNanos(), TimeUnit.NANOSECONDS));
   }
 
   /**

@@ -26,12 +26,8 @@ final class BodyAggregator extends HttpObjectAggregator {
   /** Smaller bodies are not counted. */
   private static final int LARGE_BYTES_MIN = 64 << 10;
 
-  /** Network buffers may take as much memory as the heap, and gRPC needs most of it. */
-  private static final int PART_OF_HEAP = 8;
-
-  private static final long ARRIVING_BYTES_MAX = Runtime.getRuntime().maxMemory() / PART_OF_HEAP;
-
   private final AtomicLong arrivingBytes;
+  private final long arrivingBytesMax;
   private @Nullable HttpRequest start;
   private long bytes;
   private long counted;
@@ -43,10 +39,12 @@ final class BodyAggregator extends HttpObjectAggregator {
    * @param bytesMax length of the longest body
    * @param arrivingBytes number of bytes of large bodies that are partly received, of all
    *     connections
+   * @param arrivingBytesMax limit of that number
    */
-  BodyAggregator(int bytesMax, AtomicLong arrivingBytes) {
+  BodyAggregator(int bytesMax, AtomicLong arrivingBytes, long arrivingBytesMax) {
     super(bytesMax);
     this.arrivingBytes = arrivingBytes;
+    this.arrivingBytesMax = arrivingBytesMax;
   }
 
   @Override
@@ -73,7 +71,7 @@ final class BodyAggregator extends HttpObjectAggregator {
     bytes += part.content().readableBytes();
     long uncounted = bytes >= LARGE_BYTES_MIN ? bytes - counted : 0;
     counted += uncounted;
-    return uncounted == 0 || arrivingBytes.addAndGet(uncounted) <= ARRIVING_BYTES_MAX;
+    return uncounted == 0 || arrivingBytes.addAndGet(uncounted) <= arrivingBytesMax;
   }
 
   private void forget() {

@@ -39,12 +39,13 @@ public final class HttpConnections {
   private final AtomicLong arrivingBytes = new AtomicLong();
   private final Endpoint root;
   private final int bodyBytesMax;
+  private final long arrivingBytesMax;
   private final Duration arrivalMax;
   private volatile boolean draining; // never reset
 
   /** Creates a group of connections for endpoints that ignore the bodies of requests. */
   public HttpConnections(Endpoint root) {
-    this(root, IGNORED_BODY_BYTES_MAX);
+    this(root, IGNORED_BODY_BYTES_MAX, Long.MAX_VALUE); // none of the bodies is large
   }
 
   /**
@@ -52,14 +53,16 @@ public final class HttpConnections {
    *
    * @param root answers all requests
    * @param bodyBytesMax length of the longest body of a request
+   * @param arrivingBytesMax size of all large bodies that have arrived in part
    */
-  public HttpConnections(Endpoint root, int bodyBytesMax) {
-    this(root, bodyBytesMax, REQUEST_ARRIVAL_MAX);
+  public HttpConnections(Endpoint root, int bodyBytesMax, long arrivingBytesMax) {
+    this(root, bodyBytesMax, arrivingBytesMax, REQUEST_ARRIVAL_MAX);
   }
 
-  HttpConnections(Endpoint root, int bodyBytesMax, Duration arrivalMax) {
+  HttpConnections(Endpoint root, int bodyBytesMax, long arrivingBytesMax, Duration arrivalMax) {
     this.root = root;
     this.bodyBytesMax = bodyBytesMax;
+    this.arrivingBytesMax = arrivingBytesMax;
     this.arrivalMax = arrivalMax;
   }
 
@@ -74,7 +77,7 @@ public final class HttpConnections {
             new HttpDecoderConfig()
                 .setMaxInitialLineLength(LINE_BYTES_MAX)
                 .setMaxHeaderSize(HEADER_BYTES_MAX)));
-    pipeline.addLast(new BodyAggregator(bodyBytesMax, arrivingBytes));
+    pipeline.addLast(new BodyAggregator(bodyBytesMax, arrivingBytes, arrivingBytesMax));
     // Keeps decoded requests back while an earlier request is processed.
     pipeline.addLast(new FlowControlHandler());
     pipeline.addLast(new HttpConnection(this, root, arrivalMax));

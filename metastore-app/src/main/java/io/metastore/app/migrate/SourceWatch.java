@@ -8,6 +8,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
+import io.metastore.api.memory.MemoryBudget;
 import io.metastore.app.grpc.stub.WatchGrpc;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchRequest;
@@ -40,7 +41,7 @@ final class SourceWatch implements AutoCloseable {
 
   /** Largest response: a quarter of the heap, because one is decoded while the next one waits. */
   private static final int RESPONSE_BYTES_MAX =
-      (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 4);
+      (int) Math.min(Integer.MAX_VALUE, MemoryBudget.ofHeap().bytes() / 4);
 
   /** Size of the waiting responses at which no further one is requested. */
   private static final long WAITING_BYTES_MAX = 4 << 20;

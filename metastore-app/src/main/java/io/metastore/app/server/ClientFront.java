@@ -1,6 +1,8 @@
 package io.metastore.app.server;
 
 import io.grpc.ServerServiceDefinition;
+import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryShare;
 import io.metastore.app.auth.LoginLimits;
 import io.metastore.app.auth.Logins;
 import io.metastore.app.auth.Passwords;
@@ -10,6 +12,7 @@ import io.metastore.app.config.ConnectionLimits;
 import io.metastore.app.config.HttpOptions;
 import io.metastore.app.gateway.JsonGateway;
 import io.metastore.app.grpc.EtcdServices;
+import io.metastore.app.grpc.ServiceLimits;
 import io.metastore.app.http.AccessRules;
 import io.metastore.app.http.Endpoint;
 import io.metastore.app.http.HealthEndpoints;
@@ -162,6 +165,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
               : services.definitions();
       int messageBytesMax = EtcdServices.messageBytesMax(limits.requestBytesMax());
       int textBytesMax = JSON_BYTES_PER_BYTE * messageBytesMax;
+      long bodiesBytesMax = new MemoryBudget(node.memoryBytes()).bytes(MemoryShare.HTTP_BODIES);
       if (limits.http().data()) {
         all.putAll(new JsonGateway(definitions, textBytesMax).endpoints());
         all.putAll(new RestApi(definitions, addresses.clients()::certificateUser).endpoints());
@@ -179,7 +183,8 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
                 addresses.clients(),
                 definitions,
                 services.incoming(),
-                new ClientPort.Http(new HttpConnections(rules, textBytesMax), addresses.http()),
+                new ClientPort.Http(
+                    new HttpConnections(rules, textBytesMax, bodiesBytesMax), addresses.http()),
                 messageBytesMax,
                 limits.connections(),
                 DescriptorShares.ofProcess().clients());
@@ -233,9 +238,11 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
             node.store(), node.cluster(), node.upgrades(), logins, node::whenCurrent),
         () -> node.consensus().learner(),
         () -> node.consensus().hasLeader(),
-        limits.electionTimeout(),
-        limits.requestTimeout(),
-        limits.requestBytesMax(),
+        new ServiceLimits(
+            limits.electionTimeout(),
+            limits.requestTimeout(),
+            limits.requestBytesMax(),
+            new MemoryBudget(node.memoryBytes())),
         metrics);
   }
 

@@ -1,5 +1,7 @@
 package io.metastore.app.server;
 
+import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryShare;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.app.config.ServerConfig;
 import io.metastore.app.config.value.MetricsDetail;
@@ -162,8 +164,16 @@ public final class Server implements AutoCloseable {
     return snapshots;
   }
 
-  /** Logs that the ports are open, and later that the member is ready. */
+  /** Logs the memory budget, that the ports are open, and later that the member is ready. */
   private void started(ServerConfig config) {
+    MemoryBudget memory = new MemoryBudget(node.memoryBytes());
+    LOG.atInfo()
+        .addKeyValue("name", name)
+        .addKeyValue("budget-mib", memory.bytes() >> 20)
+        .addKeyValue("heap-mib", memory.describe(MemoryShare.Area.HEAP))
+        .addKeyValue("network-mib", memory.describe(MemoryShare.Area.NETWORK))
+        .addKeyValue("engine-mib", memory.sum(MemoryShare.Area.ENGINE) >> 20)
+        .log("memory limits");
     CompletableFuture<Void> ready = node.ready();
     if (!ready.isDone()) {
       log(config, "listening for clients, waiting for the cluster");

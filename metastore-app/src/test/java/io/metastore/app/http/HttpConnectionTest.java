@@ -38,7 +38,8 @@ final class HttpConnectionTest {
   private static EmbeddedChannel connection(Endpoint endpoint) {
     EmbeddedChannel channel = new EmbeddedChannel();
     channel.freezeTime();
-    new HttpConnections(new Router(Map.of("/x", endpoint)), 100, Duration.ofSeconds(9))
+    new HttpConnections(
+            new Router(Map.of("/x", endpoint)), 100, Long.MAX_VALUE, Duration.ofSeconds(9))
         .configure(channel.pipeline());
     return channel;
   }
@@ -208,7 +209,7 @@ final class HttpConnectionTest {
                 "/a/b", exchange -> calls.add("exact")));
     for (String path : List.of("/a/", "/a/x", "/a/b", "/a/b/", "/a/b/c/d")) {
       EmbeddedChannel channel = new EmbeddedChannel();
-      new HttpConnections(router, 100).configure(channel.pipeline());
+      new HttpConnections(router, 100, Long.MAX_VALUE).configure(channel.pipeline());
       send(channel, "GET " + path + HEAD + "\r\n");
     }
     assertEquals(List.of("a", "a", "exact", "b", "b"), calls);

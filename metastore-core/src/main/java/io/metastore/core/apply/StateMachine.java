@@ -1,6 +1,8 @@
 package io.metastore.core.apply;
 
 import io.metastore.api.error.ErrorCode;
+import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryShare;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.WriteBatch;
 import io.metastore.core.auth.AuthLedger;
@@ -39,8 +41,8 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
   private final long lastRevision;
   // Used by the apply thread only; filled anew for each drain.
   private final WriteBatch batch = new WriteBatch();
-  private final RecordCache cache = RecordCache.ofDefaultSize();
-  private final ReplyRoom replyRoom = new ReplyRoom();
+  private final RecordCache cache;
+  private final ReplyRoom replyRoom;
   private final ChangeDigests digests;
   // Used by the apply thread only.
   private AppliedEntries applied;
@@ -53,13 +55,16 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
       LocalProposals local,
       ApplyListeners listeners,
       SpillLimit limit,
-      long lastRevision) {
+      long lastRevision,
+      MemoryBudget memory) {
     this.engine = engine;
     this.store = store;
     this.local = local;
     this.listeners = listeners;
     this.limit = limit;
     this.lastRevision = lastRevision;
+    this.cache = RecordCache.ofSize(memory.bytes(MemoryShare.RECORD_CACHE));
+    this.replyRoom = new ReplyRoom(memory.bytes(MemoryShare.REPLY));
     this.applied = AppliedEntries.read(store.newest().view());
     this.digests = new ChangeDigests(store.state().appliedIndex());
   }
@@ -71,8 +76,19 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
    * @param store closed with the state machine
    */
   public static StateMachine of(
+      StorageEngine engine,
+      PublishedStore store,
+      LocalProposals local,
+      ApplyListeners listeners,
+      MemoryBudget memory) {
+    return new StateMachine(
+        engine, store, local, listeners, SpillLimit.DEFAULT, Long.MAX_VALUE, memory);
+  }
+
+  /** Creates the state machine of a member that has the JVM to itself. */
+  public static StateMachine of(
       StorageEngine engine, PublishedStore store, LocalProposals local, ApplyListeners listeners) {
-    return new StateMachine(engine, store, local, listeners, SpillLimit.DEFAULT, Long.MAX_VALUE);
+    return of(engine, store, local, listeners, MemoryBudget.ofHeap());
   }
 
   /**
@@ -86,7 +102,13 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
   /** Opens a state machine with another limit for the memory of a drain. */
   static StateMachine open(StorageEngine engine, LocalProposals local, SpillLimit limit) {
     return new StateMachine(
-        engine, PublishedStore.open(engine), local, ApplyListeners.NONE, limit, Long.MAX_VALUE);
+        engine,
+        PublishedStore.open(engine),
+        local,
+        ApplyListeners.NONE,
+        limit,
+        Long.MAX_VALUE,
+        MemoryBudget.ofHeap());
   }
 
   /**
@@ -100,7 +122,8 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
         LocalProposals.NONE,
         ApplyListeners.NONE,
         SpillLimit.DEFAULT,
-        revision);
+        revision,
+        MemoryBudget.ofHeap());
   }
 
   @Override

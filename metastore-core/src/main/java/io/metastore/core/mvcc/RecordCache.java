@@ -54,9 +54,6 @@ public final class RecordCache {
    */
   private static final int CHUNK_BYTES = 256 << 10;
 
-  private static final long BYTES_MAX = 64L << 20;
-  private static final int PART_OF_HEAP = 16;
-
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
@@ -80,9 +77,8 @@ public final class RecordCache {
     this.chunkBytes = chunkBytes;
   }
 
-  /** Creates an empty cache of at most 64 MiB, or a sixteenth of the heap if that is less. */
-  public static RecordCache ofDefaultSize() {
-    long bytes = Math.min(BYTES_MAX, Runtime.getRuntime().maxMemory() / PART_OF_HEAP);
+  /** Creates an empty cache of at most this size. */
+  public static RecordCache ofSize(long bytes) {
     return new RecordCache((int) (bytes / CHUNK_BYTES), CHUNK_BYTES);
   }
 

@@ -10,19 +10,11 @@ import io.metastore.api.error.MetastoreException;
  * <p>Not thread-safe.
  */
 public final class ReplyRoom {
-  /** Two threads make large replies at the same time, and other parts need the heap as well. */
-  private static final int PART_OF_HEAP = 8;
-
   /** Memory of a key in a reply, without the bytes of the key and the value. */
   private static final int KEY_OVERHEAD_BYTES = 200;
 
   private final long bytesMax;
   private long left;
-
-  /** Creates a limit that depends on the heap size of this process. */
-  public ReplyRoom() {
-    this(Runtime.getRuntime().maxMemory() / PART_OF_HEAP);
-  }
 
   public ReplyRoom(long bytesMax) {
     this.bytesMax = bytesMax;

@@ -61,10 +61,10 @@ public final class Txns {
    * @throws MetastoreException if it reads a revision that is not available, or the reply is too
    *     large
    */
-  public static TxnResponse.Builder read(ReadState state, TxnRequest request) {
+  public static TxnResponse.Builder read(ReadState state, TxnRequest request, long replyBytesMax) {
     TxnPath path = TxnPath.decide(state, request);
     check(state, path, new ArrayList<>());
-    ReplyRoom room = new ReplyRoom();
+    ReplyRoom room = new ReplyRoom(replyBytesMax);
     TxnResponse.Builder response =
         run(path, (op, to) -> to.setResponseRange(range(state, op.getRequestRange(), room)));
     room.check();

@@ -1,6 +1,8 @@
 package io.metastore.core.watch;
 
 import io.metastore.api.error.ErrorCode;
+import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryShare;
 import io.metastore.core.apply.PublicationListener;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.auth.AuthState;
@@ -81,10 +83,20 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
    * Creates a hub. Make it a listener for publications, then {@linkplain #start start} it.
    *
    * @param headers returns a complete response header for a revision; called often, from any thread
+   * @param watchesBytesMax memory for the watches of all streams and their keys
    */
   public static WatchHub open(
+      PublishedViews views,
+      LongFunction<ResponseHeader> headers,
+      WatchHubOptions options,
+      long watchesBytesMax) {
+    return open(views, headers, options, new WatchMemory(watchesBytesMax), WatchLimits.DEFAULT);
+  }
+
+  /** Creates the hub of a member that has the JVM to itself. */
+  public static WatchHub open(
       PublishedViews views, LongFunction<ResponseHeader> headers, WatchHubOptions options) {
-    return open(views, headers, options, new WatchMemory(), WatchLimits.DEFAULT);
+    return open(views, headers, options, MemoryBudget.ofHeap().bytes(MemoryShare.WATCHES));
   }
 
   /** Creates a hub with other limits. */

@@ -11,18 +11,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Thread-safe.
  */
 final class WatchMemory {
-  private static final int PART_OF_HEAP = 4;
-
   /** Memory of a watcher in tables and indexes, without its keys. */
   private static final int WATCH_BYTES = 200;
 
   private final AtomicLong bytes = new AtomicLong();
   private final long bytesMax;
-
-  /** Creates a limit that depends on the heap size of this process. */
-  WatchMemory() {
-    this(Runtime.getRuntime().maxMemory() / PART_OF_HEAP);
-  }
 
   WatchMemory(long bytesMax) {
     this.bytesMax = bytesMax;

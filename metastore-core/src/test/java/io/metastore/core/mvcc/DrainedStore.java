@@ -50,7 +50,7 @@ public final class DrainedStore implements AutoCloseable {
   /** Small, so that keys are evicted during a test. */
   private final RecordCache cache = new RecordCache(4, 1 << 10);
 
-  private ReplyRoom replyRoom = new ReplyRoom();
+  private ReplyRoom replyRoom = new ReplyRoom(Long.MAX_VALUE);
 
   /** Makes replies to commands smaller from now on. */
   void limitReplies(long bytesMax) {

@@ -59,7 +59,8 @@ final class WatchGuaranteesTest {
             1 << 20,
             Duration.ofMillis(1 + random.nextInt(20)));
     WatchLimits limits = new WatchLimits(1 << random.nextInt(8), 1 << random.nextInt(8), STREAMS);
-    try (WatchedStore store = new WatchedStore(directory, tight, new WatchMemory(), limits)) {
+    try (WatchedStore store =
+        new WatchedStore(directory, tight, new WatchMemory(Long.MAX_VALUE), limits)) {
       List<RandomWatchClient> watchers = new ArrayList<>();
       for (int i = 0; i < STREAMS; i++) {
         watchers.add(new RandomWatchClient(store, random));

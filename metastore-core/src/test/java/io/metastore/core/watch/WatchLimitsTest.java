@@ -38,7 +38,11 @@ final class WatchLimitsTest {
 
   private WatchHub hub(WatchLimits limits) {
     return WatchHub.open(
-        store, WatchedStore::header, WatchedStore.options(), new WatchMemory(), limits);
+        store,
+        WatchedStore::header,
+        WatchedStore.options(),
+        new WatchMemory(Long.MAX_VALUE),
+        limits);
   }
 
   private void put(WatchHub hub) {

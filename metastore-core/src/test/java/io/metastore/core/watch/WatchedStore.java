@@ -47,7 +47,7 @@ final class WatchedStore implements PublishedViews, AutoCloseable {
   private volatile long compacted;
 
   WatchedStore(Path directory, WatchHubOptions options) {
-    this(directory, options, new WatchMemory(), WatchLimits.DEFAULT);
+    this(directory, options, new WatchMemory(Long.MAX_VALUE), WatchLimits.DEFAULT);
   }
 
   WatchedStore(

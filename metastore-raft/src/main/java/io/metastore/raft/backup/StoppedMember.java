@@ -1,5 +1,6 @@
 package io.metastore.raft.backup;
 
+import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.core.apply.LocalProposals;
 import io.metastore.core.apply.StateMachine;
@@ -71,7 +72,7 @@ public final class StoppedMember implements AutoCloseable {
       throws StartException, IOException {
     DataDirectory directory = DataDirectory.open(dataDirectory, owner(dataDirectory));
     try {
-      return open(directory, NodeStorage.open(options, directory));
+      return open(directory, NodeStorage.open(options, directory, MemoryBudget.ofHeap().bytes()));
     } catch (IOException | RuntimeException | StartException e) {
       directory.close();
       throw NodeStorage.refusal(dataDirectory, e);

@@ -21,11 +21,12 @@ public final class NodeStorage {
    * Opens the engine of a data directory. Checks the log first: it may hold acknowledged writes
    * that the engine lacks, and a member that has lost log entries must not vote.
    *
+   * @param memoryBytes memory budget of the member
    * @throws StartException if the engine cannot be opened, or a part of the data is damaged or
    *     missing; the data are then unchanged
    * @throws IOException if the log cannot be read or repaired
    */
-  public static StorageEngine open(EngineOptions options, DataDirectory directory)
+  public static StorageEngine open(EngineOptions options, DataDirectory directory, long memoryBytes)
       throws StartException, IOException {
     if (directory.format() < IdentityFile.INITIAL_FORMAT) {
       throw DataDirectory.refused(
@@ -42,7 +43,7 @@ public final class NodeStorage {
       }
       Files.createDirectories(store);
     }
-    StorageEngine engine = options.open(store);
+    StorageEngine engine = options.open(store, memoryBytes);
     try (PublishedView view = StoreMeta.publish(engine)) {
       long applied = view.state().appliedIndex();
       log.requireAll(store, applied, StoreMeta.installedSnapshotIndex(view.view()), marked);

@@ -166,8 +166,10 @@ public final class NodeProvider implements EmbeddedProvider {
             : member.tls().map(tls -> withPeers.withPeerTls(peerTls(tls))).orElse(withPeers),
         new EngineOptions(engine, options.storageSettings()),
         ClusterOptions.ofNew(member.initialCluster(), token),
-        TuningOptions.DEFAULTS.withElections(
-            member.elections().heartbeatInterval(), member.elections().electionTimeout()),
+        TuningOptions.DEFAULTS
+            .withElections(
+                member.elections().heartbeatInterval(), member.elections().electionTimeout())
+            .withMemory(options.memoryBytes()),
         new MaintenanceOptions(
             options.maintenance().history(),
             options.maintenance().revisions(),

@@ -146,7 +146,7 @@ public final class FormatMigration {
     if (!Files.isDirectory(store)) {
       throw StartException.damaged(store + " is missing");
     }
-    return options.engine().open(store);
+    return options.engine().open(store, options.tuning().memoryBytes());
   }
 
   /** Takes the steps up to the mark in the identity. Returns the open engine. */

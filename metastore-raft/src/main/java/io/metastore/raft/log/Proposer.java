@@ -58,9 +58,6 @@ public final class Proposer implements Consensus.Log, LocalProposals {
   /** Maximum number of proposals in a small entry. Small entries are pipelined. */
   static final int SMALL_MAX = 7;
 
-  /** Maximum size of all waiting proposals. A single one can have more than a megabyte. */
-  private static final long QUEUE_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
-
   private static final Duration SWEEP_INTERVAL = Duration.ofMillis(100);
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(20);
   private static final Duration QUORUM_CHECK_INTERVAL = Duration.ofMillis(20);
@@ -102,6 +99,7 @@ public final class Proposer implements Consensus.Log, LocalProposals {
    *
    * @param origin number of this run of the member, not 0
    * @param queueMax maximum number of waiting proposals, at least 1
+   * @param queueBytesMax maximum size of all waiting proposals
    * @param drainMax longest time that {@link #close()} waits for queued proposals
    * @param leaderMissedMax longest time between the loss of a leader and the next election
    */
@@ -109,6 +107,7 @@ public final class Proposer implements Consensus.Log, LocalProposals {
       RaftLog log,
       long origin,
       int queueMax,
+      long queueBytesMax,
       Duration drainMax,
       Duration leaderMissedMax,
       NodeMetrics metrics) {
@@ -117,7 +116,7 @@ public final class Proposer implements Consensus.Log, LocalProposals {
     this.leaderMissedMax = leaderMissedMax;
     this.queue =
         new HandoverQueue<>(
-            queueMax, pending -> pending.proposal().getSerializedSize(), QUEUE_BYTES_MAX);
+            queueMax, pending -> pending.proposal().getSerializedSize(), queueBytesMax);
     this.drainMax = drainMax;
     this.metrics = metrics;
   }

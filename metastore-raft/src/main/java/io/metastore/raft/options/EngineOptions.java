@@ -1,5 +1,7 @@
 package io.metastore.raft.options;
 
+import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryShare;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.api.storage.StorageException;
@@ -19,16 +21,23 @@ public record EngineOptions(StorageEngineProvider provider, Map<String, String> 
     settings = Map.copyOf(settings);
   }
 
+  /** Opens the engine of a member that has the JVM to itself; see {@link #open(Path, long)}. */
+  public StorageEngine open(Path store) throws StartException {
+    return open(store, MemoryBudget.ofHeap().bytes());
+  }
+
   /**
    * Opens the engine.
    *
    * @param store the engine's folder, which exists
+   * @param memoryBytes memory budget of the member
    * @throws StartException if the engine refuses its settings or its data, which are then unchanged
    */
-  public StorageEngine open(Path store) throws StartException {
+  public StorageEngine open(Path store, long memoryBytes) throws StartException {
+    long share = new MemoryBudget(memoryBytes).bytes(MemoryShare.ENGINE);
     try {
       return provider.open(
-          new StorageOptions(store, settings, DescriptorShares.ofProcess().engine()));
+          new StorageOptions(store, settings, DescriptorShares.ofProcess().engine(), share));
     } catch (StorageException e) {
       throw unusable(e);
     } catch (IllegalArgumentException e) {

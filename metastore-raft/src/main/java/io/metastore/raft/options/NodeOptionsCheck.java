@@ -1,5 +1,6 @@
 package io.metastore.raft.options;
 
+import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.net.HostPort;
 import io.metastore.api.net.Urls;
 import java.io.IOException;
@@ -36,6 +37,7 @@ public final class NodeOptionsCheck {
             + " ms against "
             + options.tuning().heartbeatInterval().toMillis()
             + " ms");
+    checkMemory(options.tuning().memoryBytes());
     DescriptorShares descriptors = DescriptorShares.ofProcess();
     require(
         descriptors.limit() >= DescriptorShares.LIMIT_MIN,
@@ -53,6 +55,14 @@ public final class NodeOptionsCheck {
           options.cluster().initialCluster().size() == 1,
           "initial-cluster: a member without a port for peers must be the only one, there are "
               + options.cluster().initialCluster().size());
+    }
+  }
+
+  private static void checkMemory(long bytes) throws StartException {
+    try {
+      MemoryBudget unused = new MemoryBudget(bytes);
+    } catch (IllegalArgumentException e) {
+      throw new StartException(String.valueOf(e.getMessage()), e);
     }
   }
 

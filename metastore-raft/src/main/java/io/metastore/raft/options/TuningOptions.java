@@ -1,6 +1,7 @@
 package io.metastore.raft.options;
 
 import io.metastore.api.OpenOptions.Elections;
+import io.metastore.api.memory.MemoryBudget;
 import java.time.Duration;
 
 /**
@@ -13,6 +14,8 @@ import java.time.Duration;
  * @param leaseCheckpoints true if the leader writes the remaining time of long leases into the log
  *     from time to time, so that a new leader does not give them their full TTL again
  * @param tokenTtl time for which a random token is valid after its last use
+ * @param memoryBytes memory budget of the node and its front end: the limits of queues, watches,
+ *     replies and caches are shares of it. At least 16 MiB, at most the size of the heap
  */
 public record TuningOptions(
     Duration heartbeatInterval,
@@ -20,7 +23,8 @@ public record TuningOptions(
     Duration watchProgressInterval,
     boolean leaseCheckpoints,
     Duration tokenTtl,
-    Limits limits) {
+    Limits limits,
+    long memoryBytes) {
   /** The defaults, which are those of etcd as far as etcd has the option. */
   public static final TuningOptions DEFAULTS =
       new TuningOptions(
@@ -30,6 +34,24 @@ public record TuningOptions(
           false,
           Duration.ofMinutes(5),
           new Limits(5000, 1536 * 1024, 128));
+
+  /** Creates options whose memory budget is the whole heap. */
+  public TuningOptions(
+      Duration heartbeatInterval,
+      Duration electionTimeout,
+      Duration watchProgressInterval,
+      boolean leaseCheckpoints,
+      Duration tokenTtl,
+      Limits limits) {
+    this(
+        heartbeatInterval,
+        electionTimeout,
+        watchProgressInterval,
+        leaseCheckpoints,
+        tokenTtl,
+        limits,
+        MemoryBudget.ofHeap().bytes());
+  }
 
   /**
    * Limits of clients' writes.
@@ -43,7 +65,25 @@ public record TuningOptions(
   /** Returns the same options with another heartbeat interval and election timeout. */
   public TuningOptions withElections(Duration heartbeat, Duration election) {
     return new TuningOptions(
-        heartbeat, election, watchProgressInterval, leaseCheckpoints, tokenTtl, limits);
+        heartbeat,
+        election,
+        watchProgressInterval,
+        leaseCheckpoints,
+        tokenTtl,
+        limits,
+        memoryBytes);
+  }
+
+  /** Returns the same options with another memory budget. */
+  public TuningOptions withMemory(long bytes) {
+    return new TuningOptions(
+        heartbeatInterval,
+        electionTimeout,
+        watchProgressInterval,
+        leaseCheckpoints,
+        tokenTtl,
+        limits,
+        bytes);
   }
 
   /** Returns the time within which the other members notice that a leader is lost. */

@@ -41,9 +41,6 @@ import org.slf4j.LoggerFactory;
 public final class RatisRaftLog implements RaftLog, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RatisRaftLog.class);
 
-  /** Size of the entries that wait for this member as the leader; a part of the heap. */
-  private static final long WAITING_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
-
   private static final long NO_TERM = -1;
 
   private static final Duration DEPOSED_INTERVAL = Duration.ofMillis(50);
@@ -84,13 +81,15 @@ public final class RatisRaftLog implements RaftLog, AutoCloseable {
    *
    * @param timeout timeout of requests to the leader
    * @param electionTimeout silence after which a member counts as lost
+   * @param waitingBytesMax size of the entries that may wait for this member as the leader
    */
-  public RatisRaftLog(RatisServer ratis, Duration timeout, Duration electionTimeout) {
+  public RatisRaftLog(
+      RatisServer ratis, Duration timeout, Duration electionTimeout, long waitingBytesMax) {
     this.ratis = ratis;
     this.electionTimeout = electionTimeout;
     this.connections = new Connections(System.nanoTime(), electionTimeout.toMillis());
     this.timeout = timeout;
-    this.appender = GroupAppender.of(ratis, WAITING_BYTES_MAX, this::isAlone);
+    this.appender = GroupAppender.of(ratis, waitingBytesMax, this::isAlone);
     this.leaderLink =
         new PeerLink(ratis.peerId() + "/proposals", ratis.localPeer(), ratis.silenceMax());
     this.readLink = new PeerLink(ratis.peerId() + "/reads", ratis.localPeer(), ratis.silenceMax());

@@ -1,5 +1,7 @@
 package io.metastore.raft.snapshot;
 
+import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryShare;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.api.storage.StorageOptions;
@@ -66,6 +68,7 @@ public final class SnapshotInstaller {
   private final StoreFolders folders;
   private final StorageEngineProvider provider;
   private final Map<String, String> settings;
+  private final long engineBytes;
   private final NodeMetrics metrics;
   // Received, but not yet the member's store.
   private final AtomicReference<@Nullable Installed> ready = new AtomicReference<>();
@@ -78,11 +81,13 @@ public final class SnapshotInstaller {
       StoreFolders folders,
       StorageEngineProvider provider,
       Map<String, String> settings,
+      MemoryBudget memory,
       NodeMetrics metrics) {
     this.peers = peers;
     this.folders = folders;
     this.provider = provider;
     this.settings = settings;
+    this.engineBytes = memory.bytes(MemoryShare.ENGINE);
     this.metrics = metrics;
   }
 
@@ -113,7 +118,9 @@ public final class SnapshotInstaller {
       provider.restore(snapshot, store);
       StoreFolders.delete(snapshot);
       engine =
-          provider.open(new StorageOptions(store, settings, DescriptorShares.ofProcess().engine()));
+          provider.open(
+              new StorageOptions(
+                  store, settings, DescriptorShares.ofProcess().engine(), engineBytes));
     } catch (IOException | RuntimeException e) {
       StoreFolders.delete(store);
       throw e;

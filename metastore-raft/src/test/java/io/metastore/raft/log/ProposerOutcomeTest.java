@@ -45,7 +45,8 @@ final class ProposerOutcomeTest {
   }
 
   private Proposer started(int queueMax, Duration drainMax) {
-    Proposer proposer = new Proposer(log, 99, queueMax, drainMax, LONG, NodeMetrics.NONE);
+    Proposer proposer =
+        new Proposer(log, 99, queueMax, Long.MAX_VALUE, drainMax, LONG, NodeMetrics.NONE);
     proposer.start(scope);
     return proposer;
   }

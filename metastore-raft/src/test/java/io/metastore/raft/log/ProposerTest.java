@@ -64,7 +64,8 @@ final class ProposerTest {
   }
 
   private Proposer started(int queueMax, Duration drainMax) {
-    Proposer proposer = new Proposer(log, ORIGIN, queueMax, drainMax, LONG, metrics);
+    Proposer proposer =
+        new Proposer(log, ORIGIN, queueMax, Long.MAX_VALUE, drainMax, LONG, metrics);
     proposer.start(scope);
     return proposer;
   }
@@ -108,7 +109,7 @@ final class ProposerTest {
 
   @Test
   void whatWaitsTogetherIsOneEntryAndRepliesMatchByPosition() throws Exception {
-    Proposer proposer = new Proposer(log, ORIGIN, 10, LONG, LONG, metrics);
+    Proposer proposer = new Proposer(log, ORIGIN, 10, Long.MAX_VALUE, LONG, LONG, metrics);
     List<CompletableFuture<Reply>> outcomes = new ArrayList<>();
     for (String key : List.of("a", "b", "c")) {
       outcomes.add(proposer.propose(proposal(key), LONG));
@@ -198,7 +199,7 @@ final class ProposerTest {
   @Test
   void behindALargeEntryTheNextComesWhenItIsExecutedAndBehindAMediumOneWhenItIsAnswered()
       throws Exception {
-    Proposer proposer = new Proposer(log, ORIGIN, 5000, LONG, LONG, metrics);
+    Proposer proposer = new Proposer(log, ORIGIN, 5000, Long.MAX_VALUE, LONG, LONG, metrics);
     List<CompletableFuture<Reply>> outcomes = new ArrayList<>(proposeLarge(proposer, "a"));
     proposer.start(scope);
     FakeRaftLog.Submission one = log.submitted();
@@ -227,7 +228,7 @@ final class ProposerTest {
 
   @Test
   void largeEntriesAreAsFewAsSmallOnes() throws Exception {
-    Proposer proposer = new Proposer(log, ORIGIN, 5000, LONG, LONG, metrics);
+    Proposer proposer = new Proposer(log, ORIGIN, 5000, Long.MAX_VALUE, LONG, LONG, metrics);
     unheard.addAll(proposeLarge(proposer, "a"));
     proposer.start(scope);
     List<FakeRaftLog.Submission> entries = new ArrayList<>(List.of(log.submitted()));
@@ -247,7 +248,7 @@ final class ProposerTest {
 
   @Test
   void aLargeEntryIsAnsweredBesideTheApplyLoopAndAtTheLatestByTheClose() throws Exception {
-    Proposer proposer = new Proposer(log, ORIGIN, 5000, LONG, LONG, metrics);
+    Proposer proposer = new Proposer(log, ORIGIN, 5000, Long.MAX_VALUE, LONG, LONG, metrics);
     List<CompletableFuture<Thread>> threads = new ArrayList<>();
     for (int i = 0; i < Proposer.LARGE_MIN; i++) {
       threads.add(
@@ -268,7 +269,7 @@ final class ProposerTest {
 
   @Test
   void anEntryIsBoundedByCountAndBytes() throws Exception {
-    Proposer proposer = new Proposer(log, ORIGIN, 5000, LONG, LONG, metrics);
+    Proposer proposer = new Proposer(log, ORIGIN, 5000, Long.MAX_VALUE, LONG, LONG, metrics);
     for (int i = 0; i < Proposer.BATCH_COUNT_MAX + 1; i++) {
       unheard.add(proposer.propose(proposal("k"), LONG));
     }
@@ -288,7 +289,7 @@ final class ProposerTest {
 
   @Test
   void aFullQueueRefuses() throws Exception {
-    Proposer proposer = new Proposer(log, ORIGIN, 2, Duration.ZERO, LONG, metrics);
+    Proposer proposer = new Proposer(log, ORIGIN, 2, Long.MAX_VALUE, Duration.ZERO, LONG, metrics);
     unheard.add(proposer.propose(proposal("a"), LONG));
     unheard.add(proposer.propose(proposal("b"), LONG));
     assertEquals(
@@ -299,7 +300,7 @@ final class ProposerTest {
 
   @Test
   void aFullQueueTakesCommandsForLeases() throws Exception {
-    Proposer proposer = new Proposer(log, ORIGIN, 1, Duration.ZERO, LONG, metrics);
+    Proposer proposer = new Proposer(log, ORIGIN, 1, Long.MAX_VALUE, Duration.ZERO, LONG, metrics);
     unheard.add(proposer.propose(proposal("a"), LONG));
     for (Proposal proposal :
         List.of(
@@ -498,7 +499,14 @@ final class ProposerTest {
     List<CompletableFuture<Reply>> outcomes = new ArrayList<>();
     Set<String> stopped = ConcurrentHashMap.newKeySet();
     Proposer proposer =
-        new Proposer(roundLog, ORIGIN, 50, Duration.ofMillis(drainMillis), LONG, NodeMetrics.NONE);
+        new Proposer(
+            roundLog,
+            ORIGIN,
+            50,
+            Long.MAX_VALUE,
+            Duration.ofMillis(drainMillis),
+            LONG,
+            NodeMetrics.NONE);
     try (TestThreads threads = new TestThreads();
         TaskScope loops = TaskScope.open("round")) {
       proposer.start(loops);

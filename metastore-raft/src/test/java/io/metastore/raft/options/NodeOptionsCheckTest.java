@@ -33,6 +33,8 @@ final class NodeOptionsCheckTest {
   private int requestBytesMax = 1;
   private InetSocketAddress listen;
 
+  private long memoryBytes = 16 << 20;
+
   NodeOptionsCheckTest() throws IOException {
     listen = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
   }
@@ -48,7 +50,8 @@ final class NodeOptionsCheckTest {
             Duration.ofMinutes(10),
             false,
             Duration.ofMinutes(5),
-            new TuningOptions.Limits(queueMax, requestBytesMax, 128)),
+            new TuningOptions.Limits(queueMax, requestBytesMax, 128),
+            memoryBytes),
         MaintenanceOptions.none(),
         "3.6.0",
         NodeMetrics.NONE);
@@ -68,6 +71,14 @@ final class NodeOptionsCheckTest {
   void theSmallestValuesPass() {
     election = Duration.ofMillis(500);
     assertDoesNotThrow(() -> NodeOptionsCheck.check(options()));
+  }
+
+  @Test
+  void aMemoryBudgetOutOfRangeIsRefused() {
+    memoryBytes = -1;
+    assertRefused("memoryBytes", "at least 16777216", "is -1");
+    memoryBytes = Long.MAX_VALUE;
+    assertRefused("memoryBytes", "-Xmx");
   }
 
   @Test

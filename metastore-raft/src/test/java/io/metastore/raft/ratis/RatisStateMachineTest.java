@@ -96,7 +96,13 @@ class RatisStateMachineTest {
           StateMachine.open(
               engine,
               new Proposer(
-                  new FakeRaftLog(), 1L, 1, Duration.ZERO, Duration.ZERO, NodeMetrics.NONE));
+                  new FakeRaftLog(),
+                  1L,
+                  1,
+                  Long.MAX_VALUE,
+                  Duration.ZERO,
+                  Duration.ZERO,
+                  NodeMetrics.NONE));
       Flusher flusher = new Flusher(engine, store);
       RatisStateMachine adapter =
           new RatisStateMachine(

@@ -104,6 +104,7 @@ final class Member {
             log,
             random.nextLong() | 1,
             1 << 10,
+            Long.MAX_VALUE,
             TIMEOUT,
             ELECTION.multipliedBy(2),
             NodeMetrics.NONE);

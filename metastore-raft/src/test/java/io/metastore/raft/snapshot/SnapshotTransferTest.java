@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageException;
@@ -114,6 +115,7 @@ final class SnapshotTransferTest {
               }
             }),
         Map.of(),
+        MemoryBudget.ofHeap(),
         figures);
   }
 
@@ -270,6 +272,7 @@ final class SnapshotTransferTest {
             folders,
             Nodes.provider("memory"),
             Map.of(),
+            MemoryBudget.ofHeap(),
             figures);
     CompletableFuture<?> early = fetches.start(waiting, LEADER);
     asked.acquire();

@@ -62,9 +62,6 @@ record RocksDbSettings(Memory memory, Files files, int backgroundJobs, int openF
           .sorted()
           .toList();
 
-  // At most. A process with a small heap has little memory in all.
-  private static final long MEMORY_DEFAULT = 256L << 20;
-  private static final int HEAP_SHARE = 4;
   // With less, RocksDB would flush all the time.
   private static final long MEMORY_MIN = 16L << 20;
   private static final long MEMORY_MAX = 1L << 40;
@@ -102,11 +99,6 @@ record RocksDbSettings(Memory memory, Files files, int backgroundJobs, int openF
    * @throws IllegalArgumentException with the setting, its value and what is allowed
    */
   static RocksDbSettings of(StorageOptions options) {
-    return of(options, Runtime.getRuntime().maxMemory());
-  }
-
-  /** Parses settings for a process with a heap of at most this size. */
-  static RocksDbSettings of(StorageOptions options, long heapBytesMax) {
     Map<String, String> settings = options.settings();
     TreeSet<String> unknown = new TreeSet<>(settings.keySet());
     NAMES.forEach(unknown::remove);
@@ -122,7 +114,7 @@ record RocksDbSettings(Memory memory, Files files, int backgroundJobs, int openF
         number(
             settings,
             MEMORY_BYTES,
-            Math.clamp(heapBytesMax / HEAP_SHARE, MEMORY_MIN, MEMORY_DEFAULT),
+            Math.clamp(options.memoryBytes(), MEMORY_MIN, MEMORY_MAX),
             MEMORY_MIN,
             MEMORY_MAX);
     long writeBuffer =

@@ -16,11 +16,12 @@ final class RocksDbSettingsTest {
   }
 
   private static RocksDbSettings read(Map<String, String> settings, int openFilesMax) {
-    return RocksDbSettings.of(options(settings, openFilesMax), 1L << 30);
+    return RocksDbSettings.of(options(settings, openFilesMax, 256L << 20));
   }
 
-  private static StorageOptions options(Map<String, String> settings, int openFilesMax) {
-    return new StorageOptions(Path.of("store"), settings, openFilesMax);
+  private static StorageOptions options(
+      Map<String, String> settings, int openFilesMax, long memoryBytes) {
+    return new StorageOptions(Path.of("store"), settings, openFilesMax, memoryBytes);
   }
 
   private static void assertRefused(String name, String value, String allowed) {
@@ -65,9 +66,11 @@ final class RocksDbSettingsTest {
   }
 
   @Test
-  void processWithASmallHeapGetsLessMemory() {
+  void memoryIsTheShareOfTheMembersBudget() {
     assertEquals(
-        50L << 20, RocksDbSettings.of(options(Map.of(), 1024), 200L << 20).memory().totalBytes());
+        50L << 20, RocksDbSettings.of(options(Map.of(), 1024, 50L << 20)).memory().totalBytes());
+    assertEquals(
+        16L << 20, RocksDbSettings.of(options(Map.of(), 1024, 4L << 20)).memory().totalBytes());
   }
 
   @Test

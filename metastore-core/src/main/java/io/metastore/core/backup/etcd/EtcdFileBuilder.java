@@ -1,5 +1,7 @@
 package io.metastore.core.backup.etcd;
 
+import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryShare;
 import io.metastore.core.backup.BackupSink;
 import io.metastore.core.backup.bolt.BoltFileBuilder;
 import io.metastore.core.message.AlarmMember;
@@ -31,26 +33,21 @@ public final class EtcdFileBuilder implements BackupSink, Closeable {
    */
   public static final String STORAGE_VERSION = "3.6.0";
 
-  private static final long MEMORY_MAX = 32L << 20;
-
-  /** Share of the heap for the entries in memory. */
-  private static final int PART_OF_HEAP = 16;
-
   private static final byte[] NOTHING = {};
 
   private final BoltFileBuilder file;
 
   /**
-   * Starts a file.
+   * Starts a file, in a command that has the JVM to itself.
    *
    * @param temporary folder for temporary files, which exists
    */
   public EtcdFileBuilder(BackupHeader header, Path temporary) throws IOException {
-    this(header, temporary, Math.min(MEMORY_MAX, Runtime.getRuntime().maxMemory() / PART_OF_HEAP));
+    this(header, temporary, MemoryBudget.ofHeap().bytes(MemoryShare.SNAPSHOT_SORT));
   }
 
   /** Starts a file with another limit for the entries in memory. */
-  EtcdFileBuilder(BackupHeader header, Path temporary, long memoryMax) throws IOException {
+  public EtcdFileBuilder(BackupHeader header, Path temporary, long memoryMax) throws IOException {
     file = new BoltFileBuilder(EtcdSchema.BUCKETS, temporary, memoryMax);
     putMeta(header);
     putAuth(header);

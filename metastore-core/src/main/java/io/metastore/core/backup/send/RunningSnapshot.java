@@ -111,7 +111,10 @@ final class RunningSnapshot implements SnapshotStream {
       StoreSource store = sender.contents(view);
       revision = store.header().getRevision();
       return SnapshotContents.of(
-          new CheckedSource(store, sender.pacing(this::requireOpen)), own, sender.temporary());
+          new CheckedSource(store, sender.pacing(this::requireOpen)),
+          own,
+          sender.temporary(),
+          sender.sortBytesMax());
     }
   }
 

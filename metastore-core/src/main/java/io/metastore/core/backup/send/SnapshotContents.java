@@ -32,9 +32,11 @@ sealed interface SnapshotContents extends Closeable {
    *
    * @param own true for MetaStore's own format, false for that of etcd
    * @param temporary folder for temporary files
+   * @param sortBytesMax memory for sorting the versions in etcd's format
    */
-  static SnapshotContents of(BackupSource store, boolean own, Path temporary) throws IOException {
-    return own ? Own.copy(store, temporary) : Etcd.copy(store, temporary);
+  static SnapshotContents of(BackupSource store, boolean own, Path temporary, long sortBytesMax)
+      throws IOException {
+    return own ? Own.copy(store, temporary) : Etcd.copy(store, temporary, sortBytesMax);
   }
 
   /** Snapshot in etcd's format. Its pages are made while they are read. */
@@ -46,8 +48,9 @@ sealed interface SnapshotContents extends Closeable {
       this.builder = builder;
     }
 
-    private static Etcd copy(BackupSource store, Path temporary) throws IOException {
-      EtcdFileBuilder builder = new EtcdFileBuilder(store.header(), temporary);
+    private static Etcd copy(BackupSource store, Path temporary, long sortBytesMax)
+        throws IOException {
+      EtcdFileBuilder builder = new EtcdFileBuilder(store.header(), temporary, sortBytesMax);
       try {
         store.copyTo(builder);
         return new Etcd(builder);

@@ -2,6 +2,8 @@ package io.metastore.core.backup.send;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryShare;
 import io.metastore.core.backup.StoreSource;
 import io.metastore.core.backup.etcd.EtcdFileBuilder;
 import io.metastore.core.backup.file.BackupFile;
@@ -34,10 +36,27 @@ public final class SnapshotSender implements AutoCloseable {
   private final Supplier<PublishedView> views;
   private final LongSupplier clusterId;
   private final Path temporary;
+  private final long sortBytesMax;
   private final NodeMetrics metrics;
   private final ExecutorService threads;
   private final Semaphore free = new Semaphore(SNAPSHOTS_MAX);
   private volatile boolean closed;
+
+  /** Creates the sender of a member that has the JVM to itself. */
+  public SnapshotSender(
+      String name,
+      Supplier<PublishedView> views,
+      LongSupplier clusterId,
+      Path temporary,
+      NodeMetrics metrics) {
+    this(
+        name,
+        views,
+        clusterId,
+        temporary,
+        MemoryBudget.ofHeap().bytes(MemoryShare.SNAPSHOT_SORT),
+        metrics);
+  }
 
   /**
    * Creates a sender.
@@ -46,16 +65,19 @@ public final class SnapshotSender implements AutoCloseable {
    * @param views returns the newest published view, which the sender closes
    * @param clusterId returns the id of the cluster
    * @param temporary folder for temporary files
+   * @param sortBytesMax memory of each snapshot in etcd's format, for sorting its versions
    */
   public SnapshotSender(
       String name,
       Supplier<PublishedView> views,
       LongSupplier clusterId,
       Path temporary,
+      long sortBytesMax,
       NodeMetrics metrics) {
     this.views = views;
     this.clusterId = clusterId;
     this.temporary = temporary;
+    this.sortBytesMax = sortBytesMax;
     this.metrics = metrics;
     // Platform threads, because reading the store is a long native call. Idle ones end.
     threads =
@@ -175,6 +197,10 @@ public final class SnapshotSender implements AutoCloseable {
 
   Path temporary() {
     return temporary;
+  }
+
+  long sortBytesMax() {
+    return sortBytesMax;
   }
 
   NodeMetrics metrics() {

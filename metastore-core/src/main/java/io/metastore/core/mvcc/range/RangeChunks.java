@@ -34,6 +34,7 @@ public final class RangeChunks {
   static final int FIRST_KEYS = 10;
 
   private final RangeRequest request;
+  private final long replyBytesMax;
   private KeyRange rest;
   private long chunkKeys = FIRST_KEYS;
   private long sent;
@@ -46,8 +47,10 @@ public final class RangeChunks {
    * Creates a stream.
    *
    * @param request must have no sort order other than that of the keys, and no filter by revision
+   * @param replyBytesMax size of the largest sorted response
    */
-  public RangeChunks(RangeRequest request) {
+  public RangeChunks(RangeRequest request, long replyBytesMax) {
+    this.replyBytesMax = replyBytesMax;
     this.request = request;
     byte[] key = request.getKey().toByteArray();
     this.rest =
@@ -74,7 +77,7 @@ public final class RangeChunks {
    */
   public RangeResponse.Builder next(ReadState state) {
     if (request.getSortTarget() != RangeRequest.SortTarget.KEY) {
-      return RangeReader.range(state, request);
+      return RangeReader.range(state, request, replyBytesMax);
     }
     if (!started) {
       headerRevision = state.revisionToRead();

@@ -70,7 +70,7 @@ final class RangeChunksTest {
   @Test
   @DisplayName("29: chunks start at 10 keys and double; merged they are the response to Range")
   void chunksMergeToTheAnswer() {
-    List<RangeResponse.Builder> chunks = read(new RangeChunks(ALL));
+    List<RangeResponse.Builder> chunks = read(new RangeChunks(ALL, Long.MAX_VALUE));
     assertEquals(
         List.of(10, 20, 40, 30), chunks.stream().map(RangeResponse.Builder::getKvsCount).toList());
     assertEquals(store.range(ALL), merged(chunks));
@@ -90,7 +90,7 @@ final class RangeChunksTest {
             RangeRequest.newBuilder().setKey(bytes("nope")))) {
       assertEquals(
           store.range(request.build()),
-          merged(read(new RangeChunks(request.build()))),
+          merged(read(new RangeChunks(request.build(), Long.MAX_VALUE))),
           "" + request);
     }
   }
@@ -99,7 +99,7 @@ final class RangeChunksTest {
   @DisplayName("29: all chunks read at the revision of the first")
   void theRevisionIsPinned() {
     RangeResponse before = store.range(ALL);
-    RangeChunks chunks = new RangeChunks(ALL);
+    RangeChunks chunks = new RangeChunks(ALL, Long.MAX_VALUE);
     assertFalse(chunks.started());
     List<RangeResponse.Builder> read = new ArrayList<>(List.of(next(chunks)));
     assertTrue(chunks.started());
@@ -112,7 +112,7 @@ final class RangeChunksTest {
   @Test
   @DisplayName("29: a compaction above the stream's revision ends the stream")
   void compactionEndsTheStream() {
-    RangeChunks chunks = new RangeChunks(ALL);
+    RangeChunks chunks = new RangeChunks(ALL, Long.MAX_VALUE);
     next(chunks);
     store.done(compaction(101));
     next(chunks);
@@ -124,7 +124,8 @@ final class RangeChunksTest {
         ErrorCode.FUTURE_REV,
         assertThrows(
                 MetastoreException.class,
-                () -> next(new RangeChunks(ALL.toBuilder().setRevision(103).build())))
+                () ->
+                    next(new RangeChunks(ALL.toBuilder().setRevision(103).build(), Long.MAX_VALUE)))
             .code());
   }
 
@@ -135,7 +136,7 @@ final class RangeChunksTest {
     for (int i = 0; i < 20; i++) {
       store.done(put("k%03d".formatted(i), large));
     }
-    List<RangeResponse.Builder> chunks = read(new RangeChunks(ALL));
+    List<RangeResponse.Builder> chunks = read(new RangeChunks(ALL, Long.MAX_VALUE));
     for (RangeResponse.Builder chunk : chunks) {
       assertTrue(chunk.build().getSerializedSize() < RangeChunks.CHUNK_BYTES + 401_000);
     }
@@ -150,7 +151,7 @@ final class RangeChunksTest {
     store.done(put("k000", "w"));
     store.done(put("k000", "x"));
     RangeRequest sorted = ALL.toBuilder().setSortTarget(target).build();
-    RangeResponse streamed = merged(read(new RangeChunks(sorted)));
+    RangeResponse streamed = merged(read(new RangeChunks(sorted, Long.MAX_VALUE)));
     assertEquals(bytes("k000"), streamed.getKvs(99).getKey());
     assertEquals(store.range(sorted), streamed);
   }

@@ -1,0 +1,29 @@
+package io.metastore.api.memory;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.metastore.api.memory.MemoryShare.Area;
+import org.junit.jupiter.api.Test;
+
+/** Tests the division that the manual states. */
+final class MemoryBudgetTest {
+  @Test
+  void sumCountsEveryHolderOfAShare() {
+    MemoryBudget budget = new MemoryBudget(64 << 20);
+    assertEquals(
+        "proposals 8 + entries 8 + watches 16 + calls 16 + record-cache 4 + reply 3*8"
+            + " + snapshot-sort 4*4 = 92",
+        budget.describe(Area.HEAP));
+    assertEquals(48 << 20, budget.sum(Area.NETWORK));
+    assertEquals(16 << 20, budget.sum(Area.ENGINE));
+  }
+
+  @Test
+  void cachesStopGrowingWithTheBudget() {
+    long large = 64L << 30;
+    assertEquals(64 << 20, MemoryShare.RECORD_CACHE.of(large));
+    assertEquals(32 << 20, MemoryShare.SNAPSHOT_SORT.of(large));
+    assertEquals(256 << 20, MemoryShare.ENGINE.of(large));
+    assertEquals(8L << 30, MemoryShare.PROPOSALS.of(large));
+  }
+}

@@ -1,0 +1,34 @@
+package io.metastore.raft;
+
+import io.metastore.core.apply.PublishedStore;
+import io.metastore.raft.ratis.RatisRaftLog;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Log lines about the replay of the log at a member's start. Stateless. */
+final class ReplayReport {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplayReport.class);
+
+  private ReplayReport() {}
+
+  /** Logs that the store lacks entries of the log, and when it has them. */
+  static void log(String name, RatisRaftLog log, PublishedStore views) {
+    long last = log.lastIndex();
+    long missing = last - views.state().appliedIndex();
+    if (missing <= 0) {
+      return;
+    }
+    LOG.atInfo()
+        .addKeyValue("name", name)
+        .addKeyValue("entries", missing)
+        .log("replaying the log; until then, clients wait");
+    var unused =
+        log.applied(last)
+            .thenRun(
+                () ->
+                    LOG.atInfo()
+                        .addKeyValue("name", name)
+                        .addKeyValue("revision", views.state().revision())
+                        .log("log replayed"));
+  }
+}

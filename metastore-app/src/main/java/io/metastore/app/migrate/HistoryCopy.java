@@ -102,7 +102,7 @@ final class HistoryCopy {
       return !source.isReadable(revision - 1);
     } catch (MigrationException e) {
       if (e.code() == ErrorCode.CORRUPT) {
-        return false; // MetaStore behind the fence, whose watch has all events at the mark
+        return false; // a fenced MetaStore, whose watch has all events at the mark
       }
       throw e;
     }
@@ -194,7 +194,7 @@ final class HistoryCopy {
       compacted = source.compactedRevision(mirror.compactedRevision());
     } catch (MigrationException e) {
       if (e.code() == ErrorCode.CORRUPT) {
-        return; // behind the fence MetaStore cannot be read, and is not compacted either
+        return; // the CORRUPT alarm blocks a MetaStore source's reads and compactions
       }
       throw e;
     }

@@ -167,7 +167,7 @@ public final class Migration implements AutoCloseable {
       return true;
     }
     copyUntil(source.revision());
-    // Also here, because a MetaStore source does not show its compaction from behind the fence.
+    // Also here, because a fenced MetaStore source does not show its compaction.
     history.compact();
     progress.step(
         "The source takes no more changes from now on. If this command does not end, repeat it, or"
@@ -204,7 +204,7 @@ public final class Migration implements AutoCloseable {
     }
   }
 
-  /** Compares with a MetaStore source, which shows no keys behind the fence, but their hash. */
+  /** Compares hashes with a MetaStore source, whose CORRUPT alarm blocks reads of keys. */
   private boolean haveEqualHashes(long revision) throws IOException, InterruptedException {
     // The source may run an earlier release.
     HashKVResponse theirs = StoreHash.forClients(source.hash(revision));

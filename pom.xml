@@ -49,8 +49,17 @@
     <argLine>-XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow -XX:+UseParallelGC -Xshare:auto -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.25 -XX:+UseTransparentHugePages --enable-native-access=${native.access}</argLine>
     <native.access>ALL-UNNAMED</native.access>
     <trimStackTrace>false</trimStackTrace>
-    <!-- Unit tests run on the module path, unless a module says otherwise. -->
+    <!-- Tests run on the module path, unless a module says otherwise. -->
     <surefire.useModulePath>true</surefire.useModulePath>
+    <failsafe.useModulePath>${surefire.useModulePath}</failsafe.useModulePath>
+    <!-- Failsafe does not read skipTests. -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
+    <!-- The quick tests, by JUnit's tags. An empty value selects or excludes by no tag. See the profiles. -->
+    <unit.tags/>
+    <unit.tags.excluded>long</unit.tags.excluded>
+    <it.tags>quick</it.tags>
+    <it.tags.excluded/>
 
     <errorprone.version>2.52.0</errorprone.version>
     <protobuf.version>4.36.2</protobuf.version>
@@ -230,6 +239,12 @@
         <plugin>
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
+          <configuration>
+            <groups>${it.tags}</groups>
+            <excludedGroups>${it.tags.excluded}</excludedGroups>
+            <!-- A test that is selected by name is in one module only. -->
+            <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+          </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
@@ -238,6 +253,12 @@
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
+          <configuration>
+            <groups>${unit.tags}</groups>
+            <excludedGroups>${unit.tags.excluded}</excludedGroups>
+            <!-- A test that is selected by name is in one module only. -->
+            <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+          </configuration>
         </plugin>
         <plugin>
           <!-- Bridges for programs of earlier releases have a source folder of their own. -->
@@ -365,6 +386,51 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Adds the long tests to the quick ones. -->
+      <id>long</id>
+      <properties>
+        <unit.tags.excluded/>
+        <it.tags/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Exactly the tests that a build without a profile leaves out. Their reports do not replace that build's. -->
+      <id>long-only</id>
+      <properties>
+        <unit.tags>long</unit.tags>
+        <unit.tags.excluded/>
+        <it.tags/>
+        <it.tags.excluded>quick</it.tags.excluded>
+        <surefire.reportNameSuffix>long</surefire.reportNameSuffix>
+      </properties>
+    </profile>
+    <profile>
+      <!-- -Dtest=… runs these tests, quick or long, and no integration test unless -Dit.test names it. -->
+      <id>named-unit-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <unit.tags.excluded/>
+        <it.test>None</it.test>
+      </properties>
+    </profile>
+    <profile>
+      <!-- -Dit.test=… runs these tests, quick or long, and no unit test unless -Dtest names it. -->
+      <id>named-integration-tests</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <it.tags/>
+        <test>None</test>
+      </properties>
+    </profile>
     <profile>
       <!-- Checks that run nothing: Error Prone, NullAway, format. -->
       <id>lint</id>

@@ -15,9 +15,8 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 output=$(mktemp)
 trap 'rm -f "$output"' EXIT
-if ! ./mvnw -q -pl metastore-app -am verify -Dtest=None \
-  -Dit.test=LeaderLossMeasurement -Dsurefire.failIfNoSpecifiedTests=false \
-  -Dfailsafe.failIfNoSpecifiedTests=false -Dmetastore.it.times="${TIMES:-20}" >"$output" 2>&1; then
+if ! ./mvnw -q -pl metastore-app -am verify \
+  -Dit.test=LeaderLossMeasurement -Dmetastore.it.times="${TIMES:-20}" >"$output" 2>&1; then
   cat "$output" >&2
   exit 1
 fi

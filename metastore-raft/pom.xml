@@ -12,6 +12,10 @@
   <name>MetaStore :: Raft</name>
   <description>Consensus through Apache Ratis, and the composition of a whole node.</description>
 
+  <properties>
+    <test.exports>--add-exports=io.metastore.core/io.metastore.core.backup.file=io.metastore.raft</test.exports>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.metastore</groupId>
@@ -77,7 +81,13 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- For the simulation, which suspends code without a thread. -->
-          <argLine>${argLine} --add-exports=java.base/jdk.internal.vm=ALL-UNNAMED --add-exports=io.metastore.core/io.metastore.core.backup.file=io.metastore.raft</argLine>
+          <argLine>${argLine} ${test.exports} --add-exports=java.base/jdk.internal.vm=ALL-UNNAMED</argLine>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <argLine>${argLine} ${test.exports}</argLine>
         </configuration>
       </plugin>
     </plugins>

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -98,6 +99,7 @@ final class BackupScriptsIT {
   }
 
   @Test
+  @Tag("quick")
   void threeMembersGoOnFromABackupThatWasMadeUnderLoad() throws Exception {
     ServerProcess original = ServerProcess.start(Files.createDirectory(temp.resolve("one")));
     servers.add(original);

@@ -24,6 +24,7 @@ import io.metastore.core.message.StatusRequest;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.Etcd;
+import io.metastore.testkit.Installed;
 import io.metastore.testkit.network.FreePorts;
 import io.metastore.testkit.storage.Seed;
 import java.io.IOException;

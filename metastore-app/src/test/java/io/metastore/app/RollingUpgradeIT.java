@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.metastore.core.member.ClusterVersion;
+import io.metastore.testkit.Installed;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;

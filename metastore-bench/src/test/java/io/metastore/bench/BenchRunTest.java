@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** Tests of puts, gets and their verification on a real socket. */
 @Timeout(300)
+@Tag("long")
 final class BenchRunTest {
   @ParameterizedTest
   @CsvSource({"1,1,1", "7,3,100", "50,50,1000", "200,10,150"})

@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests of transactions, renewals and compactions on a real socket. */
 @Timeout(300)
+@Tag("long")
 final class OperationsTest {
   @Test
   void transactionsInOrderFillTheKeySpace() throws Exception {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests of the commands with watches on a real socket. */
 @Timeout(300)
+@Tag("long")
 final class WatchRunTest {
   private static Bench watch(FakeKv server, String... options) {
     List<String> args = new ArrayList<>(List.of("watch", "--json"));

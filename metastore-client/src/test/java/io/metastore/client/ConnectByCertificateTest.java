@@ -42,6 +42,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,7 @@ import org.slf4j.LoggerFactory;
  * Tests of our client with certificates of every kind, its own and those of servers. The tests of
  * the server have the same kinds for other clients.
  */
+@Tag("long")
 final class ConnectByCertificateTest {
   private static final Duration DAY = Duration.ofDays(1);
   private static final String HERE = "127.0.0.1";

@@ -1,18 +1,18 @@
 package io.metastore.client;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import io.metastore.api.Metastore;
 import io.metastore.testkit.Etcd;
+import io.metastore.testkit.Installed;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Contract of the API on a real etcd server: the contract demands only what etcd does. */
+@Tag("long")
 final class ConnectEtcdTest extends LockAndElectionContract {
   @TempDir private static Path directory;
   private static Optional<Etcd> etcd = Optional.empty();
@@ -20,7 +20,7 @@ final class ConnectEtcdTest extends LockAndElectionContract {
 
   @BeforeAll
   static void start() throws IOException {
-    assumeTrue(Files.isExecutable(Etcd.EXECUTABLE), Etcd.EXECUTABLE + " is not installed");
+    Installed.require(Etcd.EXECUTABLE, "etcd-server");
     etcd = Optional.of(Etcd.start(directory));
     connected = Optional.of(Metastore.connect(Patient.to(etcd.get().endpoint())));
   }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.Keys;
@@ -16,6 +15,7 @@ import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.Etcd;
+import io.metastore.testkit.Installed;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -25,12 +25,14 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests of connections to an etcd server with TLS, client certificates and authentication. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("long")
 final class ConnectSecurelyTest {
   private static final Path ETCDCTL = Path.of("/usr/bin/etcdctl");
 
@@ -84,8 +86,8 @@ final class ConnectSecurelyTest {
 
   @Test
   void onlyAUserWithACertificateIsServed() throws Exception {
-    assumeTrue(Files.isExecutable(Etcd.EXECUTABLE), Etcd.EXECUTABLE + " is not installed");
-    assumeTrue(Files.isExecutable(ETCDCTL), ETCDCTL + " is not installed");
+    Installed.require(Etcd.EXECUTABLE, "etcd-server");
+    Installed.require(ETCDCTL, "etcd-client");
     Certificate server = Certificate.make(folder, "server");
     Certificate client = Certificate.make(folder, "client");
     String url = "https://127.0.0.1:" + FreePorts.next();

@@ -2,7 +2,6 @@ package io.metastore.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.metastore.api.Bytes;
 import io.metastore.api.Election;
@@ -10,10 +9,10 @@ import io.metastore.api.KeyValue;
 import io.metastore.api.Lock;
 import io.metastore.api.Metastore;
 import io.metastore.testkit.Etcd;
+import io.metastore.testkit.Installed;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,11 +20,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests of locks and elections that etcdctl and our client share. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("long")
 final class EtcdctlTest {
   private static final Path ETCDCTL = Path.of("/usr/bin/etcdctl");
   private static final long SOON_SECONDS = 60;
@@ -34,7 +35,7 @@ final class EtcdctlTest {
 
   @BeforeAll
   static void open() {
-    assumeTrue(Files.isExecutable(ETCDCTL), ETCDCTL + " is not installed");
+    Installed.require(ETCDCTL, "etcd-client");
     store = Patient.openServer();
   }
 

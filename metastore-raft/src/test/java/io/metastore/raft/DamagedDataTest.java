@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Starts of a killed member, each with one damaged file. The member has every acknowledged write,
  * or refuses to start and names the file.
  */
+@Tag("long")
 final class DamagedDataTest {
   private static final int KEYS = 5;
 

@@ -30,13 +30,15 @@ import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Crashes and refusals of the migration. {@link StoredDataTest} shows that its result is right. */
+/** Crashes and refusals of the migration. {@link StoredDataIT} shows that its result is right. */
+@Tag("long")
 final class FormatMigrationTest {
   private static final Fixture MEMORY = new Fixture("format-1", "memory");
 

@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>{@code -Dmetastore.disk.step=1} tries each write instead of some.
  */
+@Tag("long")
 final class FullDiskTest {
   private static final int STEP = Integer.getInteger("metastore.disk.step", 9);
   private static final int KEYS = 5;

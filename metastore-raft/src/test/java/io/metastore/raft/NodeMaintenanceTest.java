@@ -33,10 +33,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compaction and quota of a whole node with real engines and a real log. */
+@Tag("long")
 final class NodeMaintenanceTest {
   private static final long QUOTA_BYTES = 4_000_000;
 

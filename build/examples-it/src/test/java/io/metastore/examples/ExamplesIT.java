@@ -2,9 +2,9 @@ package io.metastore.examples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.metastore.testkit.Etcd;
+import io.metastore.testkit.Installed;
 import io.metastore.testkit.network.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -99,8 +99,7 @@ final class ExamplesIT {
   }
 
   private static void etcdctl(int port, List<String> answer, String... arguments) throws Exception {
-    assumeTrue(
-        Files.isExecutable(ETCDCTL), "etcdctl is not installed (Debian: apt install etcd-client)");
+    Installed.require(ETCDCTL, "etcd-client");
     assertEquals(
         answer,
         Program.run(

@@ -14,12 +14,14 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The page of what others compile against, {@code target/javadoc/index.html}, is built without a
  * warning. A parameter that its name explains needs no tag, everything public needs a comment.
  */
+@Tag("quick")
 class JavadocIT {
   /** Module names of the documented ones, by the names of their folders. */
   private static final List<String> MODULES =

@@ -68,7 +68,7 @@ record Rule(
   private static final String RATIS_SERVER = "org.apache.ratis.server.impl";
 
   /** And its test holds one of them. */
-  private static final String RATIS_SERVER_TEST = "FollowerStateTest.java";
+  private static final String RATIS_SERVER_TEST = "FollowerStateIT.java";
 
   /** Programs name its components and nested types, so none of them can move elsewhere. */
   private static final String RELEASED_RECORD = "OpenOptions.java";

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
-import io.metastore.app.Installed;
 import io.metastore.app.Sizes;
 import io.metastore.core.message.AuthEnableRequest;
 import io.metastore.core.message.AuthUserAddRequest;
@@ -12,6 +11,7 @@ import io.metastore.core.message.AuthUserChangePasswordRequest;
 import io.metastore.core.message.AuthUserGrantRoleRequest;
 import io.metastore.core.message.AuthenticateRequest;
 import io.metastore.testkit.Etcd;
+import io.metastore.testkit.Installed;
 import io.metastore.testkit.MemoryFolder;
 import io.metastore.testkit.storage.Seed;
 import java.nio.file.Path;

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import com.google.protobuf.Message;
-import io.metastore.app.Installed;
 import io.metastore.app.Sizes;
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.DeleteRangeRequest;
@@ -23,6 +22,7 @@ import io.metastore.core.message.WatchCancelRequest;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchProgressRequest;
 import io.metastore.testkit.Etcd;
+import io.metastore.testkit.Installed;
 import io.metastore.testkit.MemoryFolder;
 import io.metastore.testkit.storage.Seed;
 import java.nio.file.Path;

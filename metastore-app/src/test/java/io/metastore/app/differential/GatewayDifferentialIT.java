@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.metastore.app.Installed;
 import io.metastore.app.Sizes;
 import io.metastore.core.message.HashKVRequest;
 import io.metastore.core.message.PutRequest;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.Etcd;
+import io.metastore.testkit.Installed;
 import io.metastore.testkit.MemoryFolder;
 import io.metastore.testkit.storage.Seed;
 import java.io.BufferedReader;

@@ -3,7 +3,6 @@ package io.metastore.app.differential;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.app.Installed;
 import io.metastore.app.Sizes;
 import io.metastore.app.cli.ServeArguments;
 import io.metastore.app.config.ConfigException;
@@ -13,6 +12,7 @@ import io.metastore.app.config.value.LogLevel;
 import io.metastore.app.config.value.Setting.Refusal;
 import io.metastore.raft.options.MaintenanceOptions;
 import io.metastore.testkit.Etcd;
+import io.metastore.testkit.Installed;
 import io.metastore.testkit.network.FreePorts;
 import io.metastore.testkit.storage.Seed;
 import java.nio.file.Files;

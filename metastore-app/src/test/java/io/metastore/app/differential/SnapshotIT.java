@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.metastore.app.Installed;
 import io.metastore.app.cli.CommandLineInterface;
 import io.metastore.core.backup.BackupSink;
 import io.metastore.core.backup.etcd.EtcdFile;
@@ -20,6 +19,7 @@ import io.metastore.core.message.LeaseTimeToLiveRequest;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.testkit.Etcd;
+import io.metastore.testkit.Installed;
 import io.metastore.testkit.MemoryFolder;
 import io.metastore.testkit.storage.Seed;
 import java.io.ByteArrayOutputStream;

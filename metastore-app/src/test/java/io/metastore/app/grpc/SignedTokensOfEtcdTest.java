@@ -11,7 +11,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.metastore.api.error.ErrorCode;
-import io.metastore.app.Installed;
 import io.metastore.app.config.ServerConfig;
 import io.metastore.app.grpc.stub.AuthGrpc;
 import io.metastore.app.grpc.stub.KVGrpc;
@@ -27,6 +26,7 @@ import io.metastore.raft.Node;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
 import io.metastore.testkit.Etcd;
+import io.metastore.testkit.Installed;
 import io.metastore.testkit.network.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,10 +37,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Test of signed tokens that etcd and this server exchange. */
+@Tag("long")
 final class SignedTokensOfEtcdTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
 

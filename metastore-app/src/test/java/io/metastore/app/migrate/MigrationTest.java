@@ -10,7 +10,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.metastore.api.ConnectOptions;
-import io.metastore.app.Installed;
 import io.metastore.app.differential.OurNode;
 import io.metastore.app.grpc.stub.AuthGrpc;
 import io.metastore.app.grpc.stub.KVGrpc;
@@ -34,6 +33,7 @@ import io.metastore.core.message.StatusRequest;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.Etcd;
+import io.metastore.testkit.Installed;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,10 +46,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Migration between two servers in this process, and from etcd. */
+@Tag("long")
 final class MigrationTest {
   private static final Duration LEASE_TIME = Duration.ofSeconds(1000);
 

@@ -8,7 +8,6 @@ import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
-import io.metastore.app.Installed;
 import io.metastore.app.cli.CommandLineInterface;
 import io.metastore.app.differential.OurNode;
 import io.metastore.app.grpc.stub.KVGrpc;
@@ -21,6 +20,7 @@ import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.WatchResponse;
 import io.metastore.testkit.Etcd;
+import io.metastore.testkit.Installed;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -34,6 +34,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Migration from a source whose watch leaves events out. */
 @Timeout(60)
+@Tag("long")
 final class OmittedEventsTest {
   private static final ByteString DELETED = ByteString.copyFromUtf8("z");
 

@@ -3,10 +3,10 @@ package io.metastore.app.tls;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.app.Installed;
 import io.metastore.app.ServerProcess;
 import io.metastore.core.tls.KeyFiles;
 import io.metastore.testkit.Await;
+import io.metastore.testkit.Installed;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;

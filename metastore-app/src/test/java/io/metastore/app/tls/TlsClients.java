@@ -2,9 +2,9 @@ package io.metastore.app.tls;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
-import io.metastore.app.Installed;
 import io.metastore.core.tls.KeyFiles;
 import io.metastore.testkit.Etcd;
+import io.metastore.testkit.Installed;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

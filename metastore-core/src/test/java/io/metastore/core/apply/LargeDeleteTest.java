@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Test of a delete, and of a revoke, whose keys and their history do not fit in a process's heap.
  * For a larger run: {@code -Dmetastore.large.keys=1000000 -Dmetastore.large.heap=64m}.
  */
+@Tag("long")
 final class LargeDeleteTest {
   private static final String KEYS = System.getProperty("metastore.large.keys", "80000");
   private static final String HEAP = System.getProperty("metastore.large.heap", "40m");

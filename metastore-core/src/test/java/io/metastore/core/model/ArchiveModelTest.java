@@ -28,11 +28,13 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Test that compares core with the model when every restart is one from an archive. */
+@Tag("long")
 final class ArchiveModelTest {
   private static final long CLUSTER = 3;
   private static final long MEMBER = 7;

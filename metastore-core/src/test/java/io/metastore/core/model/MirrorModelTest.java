@@ -35,11 +35,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Test that compares core with the model when every restart is a migration into a new store. */
+@Tag("long")
 final class MirrorModelTest {
   private static final long SOURCE = 3;
   private static final int PIECE_VERSIONS = 3;

@@ -46,7 +46,7 @@ public final class Exploration implements Callable<List<String>> {
     firstSeed =
         replayed
             .map(lines -> Long.parseLong(lines.getFirst().substring(SEED.length())))
-            .orElseGet(() -> Seed.of("ExplorerTest"));
+            .orElseGet(() -> Seed.of("ExplorerIT"));
   }
 
   /** Returns a report on each schedule that has violated an invariant. */

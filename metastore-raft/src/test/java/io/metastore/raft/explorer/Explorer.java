@@ -3,7 +3,7 @@ package io.metastore.raft.explorer;
 import java.util.List;
 
 /**
- * The explorer as a program, which exits with 1 if an invariant is violated. {@link ExplorerTest}
+ * The explorer as a program, which exits with 1 if an invariant is violated. {@link ExplorerIT}
  * takes the same system properties:
  *
  * <pre>

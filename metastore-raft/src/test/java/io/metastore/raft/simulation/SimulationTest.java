@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.metastore.testkit.storage.Seed;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -40,6 +41,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("long")
   void aLostWakeUpIsFoundAndRepeatedExactly() {
     String type = "io.metastore.raft.log.UnansweredEntries$Entry";
     String found = find(new Planted(type, "Condition.signalAll", null));
@@ -48,6 +50,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("long")
   void anAnswerWithoutACommitIsFound() {
     String type = "io.metastore.core.apply.StateMachine";
     String found = find(new Planted(type, "StorageEngine.commit", null));
@@ -55,6 +58,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("long")
   void aReadLeaseThatOutlastsAWriteIsFound() {
     String found =
         find(new Planted("io.metastore.raft.log.ReadLeases", "ReadLeases$Position.isAfter", false));
@@ -62,6 +66,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("long")
   void aRemovedMemberThatLeavesTooEarlyIsFound() {
     String found =
         find(new Planted("io.metastore.raft.membership.OwnMembership", "Attendance.leave", null));

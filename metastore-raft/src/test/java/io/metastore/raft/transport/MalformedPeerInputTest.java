@@ -15,12 +15,14 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Test of the peer port with random input from many connections. {@code -Dmetastore.port.inputs}
  * sets their number.
  */
+@Tag("long")
 final class MalformedPeerInputTest {
   private static final int INPUTS = Integer.getInteger("metastore.port.inputs", 2000);
   private static final int SENDERS = 64;

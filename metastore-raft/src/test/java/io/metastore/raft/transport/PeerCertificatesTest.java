@@ -35,6 +35,7 @@ import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
  * each of the ways in which a member can use TLS.
  */
 @Timeout(60)
+@Tag("long")
 final class PeerCertificatesTest {
   private static final String HERE = "127.0.0.1";
   private static final String ELSEWHERE = "192.0.2.1";

@@ -7,6 +7,7 @@ import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.testkit.storage.StorageEngineContract;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.platform.engine.FilterResult;
@@ -18,6 +19,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /** Tests that the engine contract fails on an engine with a fault, for every kind of fault. */
+@Tag("long")
 final class ContractFindsFaultsTest {
   private static final int TRIES = 5;
 

@@ -1,0 +1,104 @@
+package io.metastore.defects;
+
+import static io.metastore.defects.Messages.append;
+import static io.metastore.defects.Messages.at;
+import static io.metastore.defects.Messages.entry;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.management.ManagementFactory;
+import java.lang.reflect.Field;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import javax.management.ObjectName;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.util.AutoCloseableLock;
+import org.apache.ratis.util.AwaitToRun;
+import org.apache.ratis.util.SizeInBytes;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** Defects in reads, and in the start and the end of a server. */
+class ServerDefectsIT {
+  @AutoClose private final Group group = new Group();
+
+  @Test
+  void aLeaderThatIsCutOffAnswersLinearizableReads() throws Exception {
+    RaftServerConfigKeys.Read.setOption(
+        group.settings, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
+    Server a = group.start("a", "abc");
+    a.leadWith("b");
+    // Twice, because the leader answers the first read before it records the confirmation.
+    for (int i = 0; i < 2; i++) {
+      assertTrue(a.await(a.submit(RaftClientRequest.readRequestType())).isSuccess());
+    }
+    a.peers.appends.clear();
+
+    CompletableFuture<RaftClientReply> read = a.submit(RaftClientRequest.readRequestType());
+    Defect.shownSoon(() -> read.isDone() && read.get().isSuccess(), "LeaderReads' own questions");
+  }
+
+  @Test
+  void eachServerIsRegisteredInThePlatformsMBeanServer() throws Exception {
+    Server a = group.start("a", "abc");
+    ObjectName beans =
+        new ObjectName("Ratis:group=" + a.division.getMemberId().getGroupId() + ",*");
+
+    Defect.shown(
+        !ManagementFactory.getPlatformMBeanServer().queryNames(beans, null).isEmpty(),
+        "JmxRegister");
+  }
+
+  /** The log's thread looks for the close only after it has waited a second for a task. */
+  @Test
+  void closingAnIdleLogTakesASecond() throws Exception {
+    Server a = group.start("a", "abc");
+    a.take(append("b", 1, entry(1, 0)));
+    Thread writer = a.threads("SegmentedRaftLogWorker").getFirst();
+    long beforeLastTask = System.nanoTime();
+    a.take(append("b", 1, entry(1, 1)).setPreviousLog(at(1, 0)));
+    Threads.await("the log's thread is idle", () -> Threads.waitsIn(writer, "poll"));
+    a.close();
+
+    Defect.shown(
+        Duration.ofNanos(System.nanoTime() - beforeLastTask).toMillis() >= 1000, "LogWorkers.wake");
+  }
+
+  @Test
+  void closingALogDeadlocksWithTheEvictionOfCachedEntries() throws Exception {
+    RaftServerConfigKeys.Log.setSegmentCacheSizeMax(group.settings, SizeInBytes.valueOf(1));
+    Server a = group.start("a", "abc");
+    a.take(append("b", 1, entry(1, 0)));
+    Thread eviction = a.threads("cacheEviction").getFirst();
+    Field field = a.log().getClass().getDeclaredField("cacheEviction");
+    field.setAccessible(true);
+    AwaitToRun evictions = (AwaitToRun) field.get(a.log());
+
+    Threads.Call<Boolean> close;
+    // The lock is fair: the close gets it first.
+    AutoCloseableLock reader = a.log().readLock();
+    try (reader) {
+      close =
+          Threads.start(
+              () -> {
+                a.log().close();
+                return true;
+              });
+      Threads.await("the close waits", () -> Threads.waitsIn(close.thread(), "writeLock"));
+      Defect.shown(eviction.isAlive(), "LogWorkers.endEviction");
+      Threads.await(
+          "the eviction waits",
+          () -> {
+            // As after a new segment or a miss of the cache.
+            evictions.signal();
+            return Threads.waitsIn(eviction, "writeLock");
+          });
+    }
+    Defect.shownSoon(
+        () -> Threads.waitsIn(close.thread(), "join") && Threads.waitsIn(eviction, "writeLock"),
+        "LogWorkers.endEviction");
+    close.thread().interrupt();
+    Threads.get(close.result());
+  }
+}

@@ -1,0 +1,95 @@
+package io.metastore.tidy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** Names and tags of test classes, against "Quick and long tests" in CONTRIBUTING.md. */
+class TestKindsTest {
+  /** Calls of the fixtures that start a cluster or the distribution. */
+  private static final Predicate<String> STARTS_CLUSTER =
+      finds(
+          "\\b(Test|Process|Mixed)Cluster\\.start|new (Test|Process|Mixed)Cluster\\("
+              + "|ServerProcess\\.(start|launch)|@MetastoreTest\\([^)]*members = [2-9]");
+
+  private static final Predicate<String> NEEDS_PROGRAM =
+      finds("\\b(Installed\\.require|Etcd\\.start|Python\\.run)\\(");
+
+  /** Text of each class that Surefire runs. */
+  private static Map<Path, String> unitTests;
+
+  /** Text of each class that Failsafe runs. */
+  private static Map<Path, String> integrationTests;
+
+  @BeforeAll
+  static void readTheTests() throws IOException {
+    SourceTree tree = SourceTree.find();
+    unitTests = read(tree, "Test");
+    integrationTests = read(tree, "IT");
+  }
+
+  @Test
+  void aUnitTestStartsNoCluster() {
+    assertEquals(
+        List.of(), matching(unitTests, STARTS_CLUSTER), "a class that starts a cluster is an …IT");
+  }
+
+  @Test
+  void quickTestsNeedOnlyAJdk() {
+    String reason = "a test that needs etcd or Python is long";
+    assertEquals(
+        List.of(),
+        matching(unitTests, NEEDS_PROGRAM.and(finds("@Tag\\(\"long\"\\)").negate())),
+        reason + ": add @Tag(\"long\")");
+    assertEquals(
+        List.of(),
+        matching(integrationTests, NEEDS_PROGRAM.and(finds("(?m)^@Tag\\(\"quick\"\\)"))),
+        reason + ": remove @Tag(\"quick\") from the class");
+  }
+
+  @Test
+  void everyTagHasAnEffect() {
+    assertEquals(
+        List.of(),
+        matching(unitTests, finds("@Tag\\((?!\"long\"\\))")),
+        "the only tag of a …Test is \"long\"");
+    assertEquals(
+        List.of(),
+        matching(integrationTests, finds("@Tag\\((?!\"quick\"\\))")),
+        "the only tag of an …IT is \"quick\"");
+  }
+
+  private static Map<Path, String> read(SourceTree tree, String suffix) throws IOException {
+    Map<Path, String> tests = new TreeMap<>();
+    for (Path file :
+        tree.matching(
+            file -> file.toString().matches(".*/src/test/java/.*" + suffix + "\\.java"))) {
+      // Tidy's own tests quote what they look for.
+      if (!file.startsWith("build/tidy") && !file.startsWith("examples")) {
+        tests.put(file, tree.read(file));
+      }
+    }
+    assertTrue(tests.size() > 20, () -> "only " + tests.size() + " classes …" + suffix);
+    return tests;
+  }
+
+  private static List<Path> matching(Map<Path, String> tests, Predicate<String> text) {
+    return tests.entrySet().stream()
+        .filter(test -> text.test(test.getValue()))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private static Predicate<String> finds(String regex) {
+    return Pattern.compile(regex).asPredicate();
+  }
+}

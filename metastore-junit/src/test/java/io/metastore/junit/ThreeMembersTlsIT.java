@@ -1,0 +1,32 @@
+package io.metastore.junit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.api.ConnectOptions;
+import io.metastore.api.Metastore;
+import io.metastore.api.error.MetastoreException;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@MetastoreTest(members = 3, tls = true)
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("quick")
+class ThreeMembersTlsIT {
+  @Test
+  void onlyClientsWithACertificateAreServed(TestStore store, Metastore client) {
+    Patient.put(client, "/seen", "1");
+    assertEquals("1", Patient.get(store.members().getLast().store(), "/seen"));
+    assertTrue(store.endpoint().startsWith("https://"));
+    ConnectOptions stranger =
+        ConnectOptions.to(store.endpoint())
+            .trusting(store.certificates().orElseThrow().authority())
+            .withRequestTimeout(Duration.ofSeconds(1));
+    try (Metastore refused = Metastore.connect(stranger)) {
+      assertThrows(MetastoreException.class, () -> refused.get("/seen"));
+    }
+  }
+}

@@ -1,0 +1,170 @@
+package io.metastore.raft;
+
+import static io.metastore.raft.ClusterAuthIT.ROOT;
+import static io.metastore.raft.ClusterAuthIT.refusal;
+import static io.metastore.raft.Nodes.TIMEOUT;
+import static io.metastore.raft.Nodes.get;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.api.error.ErrorCode;
+import io.metastore.core.message.Member;
+import io.metastore.core.message.MemberAddRequest;
+import io.metastore.core.message.MemberListRequest;
+import io.metastore.core.message.MemberPromoteRequest;
+import io.metastore.core.message.PeerNothing;
+import io.metastore.core.message.PeerRequest;
+import io.metastore.raft.transport.PeerAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** When the store of a member counts as current, and when the member is ready. */
+final class CurrencyIT {
+  /** Far longer than a member waits for a leader before it considers its own store. */
+  private static final Duration LEADER_MISSED = TestCluster.ELECTION.multipliedBy(5);
+
+  @TempDir private Path temp;
+
+  private static void stopAll(TestCluster cluster) {
+    List.of("n1", "n2", "n3").forEach(cluster::stop);
+  }
+
+  /** Starts three members, and waits until each is ready. */
+  private TestCluster ready() throws Exception {
+    TestCluster cluster = TestCluster.start(temp, "memory", 3);
+    for (Node node : cluster.nodes()) {
+      get(node.ready());
+    }
+    return cluster;
+  }
+
+  @Test
+  void aMemberWithItsWholeLogAppliedIsCurrentWithoutALeaderButNotReady() throws Exception {
+    try (TestCluster cluster = ready()) {
+      Nodes.put(cluster.node("n1"), "key", "value");
+      stopAll(cluster);
+      Node alone = cluster.start("n1");
+      get(alone.whenCurrent(TIMEOUT));
+      assertFalse(alone.ready().isDone());
+      cluster.start("n2");
+      get(alone.ready());
+    }
+  }
+
+  @Test
+  void aMemberThatNeverCaughtUpIsNotCurrentWithoutALeader() throws Exception {
+    try (TestCluster cluster = ready()) {
+      stopAll(cluster);
+      Files.delete(cluster.data("n1").resolve(Startup.JOINED));
+      Node alone = cluster.start("n1");
+      assertEquals(ErrorCode.NO_LEADER, refusal(alone.whenCurrent(LEADER_MISSED)));
+      CompletableFuture<Void> waiting = alone.whenCurrent(TIMEOUT);
+      cluster.stop("n1");
+      assertEquals(ErrorCode.STOPPED, refusal(waiting));
+      assertEquals(ErrorCode.STOPPED, refusal(alone.ready()));
+    }
+  }
+
+  @Test
+  void aMemberWithCommandsThatItHasNotAppliedIsNotCurrent() throws Exception {
+    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 3)) {
+      String name = cluster.leader();
+      RaftNode leader = (RaftNode) cluster.node(name);
+      get(leader.ready());
+      cluster.isolate(leader);
+      long before = leader.parts().log.lastIndex();
+      var unused = Nodes.putAsync(leader, "key", "not committed");
+      TestCluster.until("the entry", () -> leader.parts().log.lastIndex() > before);
+      stopAll(cluster);
+      Node alone = cluster.start(name);
+      assertEquals(ErrorCode.NO_LEADER, refusal(alone.whenCurrent(Duration.ofSeconds(8))));
+    }
+  }
+
+  @Test
+  void aMemberThatAsksForASnapshotIsNotCurrentUntilItHasCaughtUp() throws Exception {
+    try (TestCluster cluster = ready()) {
+      String name = cluster.follower();
+      RaftNode behind = (RaftNode) cluster.node(name);
+      Path joined = cluster.data(name).resolve(Startup.JOINED);
+      get(behind.ready());
+      cluster.isolate(behind);
+      TestCluster.until("no leader", () -> !behind.consensus().hasLeader());
+      assertTrue(behind.whenCurrent(TIMEOUT).isDone(), "a member that is only cut off");
+      var unused =
+          behind
+              .parts()
+              .askForSnapshot(
+                  PeerAddress.anyMemberAt(cluster.reserve("nobody").getAuthority()),
+                  PeerRequest.newBuilder().setSnapshotBegin(PeerNothing.getDefaultInstance()),
+                  TIMEOUT);
+      CompletableFuture<Void> waiting = behind.whenCurrent(TIMEOUT);
+      TestCluster.until("a restart would not trust the store", () -> Files.notExists(joined));
+      assertFalse(waiting.isDone());
+      cluster.heal();
+      get(waiting);
+      TestCluster.until("it has caught up again", () -> Files.exists(joined));
+      behind.parts().views.distrust(true);
+      assertEquals(ErrorCode.CORRUPT, refusal(behind.whenCurrent(TIMEOUT)));
+    }
+  }
+
+  @Test
+  void aLearnerThatIsReadyHasTheDataAndItsNameAndCanBePromoted() throws Exception {
+    try (TestCluster cluster = TestCluster.start(temp, "memory", 1)) {
+      Node first = cluster.node("n1");
+      long revision = 0;
+      for (int i = 0; i < 20; i++) {
+        revision = Nodes.put(first, "key", "value " + i);
+      }
+      MemberAddRequest add =
+          MemberAddRequest.newBuilder()
+              .addPeerURLs(cluster.reserve("n2").toString())
+              .setIsLearner(true)
+              .build();
+      long id = get(first.cluster().memberAdd(add, TIMEOUT)).getMember().getID();
+      Node learner = cluster.join("n2");
+      get(learner.ready());
+      assertEquals(revision, learner.storeStatistics().revision());
+      List<Member> members =
+          get(learner.cluster().memberList(MemberListRequest.getDefaultInstance(), TIMEOUT))
+              .getMembersList();
+      assertTrue(members.stream().anyMatch(member -> member.getName().equals("n2")));
+      MemberPromoteRequest promote = MemberPromoteRequest.newBuilder().setID(id).build();
+      assertEquals(2, get(first.cluster().memberPromote(promote, TIMEOUT)).getMembersCount());
+    }
+  }
+
+  @Test
+  void aMemberAcceptsNoTokenThatItFindsWhileItCatchesUp() throws Exception {
+    try (TestCluster cluster = ready()) {
+      ClusterAuthIT.enable(cluster.node("n1"));
+      cluster.stop("n3");
+      cluster.awaitReady();
+      String old = ClusterAuthIT.token(cluster.node("n1"));
+      Node back = cluster.start("n3");
+      get(back.whenCurrent(TIMEOUT));
+      assertEquals(ErrorCode.INVALID_AUTH_TOKEN, refusal(back.auth().identify(old)));
+      String fresh = ClusterAuthIT.token(cluster.node("n1"));
+      assertEquals(ROOT, Nodes.read(() -> back.auth().identify(fresh)));
+    }
+  }
+
+  @Test
+  void theLagOfAMemberGrowsWhileItIsCutOffAndEndsWithTheNextBarrier() throws Exception {
+    try (TestCluster cluster = ready()) {
+      RaftNode cutOff = (RaftNode) cluster.node(cluster.follower());
+      Currency currency = cutOff.parts().currency;
+      cluster.isolate(cutOff);
+      TestCluster.until("a lag", () -> currency.lagNanos() > 0);
+      cluster.heal();
+      TestCluster.until("no lag", () -> currency.lagNanos() == 0);
+    }
+  }
+}

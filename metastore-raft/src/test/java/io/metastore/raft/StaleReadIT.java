@@ -1,0 +1,121 @@
+package io.metastore.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.metastore.core.message.RangeRequest;
+import io.metastore.core.message.RangeResponse;
+import io.metastore.raft.ratis.ReadIndexes;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Linearizable reads at members that do not know of the last write yet. */
+class StaleReadIT {
+  @TempDir private Path temp;
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReplacedLeaderAnswersNoReadFromItsOldData(boolean readLeases) throws Exception {
+    try (TestCluster cluster =
+        readLeases
+            ? TestCluster.startWithReadLeases(temp, "memory", 3)
+            : TestCluster.start(temp, "memory", 3)) {
+      for (int round = 0; round < 2; round++) {
+        String leader = cluster.leader();
+        Node replaced = cluster.node(leader);
+        Nodes.put(replaced, "key", "old");
+        // The leader now knows that others have this commit index.
+        assertEquals("old", value(Nodes.read(() -> read(replaced))));
+
+        cluster.isolate(replaced);
+        Nodes.put(cluster.node(cluster.other(leader)), "key", "new");
+        try {
+          assertEquals("new", value(Nodes.get(read(replaced))), "round " + round);
+        } catch (ExecutionException refused) {
+          // It has no majority to confirm that it leads.
+        }
+
+        cluster.heal();
+        cluster.awaitReady();
+      }
+    }
+  }
+
+  @Test
+  void theMemberWithAReadConfirmsTheLeaderUnlessItKnowsALaterTerm() throws Exception {
+    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 3)) {
+      String name = cluster.leader();
+      RaftNode leader = (RaftNode) cluster.node(name);
+      long follower = cluster.node(cluster.other(name)).consensus().memberId();
+      // From now on no other member answers it.
+      cluster.isolate(leader);
+      long term = leader.consensus().term();
+      assertTrue(ReadIndexes.ask(leader.parts().ratis, follower, term).isDone());
+      assertTrue(ReadIndexes.ask(leader.parts().ratis, follower, term - 1).isDone());
+      assertFalse(ReadIndexes.ask(leader.parts().ratis, follower, term + 1).isDone());
+      assertFalse(ReadIndexes.ask(leader.parts().ratis, 1, term).isDone(), "not a member");
+      assertFalse(
+          ReadIndexes.ask(leader.parts().ratis, leader.consensus().memberId(), term).isDone(),
+          "the leader counts once");
+    }
+  }
+
+  @Test
+  void aReadLeaseEndsBeforeAWriteIsAcknowledged() throws Exception {
+    try (TestCluster cluster = TestCluster.startWithReadLeases(temp, "memory", 3)) {
+      for (int round = 0; round < 60; round++) {
+        String name = cluster.leader();
+        RaftNode leader = (RaftNode) cluster.node(name);
+        RaftNode holder = round % 3 == 0 ? leader : (RaftNode) cluster.node(cluster.other(name));
+        TestCluster.until(
+            "a lease",
+            () ->
+                ReadIndexes.lease(leader.parts().ratis, holder.parts().ratis)
+                    || !leader.consensus().isLeader());
+        Nodes.put(leader, "key", "v" + round);
+        assertFalse(holder.parts().log.isUpToDate(), "round " + round);
+      }
+    }
+  }
+
+  @Test
+  void aWriteWaitsForTheReadLeaseOfAFollowerThatIsCutOff() throws Exception {
+    try (TestCluster cluster = TestCluster.startWithReadLeases(temp, "memory", 3)) {
+      for (int round = 0; round < 3; round++) {
+        String name = cluster.leader();
+        RaftNode leader = (RaftNode) cluster.node(name);
+        String follower = cluster.other(name);
+        RaftNode holder = (RaftNode) cluster.node(follower);
+        Nodes.put(holder, "key", "old");
+        TestCluster.until(
+            "a lease",
+            () ->
+                ReadIndexes.lease(leader.parts().ratis, holder.parts().ratis)
+                    || !leader.consensus().isLeader());
+        cluster.isolate(holder);
+        Nodes.put(leader, "key", "new");
+        assertFalse(holder.parts().log.isUpToDate(), "round " + round);
+        // So that the leader connects anew.
+        cluster.stop(follower);
+        cluster.heal();
+        cluster.start(follower);
+      }
+    }
+  }
+
+  private static CompletableFuture<RangeResponse> read(Node node) {
+    RangeRequest key = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build();
+    return node.store().range(key, Nodes.TIMEOUT);
+  }
+
+  private static String value(RangeResponse response) {
+    return response.getKvs(0).getValue().toStringUtf8();
+  }
+}

@@ -15,6 +15,8 @@ module io.metastore.raft {
       io.metastore.app;
   exports io.metastore.raft.testing to
       io.metastore.junit;
+  exports io.metastore.raft.transport to
+      io.metastore.transport.grpc;
 
   // Ratis creates PeerRpc by its name.
   opens io.metastore.raft.ratis to
@@ -22,6 +24,7 @@ module io.metastore.raft {
 
   uses io.metastore.api.storage.StorageEngineProvider;
   uses io.metastore.raft.embedded.FrontEndProvider;
+  uses io.metastore.raft.transport.PeerTransportProvider;
 
   provides io.metastore.api.EmbeddedProvider with
       io.metastore.raft.embedded.NodeProvider;

@@ -8,7 +8,10 @@ import io.metastore.raft.options.StartException;
 import io.metastore.raft.transport.Greeting;
 import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.PeerTls;
+import io.metastore.raft.transport.PeerTransport;
+import io.metastore.raft.transport.PeerTransportProvider;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,16 +24,22 @@ final class LocalPeers {
   private LocalPeers() {}
 
   /**
-   * Reads the member's certificates, if it has any. Writes a warning if anybody can connect from
-   * another machine.
+   * Opens the member's transport, and reads its certificates if it has any. Writes a warning if
+   * anybody can connect from another machine.
    *
-   * @param closing gets the step that closes the certificates
-   * @throws StartException if a file cannot be used
+   * @param closing gets the steps that close the transport and the certificates
+   * @throws StartException if the transport or a file cannot be used
    */
   static LocalPeer open(NodeOptions options, CloseSequence closing) throws StartException {
+    Optional<PeerTransportProvider> provider = InstalledTransports.chosenBy(options);
     LocalPeer peer = open(options.member(), closing);
     options.cluster().initialCluster().values().forEach(peer.routes()::addUrls);
-    return peer;
+    if (provider.isEmpty() || options.member().peerSockets().isEmpty()) {
+      return peer;
+    }
+    PeerTransport transport = provider.get().open(options.member().name());
+    closing.add("peer transport", transport::close);
+    return peer.transport(transport);
   }
 
   private static LocalPeer open(MemberOptions member, CloseSequence closing) throws StartException {

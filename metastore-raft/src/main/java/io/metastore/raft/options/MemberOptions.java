@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param advertisePeerUrls URLs under which the other members reach this one
  * @param advertiseClientUrls URLs that clients get in the member list
  * @param peerTls TLS between members; empty for connections in the clear
- * @param log place and durability of the Raft log
+ * @param log place, durability and transport of the Raft log
  */
 public record MemberOptions(
     String name,
@@ -93,6 +93,18 @@ public record MemberOptions(
         advertiseClientUrls,
         Optional.of(tls),
         log);
+  }
+
+  /** Returns the same options with another transport between members, by its name. */
+  public MemberOptions withPeerTransport(String transport) {
+    return new MemberOptions(
+        name,
+        dataDirectory,
+        peerSockets,
+        advertisePeerUrls,
+        advertiseClientUrls,
+        peerTls,
+        new RaftLogOptions(log.directory(), log.synced(), log.readLeases(), transport));
   }
 
   /** Returns the same options without a port for other members. */

@@ -1,17 +1,23 @@
 package io.metastore.raft.transport;
 
+import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
-/** One message on a connection. Immutable, but for its body. */
-final class Frame {
+/** One request or answer on a connection. Immutable, but for its body. */
+public final class Frame {
   /** Kind of an answer. */
   static final byte ANSWER = -1;
 
   /** Kind of an answer that says, as text, why there is no other. */
   static final byte FAILURE = -2;
 
-  static final int HEADER_BYTES = Integer.BYTES + Byte.BYTES + Long.BYTES;
+  /** Size of the length, the kind and the call, which precede the body. */
+  public static final int HEADER_BYTES = Integer.BYTES + Byte.BYTES + Long.BYTES;
+
+  /** Largest body that is accepted: far more than a request of a client can have. */
+  public static final int BODY_BYTES_MAX = 1 << 30;
 
   private final byte kind;
   private final long call;
@@ -30,19 +36,55 @@ final class Frame {
     this.body = body;
   }
 
-  static Frame request(RequestKind kind, long call, byte[] body) {
+  /** Returns a request, which owns the body. */
+  public static Frame request(RequestKind kind, long call, byte[] body) {
     return new Frame(kind.code(), call, body);
+  }
+
+  /** Returns the answer to a call, which owns the body. */
+  public static Frame answer(long call, byte[] body) {
+    return new Frame(ANSWER, call, body);
+  }
+
+  /** Returns the answer to a call that has failed. */
+  public static Frame failure(long call, String reason) {
+    return new Frame(FAILURE, call, reason.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /**
+   * Decodes the result of {@link #encoded}.
+   *
+   * @throws ProtocolException if it is damaged
+   */
+  public static Frame decode(byte[] encoded) throws ProtocolException {
+    ByteBuffer fields = ByteBuffer.wrap(encoded);
+    if (encoded.length < HEADER_BYTES || fields.getInt() != encoded.length - HEADER_BYTES) {
+      throw new ProtocolException("the other side sent a damaged frame");
+    }
+    return new Frame(
+        fields.get(), fields.getLong(), Arrays.copyOfRange(encoded, HEADER_BYTES, encoded.length));
+  }
+
+  /**
+   * Returns the kind of a request.
+   *
+   * @throws IllegalArgumentException if this frame is no request
+   */
+  public RequestKind requestKind() {
+    return RequestKind.of(kind);
   }
 
   byte kind() {
     return kind;
   }
 
-  long call() {
+  /** Returns the number of the request, which its answer repeats. */
+  public long call() {
     return call;
   }
 
-  byte[] body() {
+  /** Returns the body, not a copy. */
+  public byte[] body() {
     return body;
   }
 
@@ -51,7 +93,7 @@ final class Frame {
    *
    * @throws RequestFailedException if the other member says that the request failed
    */
-  byte[] answer() throws RequestFailedException {
+  public byte[] answer() throws RequestFailedException {
     if (kind == FAILURE) {
       throw new RequestFailedException(new String(body, StandardCharsets.UTF_8));
     }
@@ -59,7 +101,7 @@ final class Frame {
   }
 
   /** Returns the whole message as it is sent. */
-  byte[] encoded() {
+  public byte[] encoded() {
     return ByteBuffer.allocate(HEADER_BYTES + body.length)
         .putInt(body.length)
         .put(kind)

@@ -1,5 +1,6 @@
 package io.metastore.raft.transport;
 
+import io.metastore.raft.options.RaftLogOptions;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -16,26 +17,15 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connection to another member that carries {@link Frame frames}.
+ * Socket of the built-in transport, which carries {@link Frame frames}.
  *
  * <p>One thread may read; any thread may write, and close, which ends both.
  */
 final class FrameSocket implements AutoCloseable {
   /** "MSP" and the version of the protocol. */
-  private static final int MAGIC = 0x4d535002;
-
-  /** First two bytes of a client that uses TLS, and of a server that refuses one without it. */
-  private static final int TLS_HANDSHAKE = 0x1603;
-
-  private static final int TLS_ALERT = 0x1503;
+  static final int MAGIC = 0x4d535002;
 
   private static final int GREETING_BYTES = Integer.BYTES + 2 * Long.BYTES;
-
-  /** Time for a greeting to arrive: a connection that stays silent is not one of a member. */
-  private static final Duration GREETING_MAX = Duration.ofSeconds(10);
-
-  /** Largest body that is accepted: far more than a request of a client can have. */
-  private static final int BODY_BYTES_MAX = 1 << 30;
 
   /** Bodies are read in steps, so that a damaged length does not take the memory of a large one. */
   private static final int STEP_BYTES = 1 << 20;
@@ -56,85 +46,22 @@ final class FrameSocket implements AutoCloseable {
   }
 
   /**
-   * Connects a socket to a member.
-   *
-   * @param socket not connected yet; closing it ends this method, too
-   * @param timeout for the connection, for the greeting, and for the handshake
-   * @throws ProtocolException if another member than the wanted one answers
-   */
-  static FrameSocket connect(Socket socket, PeerAddress to, LocalPeer own, Duration timeout)
-      throws IOException {
-    PeerRoutes.Route route = null;
-    try {
-      route = own.routes().next(to);
-      own.routes().connect(socket, route, timeout);
-      FrameSocket frames = open(socket, route.host(), own, timeout);
-      frames.introduce(route.to(), own, timeout);
-      return frames;
-    } catch (IOException | RuntimeException e) {
-      if (route != null) {
-        own.routes().failed(route);
-      }
-      socket.close();
-      throw e;
-    }
-  }
-
-  private void introduce(PeerAddress to, LocalPeer own, Duration timeout) throws IOException {
-    try {
-      if (!to.accepts(peer)) {
-        throw new ProtocolException(
-            "member "
-                + Long.toHexString(peer.member())
-                + " answers at the address of member "
-                + Long.toHexString(to.member()));
-      }
-      if (own.handshake().isPresent()) {
-        Handshake handshake = own.handshake().get();
-        setReadTimeout(timeout);
-        write(Frame.request(RequestKind.QUESTION, 0, handshake.question(peer.member())));
-        handshake.answered(peer.member(), read().answer());
-        setReadTimeout(Duration.ZERO);
-      }
-    } catch (IOException e) {
-      own.refusals().add(socket, true, e);
-      throw e;
-    }
-  }
-
-  /** Logs that a request of the other end was refused, if the reason concerns an operator. */
-  void refused(LocalPeer own, IOException reason) {
-    own.refusals().add(socket, false, reason);
-  }
-
-  /** Greets on a connection that was accepted. */
-  static FrameSocket accept(Socket socket, LocalPeer own) throws IOException {
-    return open(socket, null, own, GREETING_MAX);
-  }
-
-  /**
    * Secures a connection if this member uses TLS, and exchanges greetings. See {@link
    * PeerTls#secure}.
    */
-  private static FrameSocket open(
-      Socket socket, @Nullable String server, LocalPeer own, Duration timeout) throws IOException {
+  static FrameSocket open(Socket socket, @Nullable String server, LocalPeer own, Duration timeout)
+      throws IOException {
     if (!(socket instanceof UnixSocket)) {
       socket.setTcpNoDelay(true);
       keepAlive(socket);
     }
     socket.setSoTimeout(Math.toIntExact(timeout.toMillis()));
-    try {
-      if (own.tls().isEmpty()) {
-        return greet(socket, socket, own.greeting(), false);
-      }
-      // With TLS, the member that has accepted the connection is the last one to judge. If the
-      // other
-      // one wrote before it has read, a refusal could get lost.
-      return greet(socket, own.tls().get().secure(socket, server), own.greeting(), server != null);
-    } catch (IOException e) {
-      own.refusals().add(socket, server != null, e);
-      throw e;
+    if (own.tls().isEmpty()) {
+      return greet(socket, socket, own.greeting(), false);
     }
+    // With TLS, the member that has accepted the connection is the last one to judge. If the other
+    // one wrote before it has read, a refusal could get lost.
+    return greet(socket, own.tls().get().secure(socket, server), own.greeting(), server != null);
   }
 
   /**
@@ -154,9 +81,6 @@ final class FrameSocket implements AutoCloseable {
     if (second) {
       write(out, own);
     }
-    if (own.cluster() != 0 && peer.cluster() != 0 && own.cluster() != peer.cluster()) {
-      throw new ProtocolException("the other side is a member of another cluster");
-    }
     socket.setSoTimeout(0);
     return new FrameSocket(socket, in, out, peer);
   }
@@ -173,20 +97,9 @@ final class FrameSocket implements AutoCloseable {
   private static Greeting read(DataInputStream in) throws IOException {
     int magic = in.readInt();
     if (magic != MAGIC) {
-      throw new ProtocolException(misfit(magic));
+      throw Misfits.of(magic, RaftLogOptions.DEFAULT.peerTransport());
     }
     return new Greeting(in.readLong(), in.readLong());
-  }
-
-  /** Returns what is at the other end, by the first four bytes from there. */
-  private static String misfit(int first) {
-    int twoBytes = first >>> Short.SIZE;
-    if (twoBytes == TLS_HANDSHAKE || twoBytes == TLS_ALERT) {
-      return "the other side uses TLS, and this member does not";
-    }
-    return first >>> Byte.SIZE == MAGIC >>> Byte.SIZE
-        ? "the other side is a member of another release"
-        : "the other side is no member";
   }
 
   /** Lets the kernel find out within half a minute that the other end has gone without a word. */
@@ -250,7 +163,7 @@ final class FrameSocket implements AutoCloseable {
    */
   Frame read() throws IOException {
     int length = in.readInt();
-    if (length < 0 || length > BODY_BYTES_MAX) {
+    if (length < 0 || length > Frame.BODY_BYTES_MAX) {
       throw new ProtocolException("damaged frame of " + length + " bytes: " + socket);
     }
     byte kind = in.readByte();
@@ -273,6 +186,10 @@ final class FrameSocket implements AutoCloseable {
 
   @Override
   public void close() {
+    close(socket);
+  }
+
+  static void close(Socket socket) {
     try {
       socket.close();
     } catch (IOException e) {

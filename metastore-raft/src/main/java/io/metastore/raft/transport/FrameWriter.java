@@ -9,6 +9,12 @@ import java.util.List;
  * other thread. Thread-safe, but for {@link #run}.
  */
 final class FrameWriter {
+  /** Connection that takes the frames. */
+  @FunctionalInterface
+  interface Sink {
+    void write(Frame frame) throws IOException;
+  }
+
   private static final int FRAMES_MAX = 1 << 16;
   private static final long BYTES_MAX = 64L << 20;
 
@@ -25,13 +31,13 @@ final class FrameWriter {
   }
 
   /** Writes frames as they come, until {@link #close}. For one task. */
-  void run(FrameSocket socket) throws IOException, InterruptedException {
+  void run(Sink connection) throws IOException, InterruptedException {
     while (true) {
       List<Frame> frames = waiting.take(1, Long.MAX_VALUE);
       if (frames.isEmpty()) {
         return;
       }
-      socket.write(frames.getFirst());
+      connection.write(frames.getFirst());
     }
   }
 

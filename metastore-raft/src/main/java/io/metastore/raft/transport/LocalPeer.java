@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
  * This member's end of every connection between members.
  *
  * @param greeting who this member is
+ * @param transport protocol of the connections
  * @param tls its certificate, and whom it trusts; empty for connections in the clear
  * @param refusals log of connections that fail because the members do not fit together
  * @param routes ways to the other members
@@ -15,18 +16,24 @@ import org.jspecify.annotations.Nullable;
  */
 public record LocalPeer(
     Greeting greeting,
+    PeerTransport transport,
     Optional<PeerTls> tls,
     RefusalLog refusals,
     PeerRoutes routes,
     Optional<Handshake> handshake) {
   /** Returns this end with another greeting. */
   public LocalPeer greeting(Greeting other) {
-    return new LocalPeer(other, tls, refusals, routes, handshake);
+    return new LocalPeer(other, transport, tls, refusals, routes, handshake);
+  }
+
+  /** Returns this end with another transport. */
+  public LocalPeer transport(PeerTransport other) {
+    return new LocalPeer(greeting, other, tls, refusals, routes, handshake);
   }
 
   /** Returns this end with a handshake. */
   public LocalPeer handshake(Handshake first) {
-    return new LocalPeer(greeting, tls, refusals, routes, Optional.of(first));
+    return new LocalPeer(greeting, transport, tls, refusals, routes, Optional.of(first));
   }
 
   /** Returns the end of a member that connects in the clear. */
@@ -42,6 +49,11 @@ public record LocalPeer(
   static LocalPeer of(Greeting greeting, @Nullable PeerTls tls, Resolver resolver) {
     RefusalLog log = new RefusalLog();
     return new LocalPeer(
-        greeting, Optional.ofNullable(tls), log, new PeerRoutes(resolver, log), Optional.empty());
+        greeting,
+        new BuiltInTransport(),
+        Optional.ofNullable(tls),
+        log,
+        new PeerRoutes(resolver, log),
+        Optional.empty());
   }
 }

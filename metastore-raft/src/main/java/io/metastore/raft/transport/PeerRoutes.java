@@ -7,7 +7,6 @@ import io.metastore.raft.options.PeerUrls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.URI;
 import java.net.UnixDomainSocketAddress;
@@ -46,7 +45,7 @@ public final class PeerRoutes {
   record Route(SocketAddress socket, String host, PeerAddress to, int turn) {}
 
   /** Open connection of another member to this one. */
-  private record Caller(long member, Socket socket) {}
+  private record Caller(long member, InetAddress source, IncomingConnection connection) {}
 
   private final Resolver resolver;
   private final RefusalLog log;
@@ -73,13 +72,13 @@ public final class PeerRoutes {
   }
 
   /** Records that a member of this cluster has connected, until {@link #ended}. */
-  void accepted(long member, Socket socket) {
-    callers.addFirst(new Caller(member, socket));
+  void accepted(long member, SocketAddress remote, IncomingConnection connection) {
+    callers.addFirst(new Caller(member, RefusalLog.host(remote), connection));
   }
 
   /** Forgets a connection to this member. */
-  void ended(Socket socket) {
-    callers.removeIf(caller -> caller.socket().equals(socket));
+  void ended(IncomingConnection connection) {
+    callers.removeIf(caller -> caller.connection().equals(connection));
   }
 
   /**
@@ -124,7 +123,7 @@ public final class PeerRoutes {
       return found.stream().map(ip -> route(ip, target, to, turn)).toList();
     }
     Optional<Caller> caller = caller(to);
-    Optional<InetAddress> source = caller.map(connected -> connected.socket().getInetAddress());
+    Optional<InetAddress> source = caller.map(Caller::source);
     log.unknownHost(target.host(), source.stream().toList());
     return caller.stream()
         .map(
@@ -142,10 +141,10 @@ public final class PeerRoutes {
     return callers.stream().filter(caller -> caller.member() == member).findFirst();
   }
 
-  /** Connects a socket by a route. */
-  void connect(Socket socket, Route route, Duration timeout) throws IOException {
+  /** Connects a channel by a route. */
+  void connect(PeerChannel channel, Route route, Duration timeout) throws IOException {
     try {
-      socket.connect(route.socket(), Math.toIntExact(timeout.toMillis()));
+      channel.connect(route.socket(), route.host(), timeout);
       log.symmetric(route.to());
     } catch (IOException e) {
       if (caller(route.to()).isPresent()) {

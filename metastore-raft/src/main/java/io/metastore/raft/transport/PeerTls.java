@@ -37,6 +37,11 @@ public final class PeerTls implements AutoCloseable {
     return new PeerTls(TlsCredentials.openForServer("peers", options));
   }
 
+  /** Returns the certificates and their rules, for a transport that has its own sockets. */
+  public TlsCredentials credentials() {
+    return credentials;
+  }
+
   /** Returns the end of the validity of each certificate of this member, by file. */
   public Map<Path, Instant> expiries() {
     return credentials.expiries();

@@ -3,8 +3,9 @@ package io.metastore.raft.transport;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ProtocolException;
-import java.net.Socket;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,9 +19,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Log of connections that fail because two members do not fit together: one does not accept the
- * other's certificate, only one uses TLS, they belong to different clusters, or an address leads to
- * the wrong member or nowhere. Without it, an operator would only see that a member does not
- * answer.
+ * other's certificate, only one uses TLS, they have different transports or belong to different
+ * clusters, or an address leads to the wrong member or nowhere. Without it, an operator would only
+ * see that a member does not answer.
  *
  * <p>Members connect again all the time. So there is at most one line per minute for each host,
  * direction and kind of reason. Thread-safe.
@@ -54,26 +55,28 @@ final class RefusalLog {
    *
    * @param connecting true if this member has connected to the other one
    */
-  void add(Socket socket, boolean connecting, IOException failure) {
+  void add(SocketAddress remote, boolean connecting, IOException failure) {
     reason(failure)
         .filter(
             reason ->
-                isDue(
-                    new Source(
-                        socket.getInetAddress().getHostAddress(),
-                        connecting,
-                        kind(failure, reason))))
+                isDue(new Source(host(remote).getHostAddress(), connecting, kind(failure, reason))))
         .ifPresent(
             reason ->
                 LOG.atWarn()
                     .addKeyValue(
-                        "remote",
-                        socket instanceof UnixSocket ? socket : socket.getRemoteSocketAddress())
+                        "remote", remote instanceof InetSocketAddress ? remote : "Unix socket")
                     .addKeyValue("because", reason)
                     .log(
                         connecting
                             ? "no connection to another member"
                             : "connection to the peer port refused"));
+  }
+
+  /** Returns the host at the other end of a connection; this one for a Unix socket. */
+  static InetAddress host(SocketAddress remote) {
+    return remote instanceof InetSocketAddress ip
+        ? ip.getAddress()
+        : InetAddress.getLoopbackAddress();
   }
 
   /**
@@ -139,7 +142,7 @@ final class RefusalLog {
       // The other side stops, or only looked whether the port is open.
       case SSLException ended when ended.getCause() instanceof EOFException -> Optional.empty();
       case SSLException tls when NO_TLS.matcher(message).matches() ->
-          Optional.of("the other side uses no TLS, and this member does");
+          Optional.of(Misfits.USES_NO_TLS);
       case SSLException tls -> {
         Matcher alert = ALERT.matcher(message);
         yield Optional.of(

@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 @FunctionalInterface
 public interface RequestHandler {
   /**
-   * Handles a request. Called by the connection's thread, which reads the next request when this
-   * returns.
+   * Handles a request. Called by a thread of the transport, which may keep later requests of the
+   * connection waiting until this returns.
    *
    * @param from greeting of the connection
    * @return the answer; its failure is sent to the other member as text

@@ -2,7 +2,6 @@ package io.metastore.raft.transport;
 
 import java.io.IOException;
 import java.net.ProtocolException;
-import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -14,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  * <p>For one thread; any thread may close it, which fails the request that is under way.
  */
 public final class SerialConnection implements AutoCloseable {
-  private final Socket socket;
+  private final PeerChannel channel;
   private final PeerAddress address;
   private final LocalPeer own;
   private final Duration connectTimeout;
   private final Duration answerTimeout;
-  private @Nullable FrameSocket frames;
+  private @Nullable Greeting peer;
   private long calls;
 
   /**
@@ -30,7 +29,7 @@ public final class SerialConnection implements AutoCloseable {
    */
   public SerialConnection(
       PeerAddress address, LocalPeer own, Duration connectTimeout, Duration answerTimeout) {
-    this.socket = address.newSocket();
+    this.channel = own.transport().channel(address, own);
     this.address = address;
     this.own = own;
     this.connectTimeout = connectTimeout;
@@ -39,17 +38,18 @@ public final class SerialConnection implements AutoCloseable {
 
   /** Returns who is at the other end. */
   public Greeting peer() throws IOException {
-    return frames().peer();
+    Greeting known = peer;
+    if (known == null) {
+      known = Dialer.open(channel, address, own, connectTimeout);
+      channel.setReadTimeout(answerTimeout);
+      peer = known;
+    }
+    return known;
   }
 
-  private FrameSocket frames() throws IOException {
-    FrameSocket open = frames;
-    if (open == null) {
-      open = FrameSocket.connect(socket, address, own, connectTimeout);
-      open.setReadTimeout(answerTimeout);
-      frames = open;
-    }
-    return open;
+  private PeerChannel frames() throws IOException {
+    Greeting unused = peer();
+    return channel;
   }
 
   /**
@@ -108,6 +108,6 @@ public final class SerialConnection implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    socket.close();
+    channel.close();
   }
 }

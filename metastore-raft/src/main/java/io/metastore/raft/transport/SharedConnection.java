@@ -26,7 +26,7 @@ final class SharedConnection implements AutoCloseable {
   private final AtomicLong lastCall = new AtomicLong();
   private final Timeouts timeouts = new Timeouts();
   private final AtomicReference<@Nullable IOException> ended = new AtomicReference<>();
-  private volatile @Nullable FrameSocket socket;
+  private volatile @Nullable PeerChannel channel;
   private volatile long heardNanos = System.nanoTime();
 
   private SharedConnection(PeerAddress address) {
@@ -48,13 +48,13 @@ final class SharedConnection implements AutoCloseable {
 
   private void run(LocalPeer own, Duration connectTimeout, TaskScope scope)
       throws InterruptedException {
-    try (FrameSocket connected =
-        FrameSocket.connect(address.newSocket(), address, own, connectTimeout)) {
-      socket = connected;
+    try (PeerChannel connected = own.transport().channel(address, own)) {
+      Greeting unused = Dialer.open(connected, address, own, connectTimeout);
+      channel = connected;
       if (ended.get() == null) {
         // A platform thread, which the answer to each proposal of a follower wakes directly.
         scope.forkPlatform("from " + address, () -> readLoop(connected));
-        writer.run(connected);
+        writer.run(connected::write);
       }
     } catch (IOException e) {
       end(e);
@@ -64,7 +64,7 @@ final class SharedConnection implements AutoCloseable {
     }
   }
 
-  private void readLoop(FrameSocket connected) {
+  private void readLoop(PeerChannel connected) {
     try {
       while (true) {
         Frame answer = connected.read();
@@ -120,7 +120,7 @@ final class SharedConnection implements AutoCloseable {
 
   /** Sends a request, or queues it. Returns false if too much is waiting already. */
   private boolean send(RequestKind kind, Frame request) {
-    FrameSocket open = socket;
+    PeerChannel open = channel;
     if (!kind.isSentAtOnce() || open == null || calls.size() > 1) {
       return writer.offer(request);
     }
@@ -148,7 +148,7 @@ final class SharedConnection implements AutoCloseable {
       return;
     }
     writer.close();
-    FrameSocket open = socket;
+    PeerChannel open = channel;
     if (open != null) {
       open.close();
     }

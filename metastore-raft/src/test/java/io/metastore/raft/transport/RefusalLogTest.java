@@ -29,25 +29,35 @@ final class RefusalLogTest {
   private static String meet(LocalPeer accepting, LocalPeer connecting) throws Exception {
     try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       CompletableFuture<String> accepted = new CompletableFuture<>();
-      Thread.ofVirtual()
-          .start(
-              () -> accepted.complete(outcome(() -> FrameSocket.accept(port.accept(), accepting))));
+      Thread.ofVirtual().start(() -> accepted.complete(outcome(() -> greet(port, accepting))));
       PeerAddress address = PeerAddress.anyMemberAt("127.0.0.1:" + port.getLocalPort());
       String connected =
-          outcome(() -> FrameSocket.connect(new Socket(), address, connecting, LONG));
+          outcome(
+              () ->
+                  Dialer.open(
+                      new FrameChannel(new Socket(), connecting), address, connecting, LONG));
       return accepted.join() + "; " + connected;
     }
+  }
+
+  private static Greeting greet(ServerSocket port, LocalPeer own) throws IOException {
+    Socket socket = port.accept();
+    IncomingConnection caller =
+        new IncomingConnections(own, (from, kind, body) -> new CompletableFuture<>())
+            .admit(port.getLocalSocketAddress(), socket.getRemoteSocketAddress(), () -> {})
+            .orElseThrow();
+    return FramePort.greet(socket, own, caller).peer();
   }
 
   /** Attempt of one side. */
   @FunctionalInterface
   private interface Attempt {
-    FrameSocket open() throws IOException;
+    Greeting open() throws IOException;
   }
 
   private static String outcome(Attempt attempt) {
     try {
-      FrameSocket unused = attempt.open();
+      Greeting unused = attempt.open();
       return "connected";
     } catch (IOException e) {
       return RefusalLog.reason(e).orElse(e.toString());
@@ -75,8 +85,7 @@ final class RefusalLogTest {
     try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         Socket client = new Socket(InetAddress.getLoopbackAddress(), port.getLocalPort())) {
       client.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-      assertEquals(
-          "the other side is no member", outcome(() -> FrameSocket.accept(port.accept(), PLAIN)));
+      assertEquals("the other side is no member", outcome(() -> greet(port, PLAIN)));
     }
   }
 }

@@ -1,0 +1,64 @@
+package io.metastore.raft.transport;
+
+import java.io.IOException;
+import java.net.ProtocolException;
+import java.time.Duration;
+
+/**
+ * Start of each connection that this member opens, with any transport: the choice of a route, the
+ * check of the cluster and the member that answer, and the {@link Handshake}. Stateless.
+ */
+final class Dialer {
+  private Dialer() {}
+
+  /**
+   * Connects a channel to a member. Closes the channel if that fails.
+   *
+   * @param channel closing it ends this method, too
+   * @param timeout for the connection, for the greeting, and for the handshake
+   * @return greeting of the other member
+   * @throws ProtocolException if another member than the wanted one answers
+   */
+  static Greeting open(PeerChannel channel, PeerAddress to, LocalPeer own, Duration timeout)
+      throws IOException {
+    PeerRoutes.Route route = null;
+    try {
+      route = own.routes().next(to);
+      own.routes().connect(channel, route, timeout);
+      return introduce(channel, route, own, timeout);
+    } catch (IOException | RuntimeException e) {
+      if (route != null) {
+        own.routes().failed(route);
+      }
+      channel.close();
+      throw e;
+    }
+  }
+
+  private static Greeting introduce(
+      PeerChannel channel, PeerRoutes.Route route, LocalPeer own, Duration timeout)
+      throws IOException {
+    try {
+      Greeting peer = channel.greet(timeout);
+      own.greeting().requireSameCluster(peer);
+      if (!route.to().accepts(peer)) {
+        throw new ProtocolException(
+            "member "
+                + Long.toHexString(peer.member())
+                + " answers at the address of member "
+                + Long.toHexString(route.to().member()));
+      }
+      if (own.handshake().isPresent()) {
+        Handshake handshake = own.handshake().get();
+        channel.setReadTimeout(timeout);
+        channel.write(Frame.request(RequestKind.QUESTION, 0, handshake.question(peer.member())));
+        handshake.answered(peer.member(), channel.read().answer());
+        channel.setReadTimeout(Duration.ZERO);
+      }
+      return peer;
+    } catch (IOException e) {
+      own.refusals().add(route.socket(), true, e);
+      throw e;
+    }
+  }
+}

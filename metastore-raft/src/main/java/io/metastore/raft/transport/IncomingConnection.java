@@ -1,0 +1,109 @@
+package io.metastore.raft.transport;
+
+import io.metastore.core.task.Failures;
+import java.io.IOException;
+import java.net.ProtocolException;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connection to the peer port, with any transport. It is the only way from a transport to the
+ * {@link RequestHandler}, and passes no request on before it has accepted a greeting.
+ *
+ * <p>Thread-safe. The transport closes it when the connection ends; closing twice is harmless.
+ */
+public final class IncomingConnection implements AutoCloseable {
+  /** Time for a greeting to arrive: a connection that stays silent is not one of a member. */
+  public static final Duration GREETING_MAX = Duration.ofSeconds(10);
+
+  private final IncomingConnections all;
+  private final LocalPeer own;
+  private final RequestHandler handler;
+  private final SocketAddress remote;
+  private final Runnable end;
+  private volatile @Nullable Greeting peer;
+  private volatile boolean closed;
+
+  IncomingConnection(
+      IncomingConnections all,
+      LocalPeer own,
+      RequestHandler handler,
+      SocketAddress remote,
+      Runnable end) {
+    this.all = all;
+    this.own = own;
+    this.handler = handler;
+    this.remote = remote;
+    this.end = end;
+  }
+
+  /**
+   * Accepts the greeting of the other end. To be called once.
+   *
+   * @throws ProtocolException if it is of another cluster
+   */
+  public void greeted(Greeting from) throws ProtocolException {
+    own.greeting().requireSameCluster(from);
+    peer = from;
+    if (from.member() != 0 && from.cluster() == own.greeting().cluster()) {
+      own.routes().accepted(from.member(), remote, this);
+      if (closed) {
+        own.routes().ended(this);
+      }
+    }
+  }
+
+  /** Returns true if a greeting was accepted. */
+  public boolean isGreeted() {
+    return peer != null;
+  }
+
+  /** Logs why the other end or its request is refused, if the reason concerns an operator. */
+  public void refused(IOException reason) {
+    own.refusals().add(remote, false, reason);
+  }
+
+  /**
+   * Hands a request to this member. Blocks as long as {@link RequestHandler#handle}.
+   *
+   * @return the answer, or the failure of the request; it never fails itself. It never completes
+   *     for a member that is {@linkplain PeerListener#setUnheard unheard}
+   * @throws IllegalArgumentException if the frame is no request
+   */
+  public CompletableFuture<Frame> answer(Frame request) {
+    Greeting from = peer;
+    if (from != null && all.isUnheard(from.member())) {
+      return new CompletableFuture<>();
+    }
+    return handle(from, request.requestKind(), request.body())
+        .handle(
+            (body, failure) ->
+                failure == null
+                    ? Frame.answer(request.call(), body)
+                    : Frame.failure(request.call(), Failures.cause(failure).toString()));
+  }
+
+  private CompletableFuture<byte[]> handle(@Nullable Greeting from, RequestKind kind, byte[] body) {
+    try {
+      if (from == null) {
+        throw new ProtocolException("the other side sent a request without a greeting");
+      }
+      return handler.handle(from, kind, body);
+    } catch (IOException e) {
+      refused(e);
+      return CompletableFuture.failedFuture(e);
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    all.remove(this);
+    own.routes().ended(this);
+    end.run();
+  }
+}

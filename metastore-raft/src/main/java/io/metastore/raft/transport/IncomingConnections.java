@@ -1,0 +1,105 @@
+package io.metastore.raft.transport;
+
+import io.metastore.raft.options.DescriptorShares;
+import java.net.SocketAddress;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connections to the peer port, with any transport.
+ *
+ * <p>Their number is limited: each peer opens up to six, and clients that use the wrong port must
+ * not take the file descriptors that the log needs. At the limit a new connection takes the place
+ * of the oldest one that has not proved to be a member's. So nobody can keep members out by
+ * connections that stay silent. If there is none, the new one is closed at once.
+ *
+ * <p>Thread-safe; nothing blocks.
+ */
+public final class IncomingConnections {
+  private static final Logger LOG = LoggerFactory.getLogger(IncomingConnections.class);
+
+  private final LocalPeer own;
+  private final RequestHandler handler;
+  // Nearly always empty, and read for every request.
+  private volatile Set<Long> unheard = Set.of();
+  private final ReentrantLock lock = new ReentrantLock();
+  // Guarded by lock, and in the order of their arrival.
+  private final Set<IncomingConnection> open = new LinkedHashSet<>();
+  // Guarded by lock. True if the limit was logged, and half of the connections are open.
+  private boolean crowded;
+
+  IncomingConnections(LocalPeer own, RequestHandler handler) {
+    this.own = own;
+    this.handler = handler;
+  }
+
+  /**
+   * Admits a connection that was just accepted.
+   *
+   * @param local address on which it was accepted
+   * @param remote host and port of the other end; for a Unix socket, its file
+   * @param end closes the connection without waiting
+   * @return empty if the connection was closed, because there are too many
+   */
+  public Optional<IncomingConnection> admit(
+      SocketAddress local, SocketAddress remote, Runnable end) {
+    lock.lock();
+    try {
+      if (open.size() >= DescriptorShares.PEERS && !makeRoom(local)) {
+        end.run();
+        return Optional.empty();
+      }
+      crowded &= open.size() >= DescriptorShares.PEERS / 2;
+      IncomingConnection admitted = new IncomingConnection(this, own, handler, remote, end);
+      open.add(admitted);
+      return Optional.of(admitted);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private boolean makeRoom(SocketAddress local) {
+    if (!crowded) {
+      crowded = true;
+      LOG.atWarn()
+          .addKeyValue("address", local)
+          .addKeyValue("connections-max", DescriptorShares.PEERS)
+          .log("peer port has too many connections, refusing more; is it used by clients?");
+    }
+    Optional<IncomingConnection> stranger = open.stream().filter(c -> !c.isGreeted()).findFirst();
+    stranger.ifPresent(IncomingConnection::close);
+    return stranger.isPresent();
+  }
+
+  void remove(IncomingConnection ended) {
+    lock.lock();
+    try {
+      open.remove(ended);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Closes all connections. */
+  public void closeAll() {
+    lock.lock();
+    try {
+      List.copyOf(open).forEach(IncomingConnection::close);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  void setUnheard(Set<Long> members) {
+    unheard = Set.copyOf(members);
+  }
+
+  boolean isUnheard(long member) {
+    return unheard.contains(member);
+  }
+}

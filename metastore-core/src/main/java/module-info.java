@@ -33,6 +33,8 @@ module io.metastore.core {
   exports io.metastore.core.compact to
       io.metastore.raft;
   exports io.metastore.core.consensus;
+  exports io.metastore.core.count to
+      io.metastore.raft;
   exports io.metastore.core.hash to
       io.metastore.app,
       io.metastore.raft;

@@ -13,6 +13,9 @@ import io.metastore.core.compact.Compactor;
 import io.metastore.core.consensus.Backlog;
 import io.metastore.core.consensus.Consensus;
 import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.core.count.CountIndex;
+import io.metastore.core.count.CountIndexer;
+import io.metastore.core.count.CountLimits;
 import io.metastore.core.lease.LeaseExpirer;
 import io.metastore.core.lease.LeaseRenewer;
 import io.metastore.core.member.MemberTable;
@@ -99,6 +102,7 @@ final class NodeParts {
   final Currency currency;
   final Startup startup;
   final Compactor compactor;
+  final CountIndexer countIndexer;
   final WatchHub watches;
   final LeaseExpirer leaseExpirer;
   final Membership membership;
@@ -165,7 +169,8 @@ final class NodeParts {
             options, directory.identity(), new RatisMembership(ratis), consensus, views, peers);
 
     // Parts that follow the contents of the store.
-    compactor = new Compactor(views::acquire, System::nanoTime);
+    compactor = new Compactor(views::acquire, System::nanoTime, CountIndex::allowsPurge);
+    countIndexer = new CountIndexer(views::acquire, System::nanoTime, CountLimits.DEFAULT);
     watches = newWatchHub();
     leaseExpirer = newLeaseExpirer();
     TokenTable tokens = newTokenTable();
@@ -200,7 +205,11 @@ final class NodeParts {
         views,
         proposer,
         new ApplyListeners(
-            List.of((view, changes) -> compactor.published(view.state()), watches, auth),
+            List.of(
+                (view, changes) -> compactor.published(view.state()),
+                countIndexer::published,
+                watches,
+                auth),
             leaseExpirer,
             tokens::applied,
             () -> {

@@ -174,6 +174,7 @@ final class RaftNode implements Node, TestHooks {
       parts.archiver.start(scope);
     }
     parts.compactor.start(scope, parts.applyLoop::applyMaintenance, parts.flusher::removed);
+    parts.countIndexer.start(scope, parts.applyLoop::applyMaintenance);
     // A platform thread: at the start of a leadership it reads all leases from the engine.
     scope.forkPlatform("lease-expirer", parts.leaseExpirer::run);
     new StoreMaintenance(

@@ -33,6 +33,20 @@ public interface Cursor extends AutoCloseable {
    */
   byte[] value();
 
+  /**
+   * Returns the beginning of the current entry's value. An engine for which a copy of the whole
+   * value is costly should override this method, which speeds up lists of keys without values.
+   *
+   * @param length number of bytes that the caller needs; not negative
+   * @return a prefix of the value that has at least this length, or the whole value; in an array
+   *     that neither the engine nor the caller may change afterwards
+   * @throws IllegalStateException if the last {@link #next()} did not return true
+   * @throws StorageException if the engine cannot read
+   */
+  default byte[] valuePrefix(int length) {
+    return value();
+  }
+
   /** Ends the iteration and frees its resources. Closing twice is harmless. */
   @Override
   void close();

@@ -211,7 +211,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
     answers.forEach(answer -> local.executed(answer.entry()));
     engine.commit(batch);
     batch.clear();
-    store.publish(new PublishedView(after, engine.view()), ledger.state());
+    store.publish(store.newest().next(after, engine.view()), ledger.state());
     for (PublicationListener listener : listeners.publications()) {
       listener.published(store.newest(), writer.changes());
     }
@@ -258,7 +258,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
     engine.commit(maintenance);
     // A new view is published, because the old one would keep the removed data on disk until the
     // next write.
-    store.publish(new PublishedView(store.state(), engine.view()), store.auth());
+    store.publish(store.newest().next(store.state(), engine.view()), store.auth());
   }
 
   private int execute(

@@ -4,6 +4,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.WriteBatch;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.mvcc.ReadState;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.task.TaskScope;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,8 +72,12 @@ public final class Compactor {
   private static final int PAUSE_FACTOR =
       Math.max(1, Integer.getInteger("metastore.compaction.rest", 60));
 
+  /** Pause before a purge that is not allowed yet is tried again. */
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
   private final Supplier<PublishedView> views;
   private final LongSupplier nanoTime;
+  private final Predicate<ReadState> allowed;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition marked = lock.newCondition();
   // Guarded by lock, as are all fields below.
@@ -92,6 +98,17 @@ public final class Compactor {
    * @param nanoTime a monotonic clock
    */
   public Compactor(Supplier<PublishedView> views, LongSupplier nanoTime) {
+    this(views, nanoTime, state -> true);
+  }
+
+  /**
+   * Creates a compactor that waits for another reader of LOG.
+   *
+   * @param allowed returns false while the reader needs entries below a view's compaction mark
+   */
+  public Compactor(
+      Supplier<PublishedView> views, LongSupplier nanoTime, Predicate<ReadState> allowed) {
+    this.allowed = allowed;
     this.views = views;
     this.nanoTime = nanoTime;
     try (PublishedView view = views.get()) {
@@ -213,8 +230,9 @@ public final class Compactor {
     long entries = 0;
     while (true) {
       long store = replacements();
+      PublishedView view = awaitAllowed();
       long stepStarted = nanoTime.getAsLong();
-      Optional<PurgeStep> step = nextStep();
+      Optional<PurgeStep> step = nextStep(view);
       long stepNanos = nanoTime.getAsLong() - stepStarted;
       if (step.isEmpty()) {
         return true;
@@ -260,8 +278,21 @@ public final class Compactor {
     }
   }
 
-  private Optional<PurgeStep> nextStep() {
-    try (PublishedView view = views.get()) {
+  /** Returns the newest view, as soon as a purge up to its mark is allowed. */
+  private PublishedView awaitAllowed() throws InterruptedException {
+    while (true) {
+      try (PublishedView view = views.get()) {
+        if (allowed.test(view) && view.retain()) {
+          return view;
+        }
+      }
+      TaskScope.pause(RETRY_NANOS);
+    }
+  }
+
+  /** Computes a step on a view, and closes the view. */
+  private Optional<PurgeStep> nextStep(PublishedView view) {
+    try (view) {
       Optional<PurgeStep> step = PurgeStep.next(view, STEP_ENTRIES_MAX);
       if (step.isEmpty()) {
         // A snapshot may come from a member that has removed everything already.

@@ -22,12 +22,20 @@ import org.jspecify.annotations.Nullable;
  *   VERSIONS  a@2 a@4         b@2 b@3†
  * </pre>
  *
- * <p>the scan returns {@code a} (its version 2) and {@code c}.
+ * <p>the scan returns {@code a} (its version 2) and {@code c}. It seeks past a key with many
+ * versions, so its cost does not depend on their number.
  */
 public final class HistoryScan implements KeyScan {
+  /** Number of versions of a key after which a seek costs less than further steps. */
+  private static final int STEPS_MAX = 16;
+
+  private final StorageView view;
+  private final KeyRange range;
   private final long revision;
+  private final ScanDirection direction;
+  private final RecordPart part;
   private final Cursor current;
-  private final Cursor versions;
+  private Cursor versions;
   private boolean started;
   private boolean currentLeft;
   // The version at the cursor, which is not processed yet.
@@ -36,11 +44,17 @@ public final class HistoryScan implements KeyScan {
   private byte[] key = {};
   private @Nullable KeyRecord record;
 
-  public HistoryScan(StorageView view, KeyRange range, long revision) {
+  /** Opens a scan that reads one part of each record. */
+  public HistoryScan(
+      StorageView view, KeyRange range, long revision, ScanDirection direction, RecordPart part) {
+    this.view = view;
+    this.range = range;
     this.revision = revision;
-    current = view.scan(Keyspace.CURRENT, range, ScanDirection.FORWARD);
+    this.direction = direction;
+    this.part = part;
+    current = view.scan(Keyspace.CURRENT, range, direction);
     try {
-      versions = view.scan(Keyspace.VERSIONS, VersionKey.of(range), ScanDirection.FORWARD);
+      versions = view.scan(Keyspace.VERSIONS, VersionKey.of(range), direction);
     } catch (RuntimeException e) {
       // The caller has no reference to the scan yet, so it cannot close it.
       current.close();
@@ -52,16 +66,16 @@ public final class HistoryScan implements KeyScan {
    * Returns the newest record of a key at or before a revision; empty if the key was not live then.
    */
   public static Optional<KeyRecord> find(StorageView view, byte[] key, long revision) {
-    Optional<KeyRecord> newest =
-        view.get(Keyspace.CURRENT, key)
-            .map(KeyRecord::decode)
-            .filter(record -> record.modRevision().main() <= revision);
-    if (newest.isPresent()) {
-      return newest;
-    }
+    return view.get(Keyspace.CURRENT, key)
+        .map(KeyRecord::decode)
+        .filter(record -> record.modRevision().main() <= revision)
+        .or(() -> Optional.ofNullable(findVersion(view, key, revision)));
+  }
+
+  private static @Nullable KeyRecord findVersion(StorageView view, byte[] key, long revision) {
     KeyRange older = VersionKey.upTo(key, revision);
     try (Cursor cursor = view.scan(Keyspace.VERSIONS, older, ScanDirection.BACKWARD)) {
-      return cursor.next() ? Optional.ofNullable(live(cursor.value())) : Optional.empty();
+      return cursor.next() ? live(cursor.value()) : null;
     }
   }
 
@@ -75,17 +89,18 @@ public final class HistoryScan implements KeyScan {
     while (currentLeft || pending != null) {
       VersionKey version = pending;
       int order =
-          version == null
-              ? -1
-              : !currentLeft ? 1 : Arrays.compareUnsigned(current.key(), version.userKey());
+          version == null ? -1 : !currentLeft ? 1 : compare(current.key(), version.userKey());
       key = version == null || order <= 0 ? current.key() : version.userKey();
-      record = order >= 0 ? newestVersion(key) : null;
+      record = null;
       if (order <= 0) {
-        KeyRecord newest = KeyRecord.decode(current.value());
+        KeyRecord newest = KeyRecord.decode(part.read(current));
         if (newest.modRevision().main() <= revision) {
           record = newest;
         }
         currentLeft = current.next();
+      }
+      if (order >= 0) {
+        passVersions();
       }
       if (record != null) {
         return true;
@@ -94,21 +109,42 @@ public final class HistoryScan implements KeyScan {
     return false;
   }
 
-  /**
-   * Reads all versions of a key from the cursor. Returns the last one that is old enough; null if
-   * the key was not live.
-   */
-  private @Nullable KeyRecord newestVersion(byte[] userKey) {
-    byte[] newest = KeyRecord.tombstone();
-    VersionKey version = pending;
-    while (version != null && Arrays.equals(version.userKey(), userKey)) {
-      if (version.revision().main() <= revision) {
-        newest = versions.value();
+  private int compare(byte[] one, byte[] other) {
+    return isForward() ? Arrays.compareUnsigned(one, other) : Arrays.compareUnsigned(other, one);
+  }
+
+  private boolean isForward() {
+    return direction == ScanDirection.FORWARD;
+  }
+
+  /** Moves past the versions of the key, and takes its record from them if it has none yet. */
+  private void passVersions() {
+    boolean wanted = record == null;
+    int steps = 0;
+    for (VersionKey version = pending;
+        version != null && Arrays.equals(version.userKey(), key);
+        version = pending) {
+      if (++steps > STEPS_MAX) {
+        if (wanted) {
+          record = findVersion(view, key, revision);
+        }
+        seekPastKey();
+        return;
       }
-      version = nextVersion();
+      if (wanted && version.revision().main() <= revision) {
+        record = live(part.read(versions));
+        // Backwards, the first version that is old enough is the newest of them.
+        wanted = isForward();
+      }
+      pending = nextVersion();
     }
-    pending = version;
-    return live(newest);
+  }
+
+  private void seekPastKey() {
+    KeyRange rest = KeyRanges.beyond(range, key, direction);
+    versions.close();
+    versions = view.scan(Keyspace.VERSIONS, VersionKey.of(rest), direction);
+    pending = nextVersion();
   }
 
   private @Nullable VersionKey nextVersion() {

@@ -17,9 +17,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Belongs to one thread.
  */
 public final class HistoryWriter {
-  /** In LOG, stands for a replaced version that the other store did not retain. */
-  private static final Revision NOT_RETAINED = new Revision(0, 0);
-
   private final OverlayView view;
   private final LeaseTable leases;
   private final long purged;
@@ -123,7 +120,7 @@ public final class HistoryWriter {
             revision,
             key,
             deleted,
-            deleted ? replaced.or(() -> Optional.of(NOT_RETAINED)) : replaced);
+            deleted ? replaced.or(() -> Optional.of(LogEntry.NOT_RETAINED)) : replaced);
     view.put(Keyspace.LOG, revision.encoded(), LogPage.encode(List.of(entry)));
   }
 }

@@ -77,7 +77,8 @@ public final class KeyCommands {
     long count =
         KeyRanges.isSingle(request.getRangeEnd())
             ? deleteOne(writer, request.getKey().toByteArray(), deleted)
-            : writer.deleteRange(KeyRanges.of(request.getKey(), request.getRangeEnd()), deleted);
+            : RangeDelete.run(
+                writer, KeyRanges.of(request.getKey(), request.getRangeEnd()), deleted);
     return response.setHeader(header(writer)).setDeleted(count);
   }
 

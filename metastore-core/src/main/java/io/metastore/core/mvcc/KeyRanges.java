@@ -2,6 +2,7 @@ package io.metastore.core.mvcc;
 
 import com.google.protobuf.ByteString;
 import io.metastore.api.storage.KeyRange;
+import io.metastore.api.storage.ScanDirection;
 import java.util.Arrays;
 
 /** Converter from etcd's pair of {@code key} and {@code range_end} to a range of keys. */
@@ -22,6 +23,13 @@ public final class KeyRanges {
     }
     byte[] from = key.toByteArray();
     return KeyRange.of(from, Arrays.copyOf(from, from.length + 1));
+  }
+
+  /** Returns the part of a range that a scan has yet to pass when it is at a key. */
+  public static KeyRange beyond(KeyRange range, byte[] key, ScanDirection direction) {
+    return direction == ScanDirection.FORWARD
+        ? new KeyRange(Arrays.copyOf(key, key.length + 1), range.to())
+        : KeyRange.of(range.from(), key);
   }
 
   /**

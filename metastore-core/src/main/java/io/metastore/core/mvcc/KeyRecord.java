@@ -20,6 +20,9 @@ import java.io.UncheckedIOException;
  * <p>Immutable; it shares the array from which it was decoded.
  */
 public final class KeyRecord {
+  /** Largest size of what precedes the value: flags, three varint64, a varint32, the lease. */
+  static final int METADATA_BYTES_MAX = 1 + 3 * 10 + 5 + Long.BYTES;
+
   private static final int LEASED = 1;
   private static final byte TOMBSTONE_FLAGS = (byte) 0x80;
 
@@ -118,7 +121,8 @@ public final class KeyRecord {
     return modRevision;
   }
 
-  long version() {
+  /** Returns the number of puts since the key was created. */
+  public long version() {
     return version;
   }
 
@@ -126,7 +130,8 @@ public final class KeyRecord {
     return lease;
   }
 
-  ByteString value() {
+  /** Returns the value, which shares the array of the record. */
+  public ByteString value() {
     return UnsafeByteOperations.unsafeWrap(encoded, valueOffset, encoded.length - valueOffset);
   }
 

@@ -1,7 +1,8 @@
 package io.metastore.core.mvcc;
 
 /**
- * Scan of the keys that were live at one revision, in key order. It starts before the first key.
+ * Scan of the keys that were live at one revision, in ascending or descending order. It starts
+ * before the first key.
  *
  * <p>Belongs to one thread. Must be closed before the view that it reads.
  */
@@ -12,7 +13,7 @@ public interface KeyScan extends AutoCloseable {
   /** Returns the current key. */
   byte[] key();
 
-  /** Returns the key's record at the revision of the scan. */
+  /** Returns the key's record at the revision of the scan, as far as the scan reads it. */
   KeyRecord record();
 
   @Override

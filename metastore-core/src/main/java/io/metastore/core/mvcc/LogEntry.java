@@ -14,6 +14,19 @@ import org.jspecify.annotations.Nullable;
 // Every change makes one, and nothing compares them, so the array is not wrapped.
 @SuppressWarnings("ArrayRecordComponent")
 public record LogEntry(Revision revision, byte[] key, boolean delete, Optional<Revision> replaced) {
+  /** Stands for a replaced version that the store from which the history came did not retain. */
+  static final Revision NOT_RETAINED = new Revision(0, 0);
+
+  /** Returns the change of the number of live keys: 1 for a creation, -1 for a deletion, or 0. */
+  public int keysAdded() {
+    return replaced.isEmpty() ? 1 : keysAdded(delete, replaced.get().main());
+  }
+
+  /** Returns the same for an entry that has replaced a version. */
+  static int keysAdded(boolean delete, long replacedMain) {
+    return delete && replacedMain != NOT_RETAINED.main() ? -1 : 0;
+  }
+
   static LogEntry put(Revision revision, byte[] key, @Nullable KeyRecord replaced) {
     return new LogEntry(
         revision,

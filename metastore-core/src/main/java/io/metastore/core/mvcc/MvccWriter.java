@@ -2,17 +2,12 @@ package io.metastore.core.mvcc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.metastore.api.storage.Cursor;
-import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
-import io.metastore.api.storage.ScanDirection;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.WriteBatch;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,14 +29,12 @@ public final class MvccWriter implements ReadState {
 
   private static final int CHANGE_OVERHEAD_BYTES = 128;
 
-  /** Approximate size of the piece that a range delete reads before it deletes. */
-  private static final long PIECE_BYTES_MAX = 1L << 20;
-
   private final StorageEngine engine;
   private final SpillLimit limit;
   private final OperationCounts counts;
   private final OverlayView view;
   private final RecordCache cache;
+  private final KnownCounts knownCounts;
   private final LeaseTable leases;
   private final List<Change> changes = new ArrayList<>();
   private long changesBytes;
@@ -58,13 +51,15 @@ public final class MvccWriter implements ReadState {
   private boolean foreign;
 
   private MvccWriter(
-      StoreState before,
+      PublishedView base,
       OverlayView view,
       RecordCache cache,
       StorageEngine engine,
       SpillLimit limit,
       ReplyRoom replyRoom,
       OperationCounts counts) {
+    StoreState before = base.state();
+    this.knownCounts = base.knownCounts();
     this.engine = engine;
     this.limit = limit;
     this.replyRoom = replyRoom;
@@ -99,7 +94,7 @@ public final class MvccWriter implements ReadState {
       ReplyRoom replyRoom,
       OperationCounts counts) {
     OverlayView view = new OverlayView(base.view(), batch);
-    return new MvccWriter(base.state(), view, cache, engine, limit, replyRoom, counts);
+    return new MvccWriter(base, view, cache, engine, limit, replyRoom, counts);
   }
 
   /** Sets whether a caller on this member waits for the replies to the following commands. */
@@ -153,6 +148,21 @@ public final class MvccWriter implements ReadState {
     return compactedRevision;
   }
 
+  @Override
+  public KnownCounts knownCounts() {
+    return knownCounts;
+  }
+
+  @Override
+  public boolean isFinal(long readable) {
+    return readable <= revision && (alarms & StoreState.MIRROR) == 0;
+  }
+
+  @Override
+  public List<LogEntry> unlogged() {
+    return view.unlogged();
+  }
+
   /** Moves the compaction mark. From now on no older revision can be read. */
   public void compactTo(long mark) {
     if (mark <= compactedRevision || mark > revision) {
@@ -196,49 +206,6 @@ public final class MvccWriter implements ReadState {
   Optional<KeyRecord> current(byte[] key) {
     Optional<KeyRecord> recent = cache.find(key);
     return recent.isPresent() ? recent : view.get(Keyspace.CURRENT, key).map(KeyRecord::decode);
-  }
-
-  /**
-   * Deletes all live keys of a range, in their order and in pieces, because the range may contain
-   * more than fits in memory.
-   *
-   * @param deleted called for each deleted key
-   * @return the number of deleted keys
-   */
-  public long deleteRange(KeyRange range, BiConsumer<byte[], KeyRecord> deleted) {
-    long count = 0;
-    Optional<KeyRange> rest = Optional.of(range);
-    while (rest.isPresent() && !rest.get().isEmpty()) {
-      List<LiveKey> piece = new ArrayList<>();
-      rest = readPiece(rest.get(), piece);
-      for (LiveKey live : piece) {
-        deleted.accept(live.key(), live.record());
-        delete(live.key(), live.record());
-      }
-      count += piece.size();
-      spillIfLarge();
-    }
-    return count;
-  }
-
-  // Nothing compares these records, so the array is not wrapped.
-  @SuppressWarnings("ArrayRecordComponent")
-  private record LiveKey(byte[] key, KeyRecord record) {}
-
-  /** Reads the first keys of a range. Returns the rest of the range; empty if there is none. */
-  private Optional<KeyRange> readPiece(KeyRange range, List<LiveKey> piece) {
-    long bytes = 0;
-    try (Cursor cursor = view.scan(Keyspace.CURRENT, range, ScanDirection.FORWARD)) {
-      while (cursor.next()) {
-        byte[] key = cursor.key();
-        piece.add(new LiveKey(key, KeyRecord.decode(cursor.value())));
-        bytes += cursor.value().length;
-        if (piece.size() == limit.pieceKeysMax() || bytes > PIECE_BYTES_MAX) {
-          return Optional.of(new KeyRange(Arrays.copyOf(key, key.length + 1), range.to()));
-        }
-      }
-    }
-    return Optional.empty();
   }
 
   /**

@@ -8,8 +8,10 @@ import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
 import io.metastore.core.digest.ChangeDigests;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -36,6 +38,8 @@ public final class OverlayView implements StorageView {
   // Receives the full pages of LOG during the drain, and everything else at its end.
   private final WriteBatch batch;
   private final LogPage page = new LogPage();
+  // Creations and deletions whose entries of LOG are not in the base view.
+  private final List<LogEntry> unlogged = new ArrayList<>();
   // Changes of the drain.
   private final Map<Keyspace, NavigableMap<byte[], byte[]>> written = new EnumMap<>(Keyspace.class);
   private @Nullable ChangeDigests digests;
@@ -100,10 +104,18 @@ public final class OverlayView implements StorageView {
     count(key.length);
   }
 
-  /** Appends to LOG. Commands never read LOG, so the entry needs no place in the overlay. */
+  /** Appends to LOG. The entry is not in the overlay: counts use {@link #unlogged} instead. */
   void addLogEntry(LogEntry entry) {
     page.add(entry, batch);
     count(entry.key().length);
+    if (entry.keysAdded() != 0) {
+      unlogged.add(entry);
+    }
+  }
+
+  /** Returns the creations and deletions that a scan of LOG does not find yet. */
+  List<LogEntry> unlogged() {
+    return unlogged;
   }
 
   private void count(int more) {
@@ -179,6 +191,7 @@ public final class OverlayView implements StorageView {
   private void commitTo(StorageEngine engine) {
     engine.commit(batch);
     batch.clear();
+    unlogged.clear();
     operations = 0;
     bytes = 0;
     close();

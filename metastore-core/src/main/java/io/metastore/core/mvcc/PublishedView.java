@@ -1,6 +1,7 @@
 package io.metastore.core.mvcc;
 
 import io.metastore.api.storage.StorageView;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -12,13 +13,24 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class PublishedView implements AutoCloseable, ReadState {
   private final StoreState state;
   private final StorageView storage;
+  private final KnownCounts knownCounts;
   // The publisher counts as one holder. At 0 the engine view is closed for good.
   private final AtomicInteger holders = new AtomicInteger(1);
 
-  /** Creates a view. The caller holds it and must close it. */
+  /** Creates the first view of a store. The caller holds it and must close it. */
   public PublishedView(StoreState state, StorageView storage) {
+    this(state, storage, new KnownCounts());
+  }
+
+  private PublishedView(StoreState state, StorageView storage, KnownCounts knownCounts) {
     this.state = state;
     this.storage = storage;
+    this.knownCounts = knownCounts;
+  }
+
+  /** Returns a later view of the same store. The caller holds it and must close it. */
+  public PublishedView next(StoreState later, StorageView laterStorage) {
+    return new PublishedView(later, laterStorage, knownCounts);
   }
 
   /** Returns the revision, the compaction mark and the applied position of this view. */
@@ -45,6 +57,22 @@ public final class PublishedView implements AutoCloseable, ReadState {
   @Override
   public long compactedRevision() {
     return state.compactedRevision();
+  }
+
+  @Override
+  public KnownCounts knownCounts() {
+    return knownCounts;
+  }
+
+  @Override
+  public boolean isFinal(long revision) {
+    // A mirror may begin its copy again.
+    return !state.isMirror();
+  }
+
+  @Override
+  public List<LogEntry> unlogged() {
+    return List.of();
   }
 
   /**

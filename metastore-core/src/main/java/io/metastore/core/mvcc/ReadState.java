@@ -1,6 +1,7 @@
 package io.metastore.core.mvcc;
 
 import io.metastore.api.storage.StorageView;
+import java.util.List;
 
 /**
  * State that reads are based on: the keyspaces at one moment, and the revisions that can be read.
@@ -20,4 +21,13 @@ public interface ReadState {
    * compacted.
    */
   long compactedRevision();
+
+  /** Returns the cache of the store's counts. */
+  KnownCounts knownCounts();
+
+  /** Returns true if the keys at a readable revision cannot change any more. */
+  boolean isFinal(long revision);
+
+  /** Returns the creations and deletions that the view has in CURRENT, but not yet in LOG. */
+  List<LogEntry> unlogged();
 }

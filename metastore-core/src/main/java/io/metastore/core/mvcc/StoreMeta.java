@@ -19,10 +19,22 @@ public final class StoreMeta {
   public static final byte[] MIRROR_KEY = "mirror".getBytes(StandardCharsets.US_ASCII);
 
   private static final byte[] ORIGIN_PREFIX = "origin".getBytes(StandardCharsets.US_ASCII);
+  // Not replicated: rows of the count index.
+  private static final byte[] COUNT_PREFIX = "count".getBytes(StandardCharsets.US_ASCII);
   // Not replicated: log index of the snapshot that this member's store was made from.
   private static final byte[] INSTALLED_KEY = "installed".getBytes(StandardCharsets.US_ASCII);
 
   private StoreMeta() {}
+
+  /** Returns the common prefix of the keys for the count index. */
+  public static byte[] countPrefix() {
+    return COUNT_PREFIX.clone();
+  }
+
+  /** Returns the key for a row of the count index. */
+  public static byte[] countKey(long row) {
+    return numbered(COUNT_PREFIX, row);
+  }
 
   /** Returns the common prefix of the keys for all origins. */
   public static byte[] originPrefix() {
@@ -31,10 +43,11 @@ public final class StoreMeta {
 
   /** Returns the key for the applied batches of an origin. */
   public static byte[] originKey(long origin) {
-    return ByteBuffer.allocate(ORIGIN_PREFIX.length + Long.BYTES)
-        .put(ORIGIN_PREFIX)
-        .putLong(origin)
-        .array();
+    return numbered(ORIGIN_PREFIX, origin);
+  }
+
+  private static byte[] numbered(byte[] prefix, long number) {
+    return ByteBuffer.allocate(prefix.length + Long.BYTES).put(prefix).putLong(number).array();
   }
 
   /**

@@ -50,6 +50,9 @@ final class CoreSubject implements Subject {
   public List<Answer> write(List<Command> drain) {
     List<CompletableFuture<Answer>> futures = drain.stream().map(this::start).toList();
     member.log().drain();
+    if (member.revision() % 3 != 0) {
+      member.index();
+    }
     return futures.stream().map(CoreSubject::now).toList();
   }
 

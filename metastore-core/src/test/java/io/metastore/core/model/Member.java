@@ -14,6 +14,8 @@ import io.metastore.core.apply.StateMachine;
 import io.metastore.core.compact.Compactor;
 import io.metastore.core.compact.PurgeStep;
 import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.core.count.CountLimits;
+import io.metastore.core.count.CountStep;
 import io.metastore.core.lease.LeaseExpirer;
 import io.metastore.core.lease.LeasePeers;
 import io.metastore.core.lease.LeaseRenewer;
@@ -41,6 +43,9 @@ final class Member implements AutoCloseable {
 
   private static final Duration ELECTION = Duration.ofSeconds(1);
   private static final int RESPONSE_BYTES_MAX = 1 << 20;
+
+  /** So small that the model's few keys need a tree, and that the index is often behind. */
+  private static final CountLimits COUNT_LIMITS = new CountLimits(2, 2, 3, 12, 4);
 
   private final StorageEngineProvider provider;
   private final Path directory;
@@ -209,6 +214,16 @@ final class Member implements AutoCloseable {
     run = new Run(place());
   }
 
+  /** Runs one step of the count index. */
+  void index() {
+    CountStep step;
+    try (PublishedView view = run.stateMachine.acquire()) {
+      step = CountStep.next(view, COUNT_LIMITS);
+    }
+    run.stateMachine.applyMaintenance(step.batch());
+  }
+
+  /** Runs one step of a purge. Like an earlier release, it does not wait for the count index. */
   void purge(int changesMax) {
     Optional<PurgeStep> step;
     try (PublishedView view = run.stateMachine.acquire()) {

@@ -85,9 +85,17 @@ public final class DrainedStore implements AutoCloseable {
     }
     StoreState state = writer.finish(published.state().appliedIndex() + 1, TERM);
     engine.commit(batch);
+    writer.release();
     published.close();
-    published = new PublishedView(state, engine.view());
+    published = published.next(state, engine.view());
     return replies;
+  }
+
+  /** Commits a batch of maintenance and publishes the result. */
+  public void maintain(WriteBatch batch) {
+    engine.commit(batch);
+    published.close();
+    published = published.next(published.state(), engine.view());
   }
 
   public List<Reply> drain(Proposal... proposals) {
@@ -108,7 +116,7 @@ public final class DrainedStore implements AutoCloseable {
   }
 
   /** Runs a transaction through the log, which must not be refused, and returns its response. */
-  TxnResponse txn(TxnRequest.Builder txn) {
+  public TxnResponse txn(TxnRequest.Builder txn) {
     return ((TxnResponse.Builder) ((Reply.Done) run(txn)).response()).build();
   }
 

@@ -2,6 +2,7 @@ package io.metastore.store.rocksdb;
 
 import io.metastore.api.storage.Cursor;
 import io.metastore.api.storage.ScanDirection;
+import java.util.Arrays;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
@@ -102,6 +103,20 @@ final class RocksDbCursor implements Cursor {
     byte[] known = value == null ? read(RocksIterator::value) : value;
     value = known;
     return known;
+  }
+
+  @Override
+  public byte[] valuePrefix(int length) {
+    checkAtEntry();
+    if (value != null || length == 0) {
+      return value();
+    }
+    return read(
+        iterator -> {
+          byte[] prefix = new byte[length];
+          int valueBytes = iterator.value(prefix);
+          return valueBytes < length ? Arrays.copyOf(prefix, valueBytes) : prefix;
+        });
   }
 
   private byte[] read(Function<RocksIterator, byte[]> part) {

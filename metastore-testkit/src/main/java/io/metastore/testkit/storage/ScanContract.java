@@ -12,6 +12,7 @@ import io.metastore.api.storage.ScanDirection;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,33 @@ abstract class ScanContract extends EngineCase {
           bytes(0xFF, 0),
           bytes(0xFF, 0xFF),
           bytes(0xFF, 0xFF, 0xFF));
+
+  @Test
+  void aPrefixOfAValueHasAtLeastTheAskedLength() {
+    StorageEngine engine = open();
+    Random random = new Random(1);
+    WriteBatch batch = new WriteBatch();
+    List<byte[]> values = List.of(new byte[0], new byte[1], new byte[8], new byte[100_000]);
+    for (int i = 0; i < values.size(); i++) {
+      random.nextBytes(values.get(i));
+      batch.put(Keyspace.CURRENT, bytes(i), values.get(i).clone());
+    }
+    engine.commit(batch);
+    try (StorageView view = engine.view();
+        Cursor cursor = view.scan(Keyspace.CURRENT, KeyRange.all(), ScanDirection.FORWARD)) {
+      assertThrows(IllegalStateException.class, () -> cursor.valuePrefix(1));
+      for (byte[] value : values) {
+        assertTrue(cursor.next());
+        for (int length : new int[] {1, 7, 8, 9, 1000, 0, 2}) {
+          byte[] prefix = cursor.valuePrefix(length);
+          assertTrue(prefix.length >= Math.min(length, value.length), "the prefix is too short");
+          assertTrue(prefix.length <= value.length, "the prefix is longer than the value");
+          assertArrayEquals(Arrays.copyOf(value, prefix.length), prefix);
+        }
+        assertArrayEquals(value, cursor.value(), "the value after its prefixes");
+      }
+    }
+  }
 
   @Test
   void everyBoundIsExactOverEdgesOfTheOrder() {

@@ -7,6 +7,7 @@ import io.metastore.api.storage.ScanDirection;
 import io.metastore.api.storage.StorageView;
 import io.metastore.core.mvcc.KeyRecord;
 import io.metastore.core.mvcc.KeyScan;
+import io.metastore.core.mvcc.RecordPart;
 
 /**
  * Scan of the live keys at the newest revision. It reads CURRENT only, and decodes a record only if
@@ -14,9 +15,11 @@ import io.metastore.core.mvcc.KeyScan;
  */
 final class CurrentScan implements KeyScan {
   private final Cursor cursor;
+  private final RecordPart part;
 
-  CurrentScan(StorageView view, KeyRange range) {
-    cursor = view.scan(Keyspace.CURRENT, range, ScanDirection.FORWARD);
+  CurrentScan(StorageView view, KeyRange range, ScanDirection direction, RecordPart part) {
+    this.part = part;
+    cursor = view.scan(Keyspace.CURRENT, range, direction);
   }
 
   @Override
@@ -31,7 +34,7 @@ final class CurrentScan implements KeyScan {
 
   @Override
   public KeyRecord record() {
-    return KeyRecord.decode(cursor.value());
+    return KeyRecord.decode(part.read(cursor));
   }
 
   @Override

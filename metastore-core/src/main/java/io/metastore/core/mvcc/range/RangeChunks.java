@@ -5,16 +5,16 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.KeyRange;
+import io.metastore.api.storage.ScanDirection;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.ResponseHeader;
-import io.metastore.core.mvcc.HistoryScan;
 import io.metastore.core.mvcc.KeyRanges;
 import io.metastore.core.mvcc.KeyRecord;
 import io.metastore.core.mvcc.KeyScan;
 import io.metastore.core.mvcc.ReadState;
-import java.util.Arrays;
+import io.metastore.core.mvcc.RecordPart;
 
 /**
  * State of a RangeStream between two chunks (behaviour 29 of the contract; etcd 3.7). All chunks
@@ -52,11 +52,7 @@ public final class RangeChunks {
   public RangeChunks(RangeRequest request, long replyBytesMax) {
     this.replyBytesMax = replyBytesMax;
     this.request = request;
-    byte[] key = request.getKey().toByteArray();
-    this.rest =
-        KeyRanges.isSingle(request.getRangeEnd())
-            ? KeyRange.of(key, after(key))
-            : KeyRanges.of(request.getKey(), request.getRangeEnd());
+    this.rest = KeyRanges.covered(request.getKey(), request.getRangeEnd());
   }
 
   /**
@@ -91,20 +87,18 @@ public final class RangeChunks {
     }
     started = true;
     RangeResponse.Builder chunk = RangeResponse.newBuilder();
-    if (rest.isEmpty()) {
-      return last(chunk, 0);
+    if (rest.isEmpty() || request.getCountOnly()) {
+      return last(chunk, RangeCounter.count(state, rest, revision));
     }
-    try (KeyScan scan =
-        revision == state.revisionToRead()
-            ? new CurrentScan(state.view(), rest)
-            : new HistoryScan(state.view(), rest, revision)) {
-      return fill(scan, chunk);
+    RecordPart part = request.getKeysOnly() ? RecordPart.METADATA : RecordPart.WHOLE;
+    try (KeyScan scan = KeyScans.open(state, rest, revision, ScanDirection.FORWARD, part)) {
+      return fill(state, scan, chunk);
     }
   }
 
-  private RangeResponse.Builder fill(KeyScan scan, RangeResponse.Builder chunk) {
+  private RangeResponse.Builder fill(ReadState state, KeyScan scan, RangeResponse.Builder chunk) {
     long limit = request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE;
-    long keysMax = request.getCountOnly() ? 0 : Math.min(chunkKeys, limit - sent);
+    long keysMax = Math.min(chunkKeys, limit - sent);
     long bytes = 0;
     byte[] lastKey = {};
     while (chunk.getKvsCount() < keysMax && bytes < CHUNK_BYTES) {
@@ -119,17 +113,13 @@ public final class RangeChunks {
       chunk.addKvs(kv);
       sent++;
     }
-    if (request.getCountOnly() || sent == limit) {
-      long left = 0;
-      while (scan.next()) {
-        left++;
-      }
-      return last(chunk, left);
-    }
     if (!scan.next()) {
       return last(chunk, 0);
     }
-    rest = new KeyRange(after(lastKey), rest.to());
+    rest = KeyRanges.beyond(rest, lastKey, ScanDirection.FORWARD);
+    if (sent == limit) {
+      return last(chunk, RangeCounter.count(state, rest, revision));
+    }
     if (bytes > CHUNK_BYTES) {
       chunkKeys = Math.max(1, chunkKeys / 2);
     } else if (2 * bytes <= CHUNK_BYTES) {
@@ -148,10 +138,5 @@ public final class RangeChunks {
         .setHeader(ResponseHeader.newBuilder().setRevision(headerRevision))
         .setCount(sent + left)
         .setMore(left > 0 && !request.getCountOnly());
-  }
-
-  /** Returns the smallest key after a key. */
-  private static byte[] after(byte[] key) {
-    return Arrays.copyOf(key, key.length + 1);
   }
 }

@@ -80,7 +80,7 @@ final class RangeReaderTest {
     int values = store.engine().valuesRead();
     assertEquals(4, store.range(everything().setLimit(1)).getCount());
     assertEquals(4, store.range(everything().setCountOnly(true)).getCount());
-    assertEquals(4, store.engine().steps() - steps, "three steps for the limit, one for the count");
+    assertEquals(2, store.engine().steps() - steps, "two steps for the limit, none for the count");
     assertEquals(2, store.engine().valuesRead() - values);
     assertEquals(3, store.range(range("a", "d").setLimit(1)).getCount());
     assertEquals(4, store.engine().valuesRead() - values);

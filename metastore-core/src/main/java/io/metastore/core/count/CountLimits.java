@@ -1,0 +1,22 @@
+package io.metastore.core.count;
+
+/**
+ * Sizes of the parts of a count index, and of a step that updates it. Readers do not depend on
+ * them.
+ *
+ * @param keysMin number of keys from which a store has an index
+ * @param spanKeysMax number of keys above which a span is split; at least 2
+ * @param nodeEntriesMax number of entries above which a node is split; at least 3
+ * @param stepEntriesMax number of entries of LOG that a step reads
+ * @param stepKeysMax number of keys that a step reads in order to split spans
+ */
+public record CountLimits(
+    int keysMin, int spanKeysMax, int nodeEntriesMax, int stepEntriesMax, int stepKeysMax) {
+  /** A count reads about 200 keys, a node has a few kilobytes, and a step takes milliseconds. */
+  public static final CountLimits DEFAULT = new CountLimits(1024, 256, 128, 1 << 16, 4096);
+
+  /** Returns the number of keys in a span that a split or a merge makes. */
+  int spanKeys() {
+    return spanKeysMax / 2;
+  }
+}

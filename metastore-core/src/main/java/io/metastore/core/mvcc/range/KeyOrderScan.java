@@ -1,0 +1,112 @@
+package io.metastore.core.mvcc.range;
+
+import io.metastore.api.storage.KeyRange;
+import io.metastore.api.storage.ScanDirection;
+import io.metastore.core.message.KeyValue;
+import io.metastore.core.mvcc.KeyRanges;
+import io.metastore.core.mvcc.KeyRecord;
+import io.metastore.core.mvcc.KeyScan;
+import io.metastore.core.mvcc.ReadState;
+import io.metastore.core.mvcc.RecordPart;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reply in the order of the keys, ascending or descending. The scan ends at the first record after
+ * the limit. The rest of the range is only counted, and that count is kept for the next page.
+ */
+final class KeyOrderScan implements RangeScan {
+  private final RangeQuery query;
+  private final ScanDirection direction;
+  // Null after the last record.
+  private @Nullable KeyScan scan;
+  private long left;
+  // Number of keys that the scan has passed, with those that a filter left out.
+  private long passed;
+  private byte[] lastKey = {};
+  private long count;
+  private boolean more;
+
+  KeyOrderScan(RangeQuery query) {
+    this.query = query;
+    direction = query.isDescending() ? ScanDirection.BACKWARD : ScanDirection.FORWARD;
+    left = query.limit();
+    if (query.request().getCountOnly() || query.range().isEmpty()) {
+      count = RangeCounter.count(query.state(), query.range(), query.revision());
+    } else {
+      boolean keysOnly = query.request().getKeysOnly();
+      scan = query.scan(direction, keysOnly ? RecordPart.METADATA : RecordPart.WHOLE);
+    }
+  }
+
+  @Override
+  public @Nullable KeyValue next() {
+    KeyScan keys = scan;
+    if (keys == null) {
+      return null;
+    }
+    long throughLastKey = passed;
+    KeyRecord record = nextRecord(keys);
+    if (record != null && left > 0) {
+      left--;
+      lastKey = keys.key();
+      return query.toReply(lastKey, record);
+    }
+    more = record != null;
+    count = more ? countWithRestAfter(keys.key()) : passed;
+    if (more) {
+      keepForNextPage(count - throughLastKey);
+    }
+    close();
+    return null;
+  }
+
+  private @Nullable KeyRecord nextRecord(KeyScan keys) {
+    while (keys.next()) {
+      passed++;
+      KeyRecord record = keys.record();
+      if (query.passes(record)) {
+        return record;
+      }
+    }
+    return null;
+  }
+
+  private long countWithRestAfter(byte[] key) {
+    OptionalLong known = RangeCounter.known(query.state(), query.range(), query.revision());
+    KeyRange rest = KeyRanges.beyond(query.range(), key, direction);
+    return known.orElseGet(
+        () -> passed + RangeCounter.count(query.state(), rest, query.revision()));
+  }
+
+  private void keepForNextPage(long rest) {
+    ReadState state = query.state();
+    if (!state.isFinal(query.revision())) {
+      return;
+    }
+    KeyRange range = query.range();
+    state.knownCounts().add(KeyRanges.beyond(range, lastKey, direction), query.revision(), rest);
+    if (direction == ScanDirection.FORWARD) {
+      // Some clients begin the next page with the last key, and drop it.
+      state.knownCounts().add(new KeyRange(lastKey, range.to()), query.revision(), rest + 1);
+    }
+  }
+
+  @Override
+  public long count() {
+    return count;
+  }
+
+  @Override
+  public boolean more() {
+    return more;
+  }
+
+  @Override
+  public void close() {
+    if (scan != null) {
+      scan.close();
+      scan = null;
+    }
+  }
+}

@@ -1,0 +1,104 @@
+package io.metastore.core.mvcc.range;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
+import io.metastore.api.storage.KeyRange;
+import io.metastore.api.storage.Keyspace;
+import io.metastore.api.storage.ScanDirection;
+import io.metastore.core.message.KeyValue;
+import io.metastore.core.message.RangeRequest;
+import io.metastore.core.message.RangeRequest.SortOrder;
+import io.metastore.core.message.RangeRequest.SortTarget;
+import io.metastore.core.mvcc.HistoryScan;
+import io.metastore.core.mvcc.KeyRanges;
+import io.metastore.core.mvcc.KeyRecord;
+import io.metastore.core.mvcc.KeyScan;
+import io.metastore.core.mvcc.ReadState;
+import io.metastore.core.mvcc.RecordPart;
+import java.util.Optional;
+
+/**
+ * Range request on a view, with etcd's rules for revision, limit, filters and keys only (behaviours
+ * 17 to 27 of the contract; etcd {@code server/etcdserver/txn/range.go}).
+ *
+ * @param revision the revision to read, which is readable
+ */
+record RangeQuery(ReadState state, RangeRequest request, long revision) {
+  /**
+   * Returns the query for a request.
+   *
+   * @throws MetastoreException if the revision is compacted or does not exist yet
+   */
+  static RangeQuery of(ReadState state, RangeRequest request) {
+    long revision = request.getRevision() <= 0 ? state.revisionToRead() : request.getRevision();
+    if (revision > state.revisionToRead()) {
+      throw MetastoreException.of(ErrorCode.FUTURE_REV);
+    }
+    if (revision < state.compactedRevision()) {
+      throw MetastoreException.of(ErrorCode.COMPACTED);
+    }
+    return new RangeQuery(state, request, revision);
+  }
+
+  KeyRange range() {
+    return KeyRanges.covered(request.getKey(), request.getRangeEnd());
+  }
+
+  /** Returns the largest number of records in the reply. */
+  long limit() {
+    return request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE;
+  }
+
+  boolean isDescending() {
+    return request.getSortOrder() == SortOrder.DESCEND;
+  }
+
+  boolean isInKeyOrder() {
+    return request.getSortTarget() == SortTarget.KEY
+        || request.getSortTarget() == SortTarget.UNRECOGNIZED;
+  }
+
+  boolean isByValue() {
+    return request.getSortTarget() == SortTarget.VALUE;
+  }
+
+  boolean filters() {
+    return request.getMinModRevision() != 0
+        || request.getMaxModRevision() != 0
+        || request.getMinCreateRevision() != 0
+        || request.getMaxCreateRevision() != 0;
+  }
+
+  boolean passes(KeyRecord record) {
+    long mod = record.modRevision().main();
+    long create = record.createRevision();
+    return (request.getMaxModRevision() == 0 || mod <= request.getMaxModRevision())
+        && (request.getMinModRevision() == 0 || mod >= request.getMinModRevision())
+        && (request.getMaxCreateRevision() == 0 || create <= request.getMaxCreateRevision())
+        && (request.getMinCreateRevision() == 0 || create >= request.getMinCreateRevision());
+  }
+
+  KeyScan scan(ScanDirection direction, RecordPart part) {
+    return KeyScans.open(state, range(), revision, direction, part);
+  }
+
+  Optional<KeyRecord> find(byte[] key) {
+    return revision == state.revisionToRead()
+        ? state.view().get(Keyspace.CURRENT, key).map(KeyRecord::decode)
+        : HistoryScan.find(state.view(), key, revision);
+  }
+
+  /** Returns a record as the reply has it. */
+  KeyValue toReply(byte[] key, KeyRecord record) {
+    ByteString wrapped = UnsafeByteOperations.unsafeWrap(key);
+    if (!request.getKeysOnly()) {
+      return record.toKeyValue(wrapped);
+    }
+    // For a sort by value etcd reads whole records, so their leases are in the reply.
+    return isByValue()
+        ? record.toKeyValue(wrapped).toBuilder().clearValue().build()
+        : record.toKeyOnly(wrapped);
+  }
+}

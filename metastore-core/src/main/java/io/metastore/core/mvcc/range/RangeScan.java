@@ -1,0 +1,47 @@
+package io.metastore.core.mvcc.range;
+
+import io.metastore.api.error.MetastoreException;
+import io.metastore.core.message.KeyValue;
+import io.metastore.core.message.RangeRequest;
+import io.metastore.core.mvcc.ReadState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records of the reply to a Range request, one by one and in their final order. Its memory is
+ * bounded, whatever the request.
+ *
+ * <p>Not thread-safe, but one thread may hand it to another. Must be closed before its view.
+ */
+public sealed interface RangeScan extends AutoCloseable
+    permits SingleKeyScan, KeyOrderScan, SortedScan {
+  /**
+   * Opens the scan for a request.
+   *
+   * @param state held by the caller until the scan is closed
+   * @throws MetastoreException if the revision is compacted or does not exist yet
+   */
+  static RangeScan open(ReadState state, RangeRequest request) {
+    RangeQuery query = RangeQuery.of(state, request);
+    if (RangeReader.isSingleKey(request)) {
+      return new SingleKeyScan(query);
+    }
+    return query.isInKeyOrder() || request.getCountOnly() || query.range().isEmpty()
+        ? new KeyOrderScan(query)
+        : new SortedScan(query);
+  }
+
+  /** Returns the next record; null after the last one. */
+  @Nullable KeyValue next();
+
+  /**
+   * Returns the number of keys in the range, whatever the limit and the filters. Valid after {@link
+   * #next} has returned null.
+   */
+  long count();
+
+  /** Returns true if the limit left records out. Valid after {@link #next} has returned null. */
+  boolean more();
+
+  @Override
+  void close();
+}

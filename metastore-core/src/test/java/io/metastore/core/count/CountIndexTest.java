@@ -1,0 +1,290 @@
+package io.metastore.core.count;
+
+import java.util.Objects;
+import static io.metastore.core.StoreUnderTest.compaction;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.api.storage.Cursor;
+import io.metastore.api.storage.KeyRange;
+import io.metastore.api.storage.Keyspace;
+import io.metastore.api.storage.ScanDirection;
+import io.metastore.core.Ops;
+import io.metastore.core.StoreUnderTest;
+import io.metastore.core.Texts;
+import io.metastore.core.message.Proposal;
+import io.metastore.core.message.RangeRequest;
+import io.metastore.core.message.RangeResponse;
+import io.metastore.core.message.TxnRequest;
+import io.metastore.core.message.TxnResponse;
+import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.mvcc.StoreMeta;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests of counts by an index of several levels, against the sets of keys at each revision. */
+final class CountIndexTest {
+  private static final CountLimits SMALL = new CountLimits(8, 4, 3, 40, 30);
+  private static final int KEYS = 400;
+
+  @TempDir Path directory;
+
+  private static String key(int number) {
+    return "k" + Integer.toString(number, 7);
+  }
+
+  private static List<Proposal> puts(int from, int to) {
+    return IntStream.range(from, to).mapToObj(n -> Texts.put(key(n), "v")).toList();
+  }
+
+  private static RangeRequest.Builder count(String from, String to) {
+    return Texts.range(from, to).setCountOnly(true);
+  }
+
+  private static boolean step(StoreUnderTest store) {
+    try (PublishedView view = store.view()) {
+      CountStep step = CountStep.next(view, SMALL);
+      store.stateMachine().applyMaintenance(step.batch());
+      return step.complete();
+    }
+  }
+
+  private static void catchUp(StoreUnderTest store) {
+    for (int steps = 0; !step(store); steps++) {
+      assertTrue(steps < 10_000, "the steps do not end");
+    }
+  }
+
+  private static boolean hasIndex(StoreUnderTest store) {
+    try (PublishedView view = store.view()) {
+      return CountIndex.of(view.view()).isPresent();
+    }
+  }
+
+  private static int rows(StoreUnderTest store) {
+    KeyRange all = KeyRange.prefix(StoreMeta.countPrefix());
+    int rows = 0;
+    try (PublishedView view = store.view();
+        Cursor cursor = view.view().scan(Keyspace.META, all, ScanDirection.FORWARD)) {
+      while (cursor.next()) {
+        rows++;
+      }
+    }
+    return rows;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"memory", "rocksdb"})
+  void everyCountIsRightWhileTheIndexFollows(String engine) {
+    long seed = Long.getLong("metastore.seed", System.nanoTime());
+    try (StoreUnderTest store = StoreUnderTest.open(engine, directory)) {
+      RandomHistory history = new RandomHistory(store, new Random(seed), "seed " + seed);
+      for (int round = 0; round < 600; round++) {
+        history.change();
+        history.maintain();
+        history.check();
+      }
+      catchUp(store);
+      assertTrue(hasIndex(store));
+    }
+  }
+
+  /** Random changes of a store, and the keys that each revision must have. */
+  private static final class RandomHistory {
+    private final StoreUnderTest store;
+    private final Random random;
+    private final String name;
+    private final NavigableMap<Long, NavigableSet<String>> revisions = new TreeMap<>();
+
+    RandomHistory(StoreUnderTest store, Random random, String name) {
+      this.store = store;
+      this.random = random;
+      this.name = name;
+      revisions.put(1L, new TreeSet<>());
+    }
+
+    private NavigableSet<String> keysAt(long revision) {
+      return Objects.requireNonNull(revisions.get(revision));
+    }
+
+    private String anyKey() {
+      return key(random.nextInt(KEYS));
+    }
+
+    /** Applies a transaction that puts or deletes keys, and then counts them. */
+    void change() {
+      NavigableSet<String> keys = new TreeSet<>(revisions.lastEntry().getValue());
+      TxnRequest.Builder txn = TxnRequest.newBuilder();
+      if (random.nextInt(5) == 0) {
+        String from = anyKey();
+        String to = random.nextInt(12) == 0 ? "l" : from + "~";
+        keys.subSet(from, to).clear();
+        txn.addSuccess(Ops.delete(from, to));
+      } else {
+        for (String key : new TreeSet<>(anyKeys(1 + random.nextInt(30)))) {
+          keys.add(key);
+          txn.addSuccess(Ops.put(key, "v"));
+        }
+      }
+      String from = anyKey();
+      long older = anyRevision();
+      txn.addSuccess(Ops.range(count(from, "l")));
+      txn.addSuccess(Ops.range(count(from, "l").setRevision(older)));
+      TxnResponse.Builder done =
+          (TxnResponse.Builder) store.done(Proposal.newBuilder().setTxn(txn));
+      int last = done.getResponsesCount() - 1;
+      assertEquals(
+          keys.tailSet(from).size(),
+          done.getResponses(last - 1).getResponseRange().getCount(),
+          name);
+      assertEquals(
+          keysAt(older).tailSet(from).size(),
+          done.getResponses(last).getResponseRange().getCount(),
+          name);
+      revisions.put(done.getHeader().getRevision(), keys);
+    }
+
+    private List<String> anyKeys(int count) {
+      return IntStream.range(0, count).mapToObj(n -> anyKey()).toList();
+    }
+
+    /** Returns a readable revision, mostly a recent one. */
+    private long anyRevision() {
+      long back = random.nextInt(random.nextBoolean() ? 4 : 60);
+      return Math.max(revisions.firstKey(), revisions.lastKey() - back);
+    }
+
+    void maintain() {
+      for (int steps = random.nextInt(4); steps > 0; steps--) {
+        step(store);
+      }
+      long mark = anyRevision();
+      if (random.nextInt(30) == 0 && mark > revisions.firstKey()) {
+        store.done(compaction(mark));
+        revisions.headMap(mark).clear();
+      }
+      if (random.nextInt(3) == 0) {
+        store.purgeStep(50);
+      }
+      if (random.nextInt(100) == 0) {
+        store.engine().flush();
+      } else if (random.nextInt(150) == 0) {
+        store.restart();
+      }
+    }
+
+    /** Reads a range in pages, in either direction, and checks the count of each page. */
+    void check() {
+      long revision = anyRevision();
+      String from = anyKey();
+      String to = random.nextBoolean() ? "l" : anyKey();
+      boolean descending = random.nextBoolean();
+      for (int page = 0; page < 3 && from.compareTo(to) < 0; page++) {
+        NavigableSet<String> keys = keysAt(revision).subSet(from, true, to, false);
+        RangeRequest.Builder request = Texts.range(from, to).setRevision(revision).setLimit(5);
+        if (descending) {
+          request.setSortOrder(RangeRequest.SortOrder.DESCEND);
+        }
+        RangeResponse response = store.range(request.build());
+        List<String> expected = new ArrayList<>(descending ? keys.descendingSet() : keys);
+        List<String> found =
+            response.getKvsList().stream().map(kv -> kv.getKey().toStringUtf8()).toList();
+        assertEquals(expected.subList(0, Math.min(5, keys.size())), found, name);
+        assertEquals(keys.size(), response.getCount(), name);
+        assertEquals(keys.size() > 5, response.getMore(), name);
+        if (!response.getMore()) {
+          break;
+        }
+        to = descending ? found.getLast() : to;
+        from = descending ? from : found.getLast() + (random.nextBoolean() ? "\0" : "");
+      }
+    }
+  }
+
+  @Test
+  void aSmallStoreHasNoIndex() {
+    try (StoreUnderTest store = StoreUnderTest.open("memory", directory)) {
+      store.doneTogether(puts(0, SMALL.keysMin() - 1));
+      catchUp(store);
+      assertEquals(0, rows(store));
+    }
+  }
+
+  @Test
+  void theIndexShrinksWithTheStore() {
+    try (StoreUnderTest store = StoreUnderTest.open("memory", directory)) {
+      store.doneTogether(puts(0, KEYS));
+      catchUp(store);
+      assertTrue(rows(store) > KEYS / 10, "the index has only " + rows(store) + " rows");
+      store.doneTogether(List.of(Texts.delete("k", "l")));
+      catchUp(store);
+      assertEquals(1, rows(store), "only the header is left");
+    }
+  }
+
+  @Test
+  void aPurgeIsAllowedWhenTheIndexHasPassedTheMark() {
+    try (StoreUnderTest store = StoreUnderTest.open("memory", directory)) {
+      store.doneTogether(puts(0, 100));
+      catchUp(store);
+      store.doneTogether(puts(100, 200));
+      store.done(compaction(201));
+      try (PublishedView view = store.view()) {
+        assertFalse(CountIndex.allowsPurge(view));
+      }
+      catchUp(store);
+      try (PublishedView view = store.view()) {
+        assertTrue(CountIndex.allowsPurge(view));
+      }
+      store.purgeStep(1000);
+      assertTrue(hasIndex(store));
+    }
+  }
+
+  @Test
+  void anIndexThatAnEarlierReleaseHasPurgedPastIsBuiltAgain() {
+    try (StoreUnderTest store = StoreUnderTest.open("memory", directory)) {
+      store.doneTogether(puts(0, 100));
+      catchUp(store);
+      store.doneTogether(puts(100, 200));
+      store.done(compaction(201));
+      store.purgeStep(1000);
+      assertFalse(hasIndex(store));
+      assertEquals(200, store.range(count("k", "l").build()).getCount());
+      catchUp(store);
+      assertTrue(hasIndex(store));
+      assertEquals(200, store.range(count("k", "l").build()).getCount());
+    }
+  }
+
+  @Test
+  void keysWithALongCommonPrefixMakeSmallNodes() {
+    String prefix = "p".repeat(40_000);
+    try (StoreUnderTest store = StoreUnderTest.open("memory", directory)) {
+      store.doneTogether(
+          IntStream.range(100, 200).mapToObj(n -> Texts.put(prefix + n, "v")).toList());
+      CountLimits wide = new CountLimits(8, 4, 128, 40, 30);
+      for (boolean complete = false; !complete; ) {
+        try (PublishedView view = store.view()) {
+          CountStep step = CountStep.next(view, wide);
+          assertTrue(step.batch().bytes() < 20L * prefix.length(), "" + step.batch().bytes());
+          store.stateMachine().applyMaintenance(step.batch());
+          complete = step.complete();
+        }
+      }
+      assertEquals(70, store.range(count(prefix + 120, prefix + 190).build()).getCount());
+    }
+  }
+}

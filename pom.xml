@@ -25,12 +25,16 @@
     <module>metastore-testkit</module>
     <module>metastore-store-memory</module>
     <module>metastore-store-rocksdb</module>
+    <module>metastore-protocol</module>
+    <module>metastore-backup</module>
     <module>metastore-core</module>
     <module>metastore-raft</module>
     <module>metastore-bench</module>
-    <module>metastore-app</module>
     <module>metastore-client</module>
+    <module>metastore-tools</module>
+    <module>metastore-app</module>
     <module>metastore-junit</module>
+    <module>build/client-it</module>
     <module>build/examples-it</module>
     <module>build/compatibility</module>
     <module>build/ratis-defects</module>

@@ -30,6 +30,11 @@
     </dependency>
     <dependency>
       <groupId>io.metastore</groupId>
+      <artifactId>metastore-tools</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.metastore</groupId>
       <artifactId>metastore-store-memory</artifactId>
       <version>${project.version}</version>
     </dependency>

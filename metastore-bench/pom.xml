@@ -15,7 +15,7 @@
   <dependencies>
     <dependency>
       <groupId>io.metastore</groupId>
-      <artifactId>metastore-core</artifactId>
+      <artifactId>metastore-protocol</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

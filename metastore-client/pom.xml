@@ -20,6 +20,12 @@
   <dependencies>
     <dependency>
       <groupId>io.metastore</groupId>
+      <artifactId>metastore-protocol</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <!-- Unused here, and may be excluded. Programs of earlier releases get it through this module (ADR 51). -->
+      <groupId>io.metastore</groupId>
       <artifactId>metastore-core</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -37,20 +43,12 @@
       <artifactId>grpc-protobuf</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-stub</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.metastore</groupId>
-      <artifactId>metastore-app</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.metastore</groupId>
-      <artifactId>metastore-testkit</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

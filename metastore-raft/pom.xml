@@ -12,10 +12,6 @@
   <name>MetaStore :: Raft</name>
   <description>Consensus through Apache Ratis, and the composition of a whole node.</description>
 
-  <properties>
-    <test.exports>--add-exports=io.metastore.core/io.metastore.core.backup.file=io.metastore.raft</test.exports>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.metastore</groupId>
@@ -70,8 +66,6 @@
               <compilerArgs combine.children="append">
                 <!-- Clients of the simulation take locks. -->
                 <arg>--add-exports=io.metastore.core/io.metastore.core.lock=io.metastore.raft</arg>
-                <!-- Backups of earlier releases are restored. -->
-                <arg>--add-exports=io.metastore.core/io.metastore.core.backup.file=io.metastore.raft</arg>
               </compilerArgs>
             </configuration>
           </execution>
@@ -81,13 +75,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- For the simulation, which suspends code without a thread. -->
-          <argLine>${argLine} ${test.exports} --add-exports=java.base/jdk.internal.vm=ALL-UNNAMED</argLine>
-        </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <argLine>${argLine} ${test.exports}</argLine>
+          <argLine>${argLine} --add-exports=java.base/jdk.internal.vm=ALL-UNNAMED</argLine>
         </configuration>
       </plugin>
     </plugins>

@@ -4,8 +4,11 @@
  * requirements.
  */
 module io.metastore.app {
+  requires io.metastore.backup;
   requires io.metastore.bench;
+  requires io.metastore.client;
   requires io.metastore.raft;
+  requires io.metastore.tools;
   requires bcrypt;
   requires ch.qos.logback.classic;
   requires ch.qos.logback.core;

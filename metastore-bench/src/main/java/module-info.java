@@ -5,7 +5,7 @@
 // The export names a module that is built after this one.
 @SuppressWarnings("module")
 module io.metastore.bench {
-  requires io.metastore.core;
+  requires io.metastore.protocol;
   requires HdrHistogram;
   requires info.picocli;
   requires io.grpc;

@@ -2,11 +2,15 @@
  * The API of {@code io.metastore.api} over a network. The Netty modules are named one by one
  * because gRPC is an automatic module, which requires no others.
  */
+// The qualified exports name modules that are built after this one.
+@SuppressWarnings("module")
 module io.metastore.client {
-  requires io.metastore.core;
+  requires io.metastore.protocol;
+  requires com.google.common;
   requires io.grpc;
   requires io.grpc.netty;
   requires io.grpc.protobuf;
+  requires io.grpc.stub;
   requires io.netty.buffer;
   requires io.netty.codec;
   requires io.netty.codec.http;
@@ -15,6 +19,10 @@ module io.metastore.client {
   requires io.netty.handler;
   requires io.netty.transport;
   requires static org.jspecify;
+
+  exports io.metastore.client to
+      io.metastore.app,
+      io.metastore.tools;
 
   provides io.grpc.NameResolverProvider with
       io.metastore.client.EndpointResolver.Provider;

@@ -7,36 +7,27 @@
 module io.metastore.core {
   requires transitive com.google.protobuf;
   requires transitive io.metastore.api;
-  requires java.naming;
+  requires transitive io.metastore.protocol;
+  requires io.metastore.backup;
   requires static org.jspecify;
   requires org.slf4j;
 
   exports io.metastore.core;
   exports io.metastore.core.apply to
       io.metastore.raft;
-  exports io.metastore.core.archive to
-      io.metastore.app,
-      io.metastore.raft;
   exports io.metastore.core.auth;
   exports io.metastore.core.auth.token to
       io.metastore.app,
       io.metastore.raft;
-  exports io.metastore.core.backup to
-      io.metastore.app,
-      io.metastore.raft;
-  exports io.metastore.core.backup.file to
-      io.metastore.app;
-  exports io.metastore.core.backup.etcd to
-      io.metastore.app,
-      io.metastore.raft;
   exports io.metastore.core.backup.send;
+  exports io.metastore.core.backup.store to
+      io.metastore.raft;
   exports io.metastore.core.compact to
       io.metastore.raft;
   exports io.metastore.core.consensus;
   exports io.metastore.core.count to
       io.metastore.raft;
   exports io.metastore.core.hash to
-      io.metastore.app,
       io.metastore.raft;
   exports io.metastore.core.digest to
       io.metastore.raft;
@@ -45,29 +36,12 @@ module io.metastore.core {
   exports io.metastore.core.lock to
       io.metastore.app;
   exports io.metastore.core.member;
-  exports io.metastore.core.message;
   exports io.metastore.core.mvcc to
       io.metastore.raft;
   exports io.metastore.core.quota to
       io.metastore.app,
       io.metastore.raft;
-  exports io.metastore.core.task to
-      io.metastore.app,
-      io.metastore.bench,
-      io.metastore.raft;
-  exports io.metastore.core.text to
-      io.metastore.app,
-      io.metastore.bench;
-  exports io.metastore.core.tls to
-      io.metastore.app,
-      io.metastore.bench,
-      io.metastore.client,
-      io.metastore.junit,
-      io.metastore.raft;
   exports io.metastore.core.txn to
       io.metastore.app;
-  exports io.metastore.core.typed to
-      io.metastore.client,
-      io.metastore.raft;
   exports io.metastore.core.watch;
 }

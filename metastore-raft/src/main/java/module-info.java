@@ -3,6 +3,7 @@
 @SuppressWarnings("module")
 module io.metastore.raft {
   requires transitive io.metastore.core;
+  requires io.metastore.backup;
   requires org.apache.ratis;
   requires org.slf4j;
   requires static com.google.errorprone.annotations;

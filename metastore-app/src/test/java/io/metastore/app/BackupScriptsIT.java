@@ -6,8 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.ConnectOptions;
-import io.metastore.app.snapshot.RemoteSnapshot;
-import io.metastore.app.snapshot.SnapshotFormat;
+import io.metastore.client.RemoteSnapshot;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.TestThread;
 import io.metastore.testkit.network.FreePorts;
@@ -153,7 +152,8 @@ final class BackupScriptsIT {
     }
     List<String> before = names(folder.resolve("data"));
     RemoteSnapshot snapshot =
-        new RemoteSnapshot(ConnectOptions.to("http://" + killed.endpoint()), SnapshotFormat.ETCD);
+        new RemoteSnapshot(
+            ConnectOptions.to("http://" + killed.endpoint()), /* ownFormat= */ false);
     IOException failure =
         assertThrows(
             IOException.class,

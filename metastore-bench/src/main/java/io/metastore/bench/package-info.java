@@ -10,7 +10,7 @@
  * <p>The packages below depend on each other in one direction: {@code result} prints the
  * measurements of {@code load}, and {@code load} sends its requests through {@code http2}. Only
  * this package uses picocli. The load generator uses etcd's messages and a few utilities of
- * metastore-core, and nothing else of the server.
+ * metastore-protocol, and nothing else of the server.
  */
 @NullMarked
 package io.metastore.bench;

@@ -4,12 +4,22 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.protobuf.ProtoUtils;
+import io.metastore.core.message.AlarmRequest;
+import io.metastore.core.message.AlarmResponse;
+import io.metastore.core.message.AuthRoleListRequest;
+import io.metastore.core.message.AuthRoleListResponse;
+import io.metastore.core.message.AuthStatusRequest;
+import io.metastore.core.message.AuthStatusResponse;
+import io.metastore.core.message.AuthUserListRequest;
+import io.metastore.core.message.AuthUserListResponse;
 import io.metastore.core.message.AuthenticateRequest;
 import io.metastore.core.message.AuthenticateResponse;
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.CompactionResponse;
 import io.metastore.core.message.DeleteRangeRequest;
 import io.metastore.core.message.DeleteRangeResponse;
+import io.metastore.core.message.HashKVRequest;
+import io.metastore.core.message.HashKVResponse;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.LeaseGrantResponse;
 import io.metastore.core.message.LeaseKeepAliveRequest;
@@ -20,24 +30,35 @@ import io.metastore.core.message.LeaseRevokeRequest;
 import io.metastore.core.message.LeaseRevokeResponse;
 import io.metastore.core.message.LeaseTimeToLiveRequest;
 import io.metastore.core.message.LeaseTimeToLiveResponse;
+import io.metastore.core.message.MemberListRequest;
+import io.metastore.core.message.MemberListResponse;
+import io.metastore.core.message.MirrorCommand;
+import io.metastore.core.message.MirrorStatus;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
+import io.metastore.core.message.SnapshotRequest;
+import io.metastore.core.message.SnapshotResponse;
 import io.metastore.core.message.StatusRequest;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
+import io.metastore.core.message.UpgradeRequest;
+import io.metastore.core.message.UpgradeStatus;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
 
 /**
- * Descriptors of the methods of etcd's services that the client calls. A method is idempotent if
- * sending a request twice has the same effect as sending it once.
+ * Descriptors of the methods that the client and the tools call. A method is idempotent if sending
+ * a request twice has the same effect as sending it once.
  */
-final class EtcdMethods {
-  static final MethodDescriptor<RangeRequest, RangeResponse> RANGE =
+public final class EtcdMethods {
+
+  /** Method {@code KV/Range}. */
+  public static final MethodDescriptor<RangeRequest, RangeResponse> RANGE =
       idempotent("KV/Range", RangeRequest.getDefaultInstance(), RangeResponse.getDefaultInstance());
+
   static final MethodDescriptor<PutRequest, PutResponse> PUT =
       unary("KV/Put", PutRequest.getDefaultInstance(), PutResponse.getDefaultInstance());
   static final MethodDescriptor<DeleteRangeRequest, DeleteRangeResponse> DELETE_RANGE =
@@ -62,16 +83,21 @@ final class EtcdMethods {
           "Lease/LeaseRevoke",
           LeaseRevokeRequest.getDefaultInstance(),
           LeaseRevokeResponse.getDefaultInstance());
-  static final MethodDescriptor<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse> LEASE_TTL =
+
+  /** Method {@code Lease/LeaseTimeToLive}. */
+  public static final MethodDescriptor<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse> LEASE_TTL =
       idempotent(
           "Lease/LeaseTimeToLive",
           LeaseTimeToLiveRequest.getDefaultInstance(),
           LeaseTimeToLiveResponse.getDefaultInstance());
-  static final MethodDescriptor<LeaseLeasesRequest, LeaseLeasesResponse> LEASES =
+
+  /** Method {@code Lease/LeaseLeases}. */
+  public static final MethodDescriptor<LeaseLeasesRequest, LeaseLeasesResponse> LEASES =
       idempotent(
           "Lease/LeaseLeases",
           LeaseLeasesRequest.getDefaultInstance(),
           LeaseLeasesResponse.getDefaultInstance());
+
   static final MethodDescriptor<StatusRequest, StatusResponse> STATUS =
       idempotent(
           "Maintenance/Status",
@@ -82,7 +108,9 @@ final class EtcdMethods {
           "Lease/LeaseKeepAlive",
           LeaseKeepAliveRequest.getDefaultInstance(),
           LeaseKeepAliveResponse.getDefaultInstance());
-  static final MethodDescriptor<WatchRequest, WatchResponse> WATCH =
+
+  /** Method {@code Watch/Watch}. */
+  public static final MethodDescriptor<WatchRequest, WatchResponse> WATCH =
       stream("Watch/Watch", WatchRequest.getDefaultInstance(), WatchResponse.getDefaultInstance());
 
   static final MethodDescriptor<AuthenticateRequest, AuthenticateResponse> AUTHENTICATE =
@@ -90,6 +118,68 @@ final class EtcdMethods {
           "Auth/Authenticate",
           AuthenticateRequest.getDefaultInstance(),
           AuthenticateResponse.getDefaultInstance());
+  static final MethodDescriptor<HashKVRequest, HashKVResponse> HASH_KV =
+      idempotent(
+          "Maintenance/HashKV",
+          HashKVRequest.getDefaultInstance(),
+          HashKVResponse.getDefaultInstance());
+
+  /** Method {@code Maintenance/Alarm}. */
+  public static final MethodDescriptor<AlarmRequest, AlarmResponse> ALARM =
+      idempotent(
+          "Maintenance/Alarm",
+          AlarmRequest.getDefaultInstance(),
+          AlarmResponse.getDefaultInstance());
+
+  static final MethodDescriptor<SnapshotRequest, SnapshotResponse> SNAPSHOT =
+      download(
+          "Maintenance/Snapshot",
+          SnapshotRequest.getDefaultInstance(),
+          SnapshotResponse.getDefaultInstance());
+  static final MethodDescriptor<MemberListRequest, MemberListResponse> MEMBERS =
+      idempotent(
+          "Cluster/MemberList",
+          MemberListRequest.getDefaultInstance(),
+          MemberListResponse.getDefaultInstance());
+
+  /** Method {@code Auth/AuthStatus}. */
+  public static final MethodDescriptor<AuthStatusRequest, AuthStatusResponse> AUTH_STATUS =
+      idempotent(
+          "Auth/AuthStatus",
+          AuthStatusRequest.getDefaultInstance(),
+          AuthStatusResponse.getDefaultInstance());
+
+  /** Method {@code Auth/UserList}. */
+  public static final MethodDescriptor<AuthUserListRequest, AuthUserListResponse> USERS =
+      idempotent(
+          "Auth/UserList",
+          AuthUserListRequest.getDefaultInstance(),
+          AuthUserListResponse.getDefaultInstance());
+
+  /** Method {@code Auth/RoleList}. */
+  public static final MethodDescriptor<AuthRoleListRequest, AuthRoleListResponse> ROLES =
+      idempotent(
+          "Auth/RoleList",
+          AuthRoleListRequest.getDefaultInstance(),
+          AuthRoleListResponse.getDefaultInstance());
+
+  /** Method {@code Mirror/Change}. */
+  public static final MethodDescriptor<MirrorCommand, MirrorStatus> MIRROR_CHANGE =
+      own("Mirror/Change", MirrorCommand.getDefaultInstance(), MirrorStatus.getDefaultInstance());
+
+  /** Method {@code Upgrade/Status}. */
+  public static final MethodDescriptor<UpgradeRequest, UpgradeStatus> UPGRADE_STATUS =
+      own(
+          "Upgrade/Status",
+          UpgradeRequest.getDefaultInstance(),
+          UpgradeStatus.getDefaultInstance());
+
+  /** Method {@code Upgrade/FinalizeUpgrade}. */
+  public static final MethodDescriptor<UpgradeRequest, UpgradeStatus> UPGRADE_FINALIZE =
+      own(
+          "Upgrade/FinalizeUpgrade",
+          UpgradeRequest.getDefaultInstance(),
+          UpgradeStatus.getDefaultInstance());
 
   private EtcdMethods() {}
 
@@ -106,6 +196,19 @@ final class EtcdMethods {
   private static <Q extends Message, R extends Message> MethodDescriptor<Q, R> stream(
       String name, Q request, R response) {
     return method(MethodType.BIDI_STREAMING, name, request, response).setIdempotent(true).build();
+  }
+
+  private static <Q extends Message, R extends Message> MethodDescriptor<Q, R> download(
+      String name, Q request, R response) {
+    return method(MethodType.SERVER_STREAMING, name, request, response).build();
+  }
+
+  /** Returns an idempotent method of a service that only MetaStore has. */
+  private static <Q extends Message, R extends Message> MethodDescriptor<Q, R> own(
+      String name, Q request, R response) {
+    return idempotent(name, request, response).toBuilder()
+        .setFullMethodName("metastorepb." + name)
+        .build();
   }
 
   private static <Q extends Message, R extends Message> MethodDescriptor.Builder<Q, R> method(

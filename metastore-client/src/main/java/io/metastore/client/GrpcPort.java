@@ -2,7 +2,6 @@ package io.metastore.client;
 
 import io.grpc.MethodDescriptor;
 import io.metastore.api.ConnectOptions;
-import io.metastore.core.KeyStream;
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.CompactionResponse;
 import io.metastore.core.message.DeleteRangeRequest;
@@ -25,9 +24,10 @@ import io.metastore.core.message.StatusRequest;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
+import io.metastore.core.typed.RangePieces;
 import io.metastore.core.typed.StorePort;
-import io.metastore.core.watch.WatchReceiver;
-import io.metastore.core.watch.WatchStream;
+import io.metastore.core.typed.WatchFeed;
+import io.metastore.core.typed.WatchSink;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -50,7 +50,7 @@ final class GrpcPort implements StorePort, AutoCloseable {
   }
 
   @Override
-  public KeyStream rangeStream(RangeRequest request, Duration timeout) {
+  public RangePieces rangeStream(RangeRequest request, Duration timeout) {
     return new PagedKeys(
         (page, answerBytesMax) ->
             RetryingCall.send(connection, EtcdMethods.RANGE, page, timeout, answerBytesMax),
@@ -115,7 +115,7 @@ final class GrpcPort implements StorePort, AutoCloseable {
   }
 
   @Override
-  public WatchStream watch(WatchReceiver receiver) {
+  public WatchFeed watch(WatchSink receiver) {
     return new RemoteWatch(connection, receiver);
   }
 

@@ -3,11 +3,11 @@ package io.metastore.client;
 import com.google.protobuf.ByteString;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
-import io.metastore.core.KeyStream;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.RangeStreamResponse;
+import io.metastore.core.typed.RangePieces;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionException;
  *
  * <p>Not thread-safe, but may be handed from thread to thread.
  */
-final class PagedKeys implements KeyStream {
+final class PagedKeys implements RangePieces {
   static final int KEYS_FIRST = 16;
   static final int KEYS_MAX = 1000;
   static final long PAGE_BYTES = 1 << 20;

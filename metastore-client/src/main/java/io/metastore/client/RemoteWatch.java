@@ -11,8 +11,8 @@ import io.metastore.api.error.RefusedException;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
-import io.metastore.core.watch.WatchReceiver;
-import io.metastore.core.watch.WatchStream;
+import io.metastore.core.typed.WatchFeed;
+import io.metastore.core.typed.WatchSink;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It requests one response at a time, and only when the receiver is ready, so gRPC's flow
  * control slows down the server.
  */
-final class RemoteWatch implements WatchStream {
+final class RemoteWatch implements WatchFeed {
   private static final Metadata.Key<String> HAS_LEADER =
       Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -35,7 +35,7 @@ final class RemoteWatch implements WatchStream {
   private static final Duration RETRY_MAX = Duration.ofSeconds(1);
 
   private final ClusterConnection connection;
-  private final WatchReceiver receiver;
+  private final WatchSink receiver;
 
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, as are all fields below.
@@ -46,7 +46,7 @@ final class RemoteWatch implements WatchStream {
   private boolean awaitingReceiver;
   private boolean ended;
 
-  RemoteWatch(ClusterConnection connection, WatchReceiver receiver) {
+  RemoteWatch(ClusterConnection connection, WatchSink receiver) {
     this.connection = connection;
     this.receiver = receiver;
   }
@@ -152,8 +152,7 @@ final class RemoteWatch implements WatchStream {
     }
   }
 
-  @Override
-  public void end(ErrorCode reason) {
+  private void end(ErrorCode reason) {
     close();
     receiver.end(reason);
   }

@@ -11,7 +11,11 @@
  * breaks later, the put may have been executed, and the caller gets an {@code
  * UnknownOutcomeException}.
  *
- * <p>The package knows core's messages and the port to the typed API, and nothing of our server.
+ * <p>Our own tools use the same messages without the typed API, on one thread that blocks: {@link
+ * io.metastore.client.RemoteMember} is one member, {@link io.metastore.client.RemoteCluster} waits
+ * for any member, and {@link io.metastore.client.RemoteSnapshot} fetches a snapshot.
+ *
+ * <p>The package knows metastore-protocol, and nothing of our server.
  */
 @NullMarked
 package io.metastore.client;

@@ -12,7 +12,7 @@ import io.metastore.api.storage.WriteBatch;
 import io.metastore.core.backup.BackupException;
 import io.metastore.core.backup.BackupSink;
 import io.metastore.core.backup.BackupSource;
-import io.metastore.core.backup.StoreSource;
+import io.metastore.core.backup.store.StoreSource;
 import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.member.Upgrades;
 import io.metastore.core.message.BackupHeader;

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.core.backup.StoreSource;
+import io.metastore.core.backup.store.StoreSource;
 import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.raft.backup.MemberRestore;

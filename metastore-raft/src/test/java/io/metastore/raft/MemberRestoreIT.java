@@ -15,7 +15,7 @@ import io.metastore.api.storage.StorageEngine;
 import io.metastore.core.backup.BackupException;
 import io.metastore.core.backup.BackupSink;
 import io.metastore.core.backup.BackupSource;
-import io.metastore.core.backup.StoreSource;
+import io.metastore.core.backup.store.StoreSource;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.BackupVersion;
 import io.metastore.core.message.KeyValue;

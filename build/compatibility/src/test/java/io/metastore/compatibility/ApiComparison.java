@@ -12,6 +12,7 @@ import japicmp.model.JApiField;
 import japicmp.model.JApiMethod;
 import japicmp.model.JApiParameter;
 import java.io.IOException;
+import java.lang.module.ModuleDescriptor.Requires;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -64,12 +65,31 @@ final class ApiComparison {
       ApiComparison comparison = new ApiComparison(SOURCE_COMPATIBLE.contains(jar));
       new JarArchiveComparator(options)
           .compare(
-              new JApiCmpArchive(before.toFile(), "released"),
-              new JApiCmpArchive(after.toFile(), "present"))
+              List.of(new JApiCmpArchive(before.toFile(), "released")),
+              readWith(after).stream()
+                  .map(stubs -> new JApiCmpArchive(stubs.toFile(), "present"))
+                  .toList())
           .forEach(comparison::add);
       breaks.addAll(comparison.breaks);
     }
     return breaks;
+  }
+
+  /**
+   * Returns the stubs that a program reads if it requires a module. A package may move to another
+   * module that the former one requires transitively.
+   */
+  private static Set<Path> readWith(Path stubs) throws IOException {
+    Set<Path> read = new TreeSet<>(Set.of(stubs));
+    for (Requires required : ApiStubs.descriptor(stubs).requires()) {
+      for (Path other : Release.files(stubs.getParent())) {
+        if (required.modifiers().contains(Requires.Modifier.TRANSITIVE)
+            && ApiStubs.descriptor(other).name().equals(required.name())) {
+          read.addAll(readWith(other));
+        }
+      }
+    }
+    return read;
   }
 
   private static List<String> classPath(Path stubs) throws IOException {

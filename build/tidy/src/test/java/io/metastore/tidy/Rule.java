@@ -56,7 +56,8 @@ record Rule(
           "io.metastore.app",
           "io.metastore.app.cli",
           "io.metastore.app.logging",
-          "io.metastore.bench");
+          "io.metastore.bench",
+          "io.metastore.tools");
 
   /** Test support prints seeds, and talks to the processes it starts. */
   private static final String TESTKIT = "io.metastore.testkit";

@@ -12,6 +12,9 @@ import io.metastore.core.backup.BackupException;
 import io.metastore.raft.options.FileErrors;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.options.SystemText;
+import io.metastore.tools.ExitCodes;
+import io.metastore.tools.MigrateCommand;
+import io.metastore.tools.UpgradeCommand;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -33,18 +36,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Command line of {@code metastore}: parsing, error messages and exit codes. */
 public final class CommandLineInterface {
-  /** Exit code of a server that failed while it ran, and of any other command that failed. */
-  static final int FAILED = 1;
-
-  /** Exit code for an invalid argument or setting. A server has not started. */
-  static final int USAGE = 2;
-
-  /** Exit code if a server cannot start because its data are damaged. The JVM uses 3. */
-  static final int DATA = 4;
-
-  /** Exit code if a server cannot start because its disk is full or fails. */
-  static final int DISK = 5;
-
   private static final int HELP_WIDTH = 100;
 
   private CommandLineInterface() {}
@@ -59,7 +50,7 @@ public final class CommandLineInterface {
     Optional<String> unreadable = unreadable(args);
     if (unreadable.isPresent()) {
       err.println("metastore: " + unreadable.get());
-      return USAGE;
+      return ExitCodes.USAGE;
     }
     String[] normal = normalize(args);
     Map<String, Supplier<Object>> commands = commands(List.of(normal), environment, out);
@@ -144,7 +135,7 @@ public final class CommandLineInterface {
     CommandLine command = e.getCommandLine();
     String name = command.getCommandSpec().qualifiedName();
     command.getErr().println("metastore: " + reason(e) + " (" + name + " --help lists all)");
-    return USAGE;
+    return ExitCodes.USAGE;
   }
 
   private static String reason(ParameterException e) {
@@ -180,18 +171,18 @@ public final class CommandLineInterface {
   private static int failed(Exception e, CommandLine command) throws Exception {
     if (e instanceof ConfigException || e instanceof StartException) {
       command.getErr().println("metastore: " + firstLine(e));
-      return e instanceof StartException refusal ? exitCode(refusal) : USAGE;
+      return e instanceof StartException refusal ? exitCode(refusal) : ExitCodes.USAGE;
     }
     if (e instanceof IOException failure) {
       String reason = FileErrors.describe(failure);
       command.getErr().println("metastore: " + reason);
       if (failure instanceof BackupException refusal) {
-        return refusal.isNewerFormat() ? USAGE : DATA;
+        return refusal.isNewerFormat() ? ExitCodes.USAGE : ExitCodes.DATA;
       }
       if (failure instanceof FileAlreadyExistsException) {
-        return USAGE;
+        return ExitCodes.USAGE;
       }
-      return FileErrors.saysFull(reason) ? DISK : FAILED;
+      return FileErrors.saysFull(reason) ? ExitCodes.DISK : ExitCodes.FAILED;
     }
     throw e;
   }
@@ -199,9 +190,9 @@ public final class CommandLineInterface {
   /** Returns the exit code of a server that cannot start. */
   static int exitCode(StartException refusal) {
     return switch (refusal.kind()) {
-      case SETTING -> USAGE;
-      case DATA -> DATA;
-      case DISK -> DISK;
+      case SETTING -> ExitCodes.USAGE;
+      case DATA -> ExitCodes.DATA;
+      case DISK -> ExitCodes.DISK;
     };
   }
 

@@ -1,5 +1,6 @@
 package io.metastore.app.cli;
 
+import io.metastore.tools.ExitCodes;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -95,7 +96,7 @@ final class DevCommand implements Callable<Integer> {
       if (running.start()) {
         running.execute(System.in);
       }
-      return CommandLineInterface.FAILED;
+      return ExitCodes.FAILED;
     } finally {
       running.stop();
       remove(hook);

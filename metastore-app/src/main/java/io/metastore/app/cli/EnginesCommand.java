@@ -7,6 +7,7 @@ import io.metastore.app.plugin.StorageEngines;
 import io.metastore.core.text.JsonText;
 import io.metastore.raft.InstalledEngines.Installed;
 import io.metastore.raft.options.StartException;
+import io.metastore.tools.ExitCodes;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -70,7 +71,7 @@ final class EnginesCommand implements Callable<Integer> {
       printTable(rows, engines.warnings());
     }
     out.flush();
-    return allWork ? 0 : CommandLineInterface.FAILED;
+    return allWork ? 0 : ExitCodes.FAILED;
   }
 
   private void printTable(List<Row> rows, List<String> warnings) {

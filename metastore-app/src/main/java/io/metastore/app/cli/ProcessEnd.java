@@ -2,6 +2,7 @@ package io.metastore.app.cli;
 
 import io.metastore.app.server.Server;
 import io.metastore.raft.options.StartException;
+import io.metastore.tools.ExitCodes;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -89,7 +90,7 @@ final class ProcessEnd {
     }
     stopping.run();
     close(server);
-    return failed ? CommandLineInterface.FAILED : 0;
+    return failed ? ExitCodes.FAILED : 0;
   }
 
   private void close(Server server) {
@@ -131,6 +132,6 @@ final class ProcessEnd {
           .addKeyValue("waited", STOP_TIME_MAX)
           .log("server has not stopped in time, ending the process");
     }
-    Runtime.getRuntime().halt(closed && !failed ? 0 : CommandLineInterface.FAILED);
+    Runtime.getRuntime().halt(closed && !failed ? 0 : ExitCodes.FAILED);
   }
 }

@@ -1,5 +1,7 @@
 package io.metastore.app.cli;
 
+import io.metastore.tools.SnapshotStatusCommand;
+import io.metastore.tools.SnapshotVerifyCommand;
 import java.io.PrintStream;
 import java.util.Map;
 import picocli.CommandLine;

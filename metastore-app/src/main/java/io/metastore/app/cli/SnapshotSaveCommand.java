@@ -4,15 +4,19 @@ import io.metastore.api.ConnectOptions;
 import io.metastore.app.config.ConfigException;
 import io.metastore.app.config.ServerConfig;
 import io.metastore.app.plugin.StorageEngines;
-import io.metastore.app.snapshot.NewFile;
-import io.metastore.app.snapshot.RemoteSnapshot;
-import io.metastore.app.snapshot.SnapshotFile;
-import io.metastore.app.snapshot.SnapshotFormat;
-import io.metastore.app.snapshot.SnapshotStatus;
+import io.metastore.client.RemoteSnapshot;
 import io.metastore.core.backup.BackupSource;
+import io.metastore.core.backup.snapshot.NewFile;
+import io.metastore.core.backup.snapshot.SnapshotFile;
+import io.metastore.core.backup.snapshot.SnapshotFormat;
+import io.metastore.core.backup.snapshot.SnapshotStatus;
 import io.metastore.raft.backup.StoppedMember;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.StartException;
+import io.metastore.tools.MemberOption;
+import io.metastore.tools.ProgressLine;
+import io.metastore.tools.SnapshotFigures;
+import io.metastore.tools.SnapshotFormats;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -94,7 +98,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
     }
     try (NewFile saved = NewFile.begin(file, overwrite)) {
       if (dataDirectory.isEmpty()) {
-        saveRunning(new RemoteSnapshot(connection, format), saved);
+        saveRunning(new RemoteSnapshot(connection, format == SnapshotFormat.METASTORE), saved);
       } else {
         copyStopped(saved);
       }

@@ -22,7 +22,6 @@ import io.metastore.core.auth.Identity;
 import io.metastore.core.auth.Permissions;
 import io.metastore.core.backup.send.SnapshotStream;
 import io.metastore.core.consensus.Backlog;
-import io.metastore.core.hash.StoreHash;
 import io.metastore.core.member.ClusterStore;
 import io.metastore.core.member.Upgrades;
 import io.metastore.core.message.AlarmRequest;
@@ -35,6 +34,7 @@ import io.metastore.core.message.MoveLeaderRequest;
 import io.metastore.core.message.MoveLeaderResponse;
 import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.SnapshotResponse;
+import io.metastore.protocol.EtcdHash;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -285,7 +285,7 @@ public final class EtcdServices implements AutoCloseable {
         MaintenanceGrpc.getHashKVMethod(),
         admin(
             (caller, request, timeout) ->
-                store.hashKv(request, timeout).thenApply(StoreHash::forClients)));
+                store.hashKv(request, timeout).thenApply(EtcdHash::forClients)));
     methods.add(service, MaintenanceGrpc.getMoveLeaderMethod(), moveLeader());
     methods.add(
         service,

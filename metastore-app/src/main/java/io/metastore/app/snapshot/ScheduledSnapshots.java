@@ -1,8 +1,12 @@
 package io.metastore.app.snapshot;
 
 import io.metastore.app.config.SnapshotOptions;
+import io.metastore.client.RemoteSnapshot;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.backup.DiskRoom;
+import io.metastore.core.backup.snapshot.NewFile;
+import io.metastore.core.backup.snapshot.SnapshotFile;
+import io.metastore.core.backup.snapshot.SnapshotStatus;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.options.FileErrors;
 import java.io.BufferedOutputStream;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.app.config.Settings;
 import io.metastore.app.config.value.Setting;
 import io.metastore.app.version.Versions;
+import io.metastore.tools.ExitCodes;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -77,7 +78,7 @@ final class CommandLineInterfaceTest {
         "--dir=n\uFFFD|--dir=n\uFFFD: has bytes that are not UTF-8: write or rename it in UTF-8",
       })
   void mistakeIsOneLineAndExitCodeTwo(String typed, String line) {
-    assertEquals(CommandLineInterface.USAGE, run(typed.split(" ")));
+    assertEquals(ExitCodes.USAGE, run(typed.split(" ")));
     assertEquals("metastore: " + line + "\n", err());
     assertEquals("", out());
   }
@@ -110,7 +111,7 @@ final class CommandLineInterfaceTest {
   /** Runs a server that must refuse to start. Returns the setting that it names. */
   private String refusal(String allowed, Map<String, String> environment, String... flags) {
     err.reset();
-    assertEquals(CommandLineInterface.USAGE, run(environment, flags));
+    assertEquals(ExitCodes.USAGE, run(environment, flags));
     assertEquals("", out());
     String beginning = "metastore: ";
     String end = ": " + allowed + "\n";
@@ -160,7 +161,7 @@ final class CommandLineInterfaceTest {
         "bench putt|unknown command putt; did you mean put? (metastore bench --help lists all)",
       })
   void etcdsFlagsAreKnown(String typed, String beginning) {
-    assertEquals(CommandLineInterface.USAGE, run(typed.split(" ")));
+    assertEquals(ExitCodes.USAGE, run(typed.split(" ")));
     assertTrue(err().startsWith("metastore: " + beginning), err());
     assertEquals(1, err().lines().count(), err());
     assertEquals("", out());

@@ -3,6 +3,7 @@ package io.metastore.app.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.tools.ExitCodes;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +39,7 @@ final class EnginesCommandTest {
   @Test
   void brokenPluginIsALineAndAnExitCode() throws Exception {
     Files.writeString(Files.createDirectory(plugins.resolve("bad")).resolve("bad.jar"), "no zip");
-    assertEquals(CommandLineInterface.FAILED, run("engines", "--plugins-dir=" + plugins));
+    assertEquals(ExitCodes.FAILED, run("engines", "--plugins-dir=" + plugins));
     assertEquals(4, lines().size(), () -> lines().toString());
     assertTrue(
         lines().getLast().startsWith("plug-in " + plugins.resolve("bad") + " is ignored: "),

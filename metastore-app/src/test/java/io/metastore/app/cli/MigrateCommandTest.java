@@ -3,6 +3,7 @@ package io.metastore.app.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.tools.ExitCodes;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -41,7 +42,7 @@ final class MigrateCommandTest {
             new PrintStream(new ByteArrayOutputStream(), true, StandardCharsets.UTF_8),
             new PrintStream(err, true, StandardCharsets.UTF_8));
     String text = err.toString(StandardCharsets.UTF_8);
-    assertEquals(CommandLineInterface.USAGE, code, text);
+    assertEquals(ExitCodes.USAGE, code, text);
     assertTrue(text.contains(message), text);
     assertEquals(1, text.lines().count(), text);
   }

@@ -10,12 +10,12 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.grpc.stub.MaintenanceGrpc;
-import io.metastore.app.snapshot.SnapshotFile;
-import io.metastore.app.snapshot.SnapshotFormat;
 import io.metastore.core.archive.SeriesWriter;
 import io.metastore.core.backup.BackupSink;
 import io.metastore.core.backup.BackupSource;
 import io.metastore.core.backup.file.BackupFile;
+import io.metastore.core.backup.snapshot.SnapshotFile;
+import io.metastore.core.backup.snapshot.SnapshotFormat;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.BackupLease;
 import io.metastore.core.message.BackupVersion;
@@ -26,6 +26,7 @@ import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.SnapshotResponse;
 import io.metastore.testkit.network.FreePorts;
+import io.metastore.tools.ExitCodes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -47,9 +48,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class SnapshotCommandTest {
-  private static final int USAGE = CommandLineInterface.USAGE;
-  private static final int DATA = CommandLineInterface.DATA;
-  private static final int FAILED = CommandLineInterface.FAILED;
+  private static final int USAGE = ExitCodes.USAGE;
+  private static final int DATA = ExitCodes.DATA;
+  private static final int FAILED = ExitCodes.FAILED;
 
   @TempDir private Path temp;
 

@@ -17,15 +17,16 @@ import io.metastore.app.TestServer;
 import io.metastore.app.differential.OurNode;
 import io.metastore.app.grpc.stub.AuthGrpc;
 import io.metastore.app.grpc.stub.UpgradeGrpc;
-import io.metastore.app.grpc.stub.UpgradeRequest;
-import io.metastore.app.snapshot.RemoteMember;
+import io.metastore.client.RemoteMember;
 import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.AuthEnableRequest;
 import io.metastore.core.message.AuthRoleAddRequest;
 import io.metastore.core.message.AuthUserAddRequest;
 import io.metastore.core.message.AuthUserGrantRoleRequest;
 import io.metastore.core.message.MemberSupport;
+import io.metastore.core.message.UpgradeRequest;
 import io.metastore.testkit.network.FreePorts;
+import io.metastore.tools.ExitCodes;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.net.InetAddress;
@@ -114,11 +115,11 @@ final class UpgradeCommandTest {
     // All of them support 3.
     upgrades.members(member(1, "n1", 2, 4), member(2, "n2", 2, 3), member(3, "n3", 2, 3));
     Result older = upgrade("finalize", "--endpoints=" + endpoint);
-    assertEquals(CommandLineInterface.FAILED, older.exitCode());
+    assertEquals(ExitCodes.FAILED, older.exitCode());
     assertTrue(older.err().contains("version 4 is not supported by n2, n3: restart"), older.err());
     upgrades.members(member(1, "n1", 2, 3), member(2, "n2", 0, 0));
     Result silent = upgrade("finalize", "--endpoints=" + endpoint);
-    assertEquals(CommandLineInterface.FAILED, silent.exitCode());
+    assertEquals(ExitCodes.FAILED, silent.exitCode());
     assertTrue(silent.err().contains("no answer from n2: start or remove"), silent.err());
     assertEquals(2, upgrades.version());
   }
@@ -136,7 +137,7 @@ final class UpgradeCommandTest {
       String oldUrl = "http://127.0.0.1:" + old.getPort();
       String unknown = "metastore: " + oldUrl + " runs a release without `metastore upgrade`";
       assertEquals(
-          new Result(CommandLineInterface.FAILED, "", unknown + "\n"),
+          new Result(ExitCodes.FAILED, "", unknown + "\n"),
           upgrade("status", "--endpoints=" + oldUrl));
       Result result =
           upgrade("finalize", "--endpoints=" + String.join(",", down, oldUrl, endpoint));
@@ -162,7 +163,7 @@ final class UpgradeCommandTest {
                 "--endpoints=" + endpoint + ",: ",
                 upgrade("status", "--endpoints=" + endpoint + ","))
             .entrySet()) {
-      assertEquals(CommandLineInterface.USAGE, refusal.getValue().exitCode(), refusal::toString);
+      assertEquals(ExitCodes.USAGE, refusal.getValue().exitCode(), refusal::toString);
       assertTrue(refusal.getValue().err().contains(refusal.getKey()), refusal::toString);
     }
   }
@@ -193,7 +194,7 @@ final class UpgradeCommandTest {
       }
       String to = "--endpoints=" + url + "," + endpoint;
       String needsRoot = "metastore: " + url + " needs a user with the role root (--user)\n";
-      Result refusal = new Result(CommandLineInterface.FAILED, "", needsRoot);
+      Result refusal = new Result(ExitCodes.FAILED, "", needsRoot);
       assertEquals(refusal, upgrade("status", to));
       assertEquals(refusal, upgrade("status", to, "--user=app:pw"));
       assertEquals(

@@ -11,17 +11,12 @@ import io.metastore.app.cli.CommandLineInterface;
 import io.metastore.app.differential.OurNode;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.core.message.DeleteRangeRequest;
-import io.metastore.core.message.Event;
-import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.PutRequest;
-import io.metastore.core.message.WatchResponse;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,33 +24,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Migration of revisions that are larger than a command of the mirror. */
 @Timeout(120)
 @Tag("long")
 final class LargeRevisionTest {
-  @TempDir private Path temp;
+  private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
 
-  @ParameterizedTest
-  @CsvSource({"0, false", "1, false", "1, true", "64000, false", "64000, true"})
-  void aResponseIsDecodedInSmallFragments(int events, boolean fragment) {
-    WatchResponse.Builder whole = WatchResponse.newBuilder().setFragment(fragment);
-    Event.Builder event = Event.newBuilder().setType(Event.EventType.DELETE);
-    for (int i = 0; i < events; i++) {
-      whole.addEvents(event.setKv(KeyValue.newBuilder().setKey(AllKeys.FIRST).setModRevision(i)));
-    }
-    EncodedResponse encoded = new EncodedResponse(whole.build().toByteString());
-    List<Event> decoded = new ArrayList<>();
-    do {
-      WatchResponse part = encoded.next();
-      assertTrue(part.getSerializedSize() < EventPieces.BYTES_MAX + 100);
-      assertEquals(fragment || encoded.bytes() > 0, part.getFragment());
-      decoded.addAll(part.getEventsList());
-    } while (encoded.bytes() > 0);
-    assertEquals(whole.getEventsList(), decoded);
-  }
+  @TempDir private Path temp;
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
@@ -79,7 +56,7 @@ final class LargeRevisionTest {
                 return response;
               })) {
         KVGrpc.KVBlockingStub keys = KVGrpc.newBlockingStub(direct).withWaitForReady();
-        var unusedFirst = keys.put(PutRequest.newBuilder().setKey(AllKeys.FIRST).build());
+        var unusedFirst = keys.put(PutRequest.newBuilder().setKey(FIRST_KEY).build());
         verify(proxy.port(), target.port());
         // The puts and the delete each have more bytes than may wait in the watch.
         for (int i = 0; i < 50; i++) {
@@ -88,10 +65,7 @@ final class LargeRevisionTest {
         }
         var unusedAll =
             keys.deleteRange(
-                DeleteRangeRequest.newBuilder()
-                    .setKey(AllKeys.FIRST)
-                    .setRangeEnd(AllKeys.FIRST)
-                    .build());
+                DeleteRangeRequest.newBuilder().setKey(FIRST_KEY).setRangeEnd(FIRST_KEY).build());
 
         String output = verify(proxy.port(), target.port());
 

@@ -15,6 +15,7 @@ import io.metastore.app.grpc.stub.AuthGrpc;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.grpc.stub.LeaseGrpc;
 import io.metastore.app.grpc.stub.MaintenanceGrpc;
+import io.metastore.client.RemoteCluster;
 import io.metastore.core.message.AuthEnableRequest;
 import io.metastore.core.message.AuthStatusRequest;
 import io.metastore.core.message.AuthUserAddRequest;
@@ -34,6 +35,10 @@ import io.metastore.core.message.TxnRequest;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.Etcd;
 import io.metastore.testkit.Installed;
+import io.metastore.tools.migrate.LeaseCopy;
+import io.metastore.tools.migrate.Migration;
+import io.metastore.tools.migrate.MigrationProgress;
+import io.metastore.tools.migrate.Mirror;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -185,7 +190,7 @@ final class MigrationTest {
             .range(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("x")).build())
             .getKvs(0);
     try (RemoteCluster cluster =
-        new RemoteCluster("new cluster", options(target.port()), progress)) {
+        new RemoteCluster("new cluster", options(target.port()), progress::step)) {
       Mirror.of(cluster, id)
           .add(
               MirrorPiece.newBuilder()
@@ -312,8 +317,9 @@ final class MigrationTest {
             .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(revoked).build());
     long granted = grant();
 
-    try (RemoteCluster from = new RemoteCluster("source", options(source.port()), progress);
-        RemoteCluster to = new RemoteCluster("new cluster", options(target.port()), progress)) {
+    try (RemoteCluster from = new RemoteCluster("source", options(source.port()), progress::step);
+        RemoteCluster to =
+            new RemoteCluster("new cluster", options(target.port()), progress::step)) {
       Mirror mirror = Mirror.of(to, from.status().getHeader().getClusterId());
       assertEquals(Set.of(revoked, granted), new LeaseCopy(from, mirror).differences());
     }

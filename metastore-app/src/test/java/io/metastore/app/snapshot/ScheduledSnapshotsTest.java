@@ -9,6 +9,7 @@ import io.metastore.app.config.value.SnapshotSchedule;
 import io.metastore.core.backup.BackupSink;
 import io.metastore.core.backup.BackupSource;
 import io.metastore.core.backup.file.BackupFile;
+import io.metastore.core.backup.snapshot.SnapshotFile;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.testkit.Await;
 import java.io.IOException;

@@ -29,9 +29,6 @@ public final class StoreHash {
   public static final List<Keyspace> TABLES =
       List.of(Keyspace.LEASE, Keyspace.AUTH, Keyspace.ALARM, Keyspace.MEMBER);
 
-  /** etcd's hash of a history without versions. */
-  private static final int EMPTY_IN_ETCD = 1_084_519_789;
-
   private final CRC32C crc = new CRC32C();
 
   private StoreHash() {}
@@ -60,14 +57,6 @@ public final class StoreHash {
         .setHash((int) hash.crc.getValue())
         .setCompactRevision(state.compactedRevision())
         .setHashRevision(newest);
-  }
-
-  /**
-   * Returns the result of {@link #kv} as clients get it. The hash of nothing is 0, which JSON would
-   * leave out. Members go on comparing the 0, because earlier releases do.
-   */
-  public static HashKVResponse forClients(HashKVResponse response) {
-    return response.getHash() == 0 ? response.toBuilder().setHash(EMPTY_IN_ETCD).build() : response;
   }
 
   /**

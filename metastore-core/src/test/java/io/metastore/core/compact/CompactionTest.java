@@ -26,6 +26,7 @@ import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.task.TaskScope;
+import io.metastore.protocol.EtcdHash;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -271,7 +272,7 @@ final class CompactionTest {
         PublishedView view = empty.view()) {
       HashKVResponse hash = StoreHash.kv(view, 0).build();
       assertEquals(0, hash.getHash());
-      assertEquals(1_084_519_789, StoreHash.forClients(hash).getHash());
+      assertEquals(1_084_519_789, EtcdHash.forClients(hash).getHash());
     }
   }
 }

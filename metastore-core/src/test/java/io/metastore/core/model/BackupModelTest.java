@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.core.backup.BackupSource;
-import io.metastore.core.backup.StoreSource;
-import io.metastore.core.backup.StoreWriter;
 import io.metastore.core.backup.etcd.EtcdFile;
 import io.metastore.core.backup.etcd.EtcdFileBuilder;
 import io.metastore.core.backup.file.BackupFile;
+import io.metastore.core.backup.store.StoreSource;
+import io.metastore.core.backup.store.StoreWriter;
 import io.metastore.core.hash.StoreHash;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreMeta;

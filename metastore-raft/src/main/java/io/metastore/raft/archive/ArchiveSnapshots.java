@@ -4,7 +4,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.archive.ArchiveSeries;
 import io.metastore.core.archive.SeriesRetention;
-import io.metastore.core.archive.SnapshotCopy;
+import io.metastore.core.backup.store.SnapshotCopy;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.task.Pace;

@@ -5,7 +5,7 @@ import io.metastore.api.storage.StorageEngine;
 import io.metastore.core.apply.LocalProposals;
 import io.metastore.core.apply.StateMachine;
 import io.metastore.core.backup.BackupSource;
-import io.metastore.core.backup.StoreSource;
+import io.metastore.core.backup.store.StoreSource;
 import io.metastore.core.member.MemberTable;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.raft.directory.DataDirectory;

@@ -12,7 +12,6 @@ import io.metastore.core.message.MemberListRequest;
 import io.metastore.core.tls.KeyFiles;
 import io.metastore.core.tls.TlsOptions;
 import io.metastore.core.tls.TrustOptions;
-import io.metastore.core.typed.NodePort;
 import io.metastore.core.typed.TypedMetastore;
 import io.metastore.raft.InstalledEngines;
 import io.metastore.raft.Node;

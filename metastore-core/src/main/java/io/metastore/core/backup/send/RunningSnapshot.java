@@ -4,7 +4,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.StorageException;
-import io.metastore.core.backup.StoreSource;
+import io.metastore.core.backup.store.StoreSource;
 import io.metastore.core.message.SnapshotResponse;
 import io.metastore.core.mvcc.PublishedView;
 import java.io.IOException;

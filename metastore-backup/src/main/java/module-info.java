@@ -1,0 +1,30 @@
+/** Files that hold a store: backups in MetaStore's format and in etcd's, and archives. */
+// The qualified exports name modules that are built after this one.
+@SuppressWarnings("module")
+module io.metastore.backup {
+  requires transitive io.metastore.protocol;
+  requires static org.jspecify;
+  requires org.slf4j;
+
+  exports io.metastore.core.archive to
+      io.metastore.app,
+      io.metastore.core,
+      io.metastore.raft,
+      io.metastore.tools;
+  exports io.metastore.core.backup to
+      io.metastore.app,
+      io.metastore.core,
+      io.metastore.raft,
+      io.metastore.tools;
+  exports io.metastore.core.backup.etcd to
+      io.metastore.app,
+      io.metastore.core,
+      io.metastore.raft;
+  exports io.metastore.core.backup.file to
+      io.metastore.app,
+      io.metastore.core,
+      io.metastore.raft;
+  exports io.metastore.core.backup.snapshot to
+      io.metastore.app,
+      io.metastore.tools;
+}

@@ -1,0 +1,296 @@
+package io.metastore.client;
+
+import com.google.common.util.concurrent.ListenableFuture;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
+import io.metastore.api.ConnectOptions;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.core.message.HashKVRequest;
+import io.metastore.core.message.HashKVResponse;
+import io.metastore.core.message.RangeRequest;
+import io.metastore.core.message.StatusRequest;
+import io.metastore.core.message.StatusResponse;
+import io.metastore.core.task.TaskScope;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Blocking client of a running cluster. It talks to one member, and goes on to the next when that
+ * one fails. All requests may be repeated. Belongs to one thread.
+ *
+ * <p>A cluster that has answered once is waited for without a limit, because a migration may go on
+ * for days and the cluster will return. One that has never answered is probably a wrong address.
+ */
+public final class RemoteCluster implements AutoCloseable {
+  /** Time in which a cluster must answer for the first time. */
+  private static final Duration FIRST_ANSWER = Duration.ofSeconds(20);
+
+  private static final Duration HASH_TIMEOUT = Duration.ofHours(1);
+
+  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** Compaction mark of a store that was never compacted. */
+  private static final long NEVER_COMPACTED = -1;
+
+  /** Number of requests that are sent before the first answer is awaited. */
+  private static final int PIPELINE = 256;
+
+  private final String name;
+  private final ConnectOptions options;
+  private final Consumer<String> notices;
+  private int member;
+  private @Nullable ManagedChannel channel;
+  private Metadata headers = new Metadata();
+  private boolean answered;
+
+  /**
+   * Creates a client that is not connected yet.
+   *
+   * @param name the cluster's role in messages
+   * @param notices gets a line from time to time while the cluster does not answer
+   */
+  public RemoteCluster(String name, ConnectOptions options, Consumer<String> notices) {
+    this.name = name;
+    this.options = options;
+    this.notices = notices;
+  }
+
+  /** Returns the options for all members. */
+  public ConnectOptions options() {
+    return options;
+  }
+
+  /** Returns the address of the member that is used at present. */
+  public URI endpoint() {
+    return options.endpoints().get(member);
+  }
+
+  /** Returns options for a connection to the present member only. */
+  public ConnectOptions member() {
+    return new ConnectOptions(
+        List.of(endpoint()), options.requestTimeout(), options.tls(), options.user());
+  }
+
+  /** Sends a request until it is answered. */
+  public <Q, R> R call(MethodDescriptor<Q, R> method, Q request)
+      throws IOException, InterruptedException {
+    return callAll(method, List.of(request)).getFirst();
+  }
+
+  /** Returns the hash of the history up to a revision, for which the member reads all of it. */
+  public HashKVResponse hash(long revision) throws IOException, InterruptedException {
+    HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
+    return callAll(EtcdMethods.HASH_KV, List.of(request), HASH_TIMEOUT).getFirst();
+  }
+
+  /** Sends requests, many at a time, until all are answered. Returns the responses in order. */
+  public <Q, R> List<R> callAll(MethodDescriptor<Q, R> method, List<Q> requests)
+      throws IOException, InterruptedException {
+    return callAll(method, requests, options.requestTimeout());
+  }
+
+  private <Q, R> List<R> callAll(MethodDescriptor<Q, R> method, List<Q> requests, Duration timeout)
+      throws IOException, InterruptedException {
+    List<R> responses = new ArrayList<>(requests.size());
+    Retries retries = new Retries();
+    while (responses.size() < requests.size()) {
+      int to = Math.min(requests.size(), responses.size() + PIPELINE);
+      try {
+        CallOptions call =
+            CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        List<ListenableFuture<R>> sent = new ArrayList<>();
+        for (Q request : requests.subList(responses.size(), to)) {
+          sent.add(ClientCalls.futureUnaryCall(channel().newCall(method, call), request));
+        }
+        for (ListenableFuture<R> response : sent) {
+          responses.add(response.get());
+        }
+        answered = true;
+      } catch (ExecutionException e) {
+        retries.failed(Status.fromThrowable(e.getCause()));
+      } catch (StatusRuntimeException e) {
+        retries.failed(e.getStatus());
+      }
+    }
+    return responses;
+  }
+
+  /** Returns the connection to the present member, with the user's token. */
+  public Channel channel() throws IOException {
+    ManagedChannel open = channel;
+    if (open == null) {
+      RemoteMember present = new RemoteMember(endpoint(), options);
+      open =
+          present
+              .connection()
+              .maxInboundMessageSize(Integer.MAX_VALUE)
+              .keepAliveTime(10, TimeUnit.SECONDS)
+              .keepAliveTimeout(5, TimeUnit.SECONDS)
+              .build();
+      channel = open;
+      headers = logIn(present, open);
+    }
+    return ClientInterceptors.intercept(open, MetadataUtils.newAttachHeadersInterceptor(headers));
+  }
+
+  private static Metadata logIn(RemoteMember member, ManagedChannel open) {
+    try {
+      return member.logIn(open);
+    } catch (StatusRuntimeException e) {
+      // A new cluster has no users until they are copied.
+      if (code(e.getStatus()) == ErrorCode.AUTH_NOT_ENABLED) {
+        return new Metadata();
+      }
+      throw e;
+    }
+  }
+
+  /** Closes the connection; the next request goes to the next member. */
+  public void nextMember() {
+    close();
+    member = (member + 1) % options.endpoints().size();
+  }
+
+  private static ErrorCode code(Status status) {
+    String text = status.getDescription();
+    return text == null ? ErrorCode.OTHER : ErrorCode.ofText(text);
+  }
+
+  /**
+   * Returns true if a failed request may succeed later, or with another member.
+   *
+   * @param status status of the failure
+   */
+  public static boolean isTransient(Status status) {
+    return switch (status.getCode()) {
+      case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, ABORTED, INTERNAL -> true;
+      case UNKNOWN -> !String.valueOf(status.getDescription()).startsWith("metastore: ");
+      case FAILED_PRECONDITION -> code(status) == ErrorCode.NOT_LEADER;
+      default -> false;
+    };
+  }
+
+  /** Returns true if a request was refused because its token is missing, old or unknown. */
+  private static boolean wantsLogin(Status status) {
+    return switch (code(status)) {
+      case USER_EMPTY, INVALID_AUTH_TOKEN, AUTH_OLD_REVISION -> true;
+      default -> false;
+    };
+  }
+
+  /** Failures of one request, or of one group. */
+  private final class Retries {
+    private final long started = System.nanoTime();
+    private long reported = started;
+    private int logins;
+
+    /** Prepares the next attempt. Throws if there is no point in one. */
+    void failed(Status status) throws IOException, InterruptedException {
+      close();
+      if (wantsLogin(status) && options.user().isPresent() && logins++ < 2) {
+        return;
+      }
+      long now = System.nanoTime();
+      if (!isTransient(status) || (!answered && now - started > FIRST_ANSWER.toNanos())) {
+        throw new ClusterException(
+            "the "
+                + name
+                + " at "
+                + endpoint()
+                + (isTransient(status) ? " does not answer: " : " refuses: ")
+                + RemoteMember.reason(status)
+                + (wantsLogin(status) ? "; it needs a user with the role root" : ""),
+            code(status));
+      }
+      if (now - reported > REPORT_NANOS) {
+        reported = now;
+        notices.accept("The " + name + " does not answer, waiting: " + RemoteMember.reason(status));
+      }
+      nextMember();
+      TaskScope.pause(PAUSE_NANOS);
+    }
+  }
+
+  /** Returns the state of the present member. */
+  public StatusResponse status() throws IOException, InterruptedException {
+    return call(EtcdMethods.STATUS, StatusRequest.getDefaultInstance());
+  }
+
+  /** Returns the newest revision. Linearizable, except behind a migration's fence in MetaStore. */
+  public long revision() throws IOException, InterruptedException {
+    try {
+      return call(EtcdMethods.RANGE, oneKey(0)).getHeader().getRevision();
+    } catch (ClusterException e) {
+      if (e.code() == ErrorCode.CORRUPT) {
+        return status().getHeader().getRevision();
+      }
+      throw e;
+    }
+  }
+
+  private static RangeRequest oneKey(long revision) {
+    return RemoteSnapshot.LINEARIZABLE_READ.toBuilder().setRevision(revision).build();
+  }
+
+  /**
+   * Returns the compaction mark. No request returns it cheaply, so it is searched: reads below it
+   * fail.
+   *
+   * @param known an earlier mark
+   */
+  public long compactedRevision(long known) throws IOException, InterruptedException {
+    if (known >= 1 && isReadable(known)) {
+      return known;
+    }
+    long readable = revision();
+    // Revision 0 stands for the newest one. Nothing was compacted if revision 1 can be read.
+    long compacted = Math.max(0, known);
+    while (readable - compacted > 1) {
+      long middle = compacted + (readable - compacted) / 2;
+      if (isReadable(middle)) {
+        readable = middle;
+      } else {
+        compacted = middle;
+      }
+    }
+    return readable == 1 ? NEVER_COMPACTED : readable;
+  }
+
+  /** Returns false if a revision is below the compaction mark. */
+  public boolean isReadable(long revision) throws IOException, InterruptedException {
+    try {
+      call(EtcdMethods.RANGE, oneKey(revision));
+      return true;
+    } catch (ClusterException e) {
+      if (e.code() == ErrorCode.COMPACTED) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  @Override
+  public void close() {
+    ManagedChannel open = channel;
+    channel = null;
+    if (open != null) {
+      open.shutdownNow();
+    }
+  }
+}

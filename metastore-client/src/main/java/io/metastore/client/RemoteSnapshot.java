@@ -1,0 +1,121 @@
+package io.metastore.client;
+
+import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
+import io.metastore.api.ConnectOptions;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.core.message.MemberListRequest;
+import io.metastore.core.message.RangeRequest;
+import io.metastore.core.message.SnapshotRequest;
+import io.metastore.core.message.SnapshotResponse;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Snapshot that a running member of MetaStore or etcd sends. Immutable.
+ *
+ * @param member connection, whose first endpoint is the member
+ * @param ownFormat true to request MetaStore's format, false for etcd's; etcd always sends its own
+ */
+public record RemoteSnapshot(ConnectOptions member, boolean ownFormat) {
+  /** Cheapest read that a member answers only when it has everything that is committed. */
+  public static final RangeRequest LINEARIZABLE_READ =
+      RangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[1])).setCountOnly(true).build();
+
+  /** Receiver of the progress of a transfer. */
+  @FunctionalInterface
+  public interface Progress {
+    /**
+     * Called after each piece.
+     *
+     * @param received number of bytes so far
+     * @param remaining number of bytes to come
+     */
+    void received(long received, long remaining);
+  }
+
+  /**
+   * Waits until the member has all writes that were acknowledged before the call, for the request
+   * timeout at most.
+   *
+   * @return the reason why the member has not confirmed that; empty if it has
+   * @throws IOException if a file for TLS cannot be used
+   */
+  public Optional<String> awaitCurrent() throws IOException {
+    RemoteMember sender = new RemoteMember(member.endpoints().getFirst(), member);
+    ManagedChannel channel = sender.connection().build();
+    try {
+      read(
+          ClientInterceptors.intercept(
+              channel, MetadataUtils.newAttachHeadersInterceptor(sender.logIn(channel))));
+      return Optional.empty();
+    } catch (StatusRuntimeException e) {
+      return Optional.of(RemoteMember.reason(e.getStatus()));
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  private void read(Channel channel) {
+    CallOptions call =
+        CallOptions.DEFAULT.withDeadlineAfter(
+            member.requestTimeout().toMillis(), TimeUnit.MILLISECONDS);
+    try {
+      var unused =
+          ClientCalls.blockingUnaryCall(channel, EtcdMethods.RANGE, call, LINEARIZABLE_READ);
+    } catch (StatusRuntimeException e) {
+      if (!ErrorCode.CORRUPT.text().equals(e.getStatus().getDescription())) {
+        throw e;
+      }
+      // Behind the fence of a migration MetaStore shows no keys, but still its members.
+      var unused =
+          ClientCalls.blockingUnaryCall(
+              channel,
+              EtcdMethods.MEMBERS,
+              call,
+              MemberListRequest.newBuilder().setLinearizable(true).build());
+    }
+  }
+
+  /**
+   * Writes the snapshot to a stream.
+   *
+   * @throws IOException if the member cannot be reached, refuses or breaks off, or the stream fails
+   */
+  public void copyTo(OutputStream out, Progress progress) throws IOException {
+    RemoteMember sender = new RemoteMember(member.endpoints().getFirst(), member);
+    ManagedChannel channel = sender.connection().build();
+    try {
+      Iterator<SnapshotResponse> pieces =
+          ClientCalls.blockingServerStreamingCall(
+              ClientInterceptors.intercept(
+                  channel, MetadataUtils.newAttachHeadersInterceptor(sender.logIn(channel))),
+              EtcdMethods.SNAPSHOT,
+              CallOptions.DEFAULT,
+              SnapshotRequest.newBuilder().setMetastoreFormat(ownFormat).build());
+      long received = 0;
+      while (pieces.hasNext()) {
+        SnapshotResponse piece = pieces.next();
+        ByteString blob = piece.getBlob();
+        blob.writeTo(out);
+        received += blob.size();
+        progress.received(received, piece.getRemainingBytes());
+      }
+    } catch (StatusRuntimeException e) {
+      throw new IOException(
+          sender.endpoint() + " sent no complete snapshot: " + RemoteMember.reason(e.getStatus()),
+          e);
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+}

@@ -1,0 +1,246 @@
+package io.metastore.core.backup.store;
+
+import io.metastore.api.storage.StorageEngine;
+import io.metastore.core.apply.AppliedEntries;
+import io.metastore.core.apply.Commit;
+import io.metastore.core.apply.EntryGroup;
+import io.metastore.core.apply.StateMachine;
+import io.metastore.core.archive.ArchiveSeries;
+import io.metastore.core.archive.RestorePoint;
+import io.metastore.core.archive.SeriesFiles;
+import io.metastore.core.backup.BackupException;
+import io.metastore.core.backup.BackupSource;
+import io.metastore.core.backup.file.BackupFile;
+import io.metastore.core.backup.file.LogPiece;
+import io.metastore.core.message.ArchivedEntry;
+import io.metastore.core.message.BackupHeader;
+import io.metastore.core.message.LogPosition;
+import io.metastore.core.mirror.MirrorTable;
+import io.metastore.core.mvcc.PublishedView;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Store as it was at one point of a series. It is made in an engine, by the state machine that the
+ * members run: from the last intact snapshot before the point, and the log after it.
+ *
+ * <p>Belongs to one thread, and does not own the engine.
+ */
+public final class ArchivedStore implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ArchivedStore.class);
+
+  private static final int BATCH_MAX = 64;
+  private static final long BATCH_BYTES_MAX = 8L << 20;
+
+  private final ArchiveSeries series;
+  private final StateMachine store;
+  private final PublishedView view;
+
+  private ArchivedStore(ArchiveSeries series, StateMachine store, PublishedView view) {
+    this.series = series;
+    this.store = store;
+    this.view = view;
+  }
+
+  /**
+   * Makes the store.
+   *
+   * @param point must be within the series' {@linkplain ArchiveSeries#coverage() coverage}
+   * @param engine must be empty. If this fails, its contents are of no use
+   * @throws BackupException if a file that is needed is damaged or missing. The message says up to
+   *     which revision the series can be restored
+   */
+  public static ArchivedStore open(ArchiveSeries series, RestorePoint point, StorageEngine engine)
+      throws IOException {
+    // Before the files are listed, because a running member adds files, and then promises them.
+    List<LogPosition> promises = series.promises();
+    SeriesFiles files = series.files();
+    if (promises.isEmpty()) {
+      LOG.warn("{} has no intact manifest: the end of its log may be missing", series.folder());
+    }
+    BackupFile base = base(series, files, point);
+    BackupHeader header = base.header();
+    try (StoreWriter writer = new StoreWriter(engine, header)) {
+      base.copyTo(writer);
+      engine.commit(MirrorTable.restoring(header.getMirror(), writer.finish()));
+    }
+    engine.commit(AppliedEntries.restoring(header.getAppliedOriginsList()));
+    StateMachine store = StateMachine.openUpTo(engine, point.revision());
+    try {
+      new Replay(store, point, promises).run(files, series);
+      if (store.state().isPartial()) {
+        throw new BackupException(
+            "at that point the cluster had only a part of another one, from which it was migrated;"
+                + " choose a later point");
+      }
+      return new ArchivedStore(series, store, store.acquire());
+    } catch (IOException | RuntimeException e) {
+      store.close();
+      throw e;
+    }
+  }
+
+  /** Returns the newest snapshot before a point that can be read to its end. */
+  private static BackupFile base(ArchiveSeries series, SeriesFiles files, RestorePoint point)
+      throws IOException {
+    Optional<BackupException> damage = Optional.empty();
+    for (SeriesFiles.Snapshot snapshot : files.snapshots().reversed()) {
+      Optional<LogPosition> place = snapshot.place();
+      boolean oldest = snapshot.equals(files.snapshots().getFirst());
+      try {
+        if (place.isEmpty()
+            || point.isAfter(place.get())
+            || (oldest && point.isWithin(place.get(), place.get()))) {
+          return snapshot.intact();
+        }
+      } catch (BackupException e) {
+        if (e.isNewerFormat()) {
+          throw e;
+        }
+        LOG.warn("a snapshot is damaged, an older one is used: {}", e.getMessage());
+        damage = Optional.of(e);
+      }
+    }
+    throw damage.orElseGet(
+        () -> new BackupException(series.folder() + " has no snapshot before that point"));
+  }
+
+  /** Application of the log up to a point. */
+  private static final class Replay implements LogPiece.Entries {
+    private final StateMachine store;
+    private final RestorePoint point;
+    private final List<LogPosition> promises;
+    private final List<Commit> batch = new ArrayList<>();
+    private long batchBytes;
+    // Index of the last entry in the store or in the batch.
+    private long last;
+    private boolean arrived;
+
+    Replay(StateMachine store, RestorePoint point, List<LogPosition> promises) {
+      this.store = store;
+      this.point = point;
+      this.promises = promises;
+      this.last = store.state().appliedIndex();
+    }
+
+    void run(SeriesFiles files, ArchiveSeries series) throws IOException {
+      // The snapshot is within a part of the log, so the hash before the next part is not known.
+      LogPosition at = LogPosition.newBuilder().setIndex(last).build();
+      SeriesFiles unread = files;
+      String damage = "";
+      flush();
+      for (Optional<SeriesFiles.Piece> next = unread.after(at.getIndex());
+          next.isPresent() && !arrived;
+          next = unread.after(at.getIndex())) {
+        unread = unread.without(next.get());
+        LogPiece piece;
+        try {
+          piece = LogPiece.read(next.get().path(), this);
+        } catch (BackupException e) {
+          if (e.isNewerFormat()) {
+            throw e;
+          }
+          // Another member may have written the same entries. Those before the damage were checked.
+          damage = e.getMessage() + "; ";
+          flush();
+          continue;
+        }
+        damage = "";
+        requireContinuation(at, piece, next.get());
+        at = piece.end();
+        flush();
+        // No later entry had been applied at that time.
+        arrived |= at.getTimeMillis() >= point.timeMillis();
+      }
+      if (!arrived && endsTooEarly(files, at.getIndex())) {
+        throw new BackupException(
+            damage + series.lacksLog(at.getIndex(), store.state().revision()));
+      }
+    }
+
+    private static void requireContinuation(LogPosition at, LogPiece piece, SeriesFiles.Piece file)
+        throws BackupException {
+      LogPosition after = piece.header().getAfter();
+      if (after.getIndex() == at.getIndex()
+          && after.getHash() != at.getHash()
+          && after.getHash() != 0
+          && at.getHash() != 0) {
+        throw new BackupException(
+            file.path() + " does not continue the log before it: it is of another history");
+      }
+    }
+
+    /**
+     * Returns true if the point may be after the entry with which the intact log ends. A damaged
+     * last part that no manifest promises does not count: it was written just before a crash.
+     */
+    private boolean endsTooEarly(SeriesFiles files, long index) throws IOException {
+      if (point.revision() != Long.MAX_VALUE) {
+        return true;
+      }
+      boolean continued =
+          promises.stream().anyMatch(promise -> promise.getIndex() > index)
+              || files.pieces().stream().anyMatch(piece -> piece.first() > index + 1)
+              || files.snapshots().stream().anyMatch(snapshot -> snapshot.index() > index);
+      // A manifest or a snapshot may show that there was no later entry yet at the point's time.
+      return continued
+          && Stream.concat(promises.stream(), files.places().stream())
+              .noneMatch(at -> at.getIndex() <= index && at.getTimeMillis() >= point.timeMillis());
+    }
+
+    @Override
+    public void add(ArchivedEntry entry) {
+      // Parts of the log that different members have written may overlap.
+      if (arrived || entry.getIndex() <= last) {
+        return;
+      }
+      if (entry.getTimeMillis() > point.timeMillis()) {
+        flush();
+        arrived = true;
+        return;
+      }
+      batch.add(
+          new Commit(
+              entry.getIndex(),
+              entry.getTerm(),
+              EntryGroup.split(entry.getGroup().asReadOnlyByteBuffer()),
+              new CompletableFuture<>()));
+      batchBytes += entry.getGroup().size();
+      last = entry.getIndex();
+      if (batch.size() == BATCH_MAX || batchBytes >= BATCH_BYTES_MAX) {
+        flush();
+      }
+    }
+
+    private void flush() {
+      if (!batch.isEmpty()) {
+        int unused = store.apply(batch);
+        batch.clear();
+        batchBytes = 0;
+      }
+      arrived |= store.state().revision() >= point.revision();
+    }
+  }
+
+  /** Returns the contents of the store. They are valid until this is closed. */
+  public BackupSource contents() {
+    return new StoreSource(view, series.clusterId());
+  }
+
+  /** Returns the revision of the store. */
+  public long revision() {
+    return view.state().revision();
+  }
+
+  @Override
+  public void close() {
+    view.close();
+    store.close();
+  }
+}

@@ -1,0 +1,110 @@
+package io.metastore.core.backup.store;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.metastore.core.auth.AuthState;
+import io.metastore.core.auth.AuthTable;
+import io.metastore.core.backup.BackupSink;
+import io.metastore.core.backup.BackupSource;
+import io.metastore.core.compact.RetainedScan;
+import io.metastore.core.member.MemberTable;
+import io.metastore.core.member.StoredVersion;
+import io.metastore.core.message.AlarmType;
+import io.metastore.core.message.AuthSwitch;
+import io.metastore.core.message.BackupHeader;
+import io.metastore.core.message.BackupLease;
+import io.metastore.core.message.BackupVersion;
+import io.metastore.core.message.KeyValue;
+import io.metastore.core.mvcc.KeyRecord;
+import io.metastore.core.mvcc.LeaseRecord;
+import io.metastore.core.mvcc.LeaseTable;
+import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.mvcc.StoreState;
+import io.metastore.core.mvcc.VersionKey;
+import io.metastore.core.quota.Alarms;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/**
+ * Backup of a store at one point in time, which may be in use. The caller holds the view for as
+ * long as it uses the source.
+ */
+public final class StoreSource implements BackupSource {
+  private final PublishedView view;
+  private final BackupHeader header;
+
+  /**
+   * Creates a source.
+   *
+   * @param clusterId id of the cluster that the store belongs to; 0 if unknown
+   */
+  public StoreSource(PublishedView view, long clusterId) {
+    this.view = view;
+    StoreState state = view.state();
+    AuthState auth = AuthTable.read(view.view());
+    header =
+        BackupHeader.newBuilder()
+            .setClusterId(clusterId)
+            .setRevision(state.revision())
+            .setCompactedRevision(state.compactedRevision())
+            // The scan below leaves out what is compacted and not removed yet.
+            .setPurgedRevision(state.compactedRevision())
+            .setAppliedIndex(state.appliedIndex())
+            .setAppliedTerm(state.appliedTerm())
+            .setKeys(state.keys())
+            .setVersion(StoredVersion.of(view.view()))
+            .setAuth(
+                AuthSwitch.newBuilder().setEnabled(auth.enabled()).setRevision(auth.revision()))
+            .addAllUsers(auth.users().values())
+            .addAllRoles(auth.roles().values())
+            .addAllAlarms(Alarms.list(view.view(), AlarmType.NONE))
+            .addAllMembers(MemberTable.list(view.view()))
+            .addAllRemovedMembers(MemberTable.removed(view.view()))
+            .build();
+  }
+
+  @Override
+  public BackupHeader header() {
+    return header;
+  }
+
+  @Override
+  public void copyTo(BackupSink sink) throws IOException {
+    try {
+      LeaseTable.forEach(view.view(), lease -> copy(lease, sink));
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+    try (RetainedScan versions = new RetainedScan(view, view.state().revision())) {
+      while (versions.next()) {
+        sink.version(version(VersionKey.decode(versions.key()), versions.value()));
+      }
+    }
+  }
+
+  private static void copy(LeaseRecord lease, BackupSink sink) {
+    try {
+      sink.lease(
+          BackupLease.newBuilder()
+              .setId(lease.id())
+              .setTtlSeconds(lease.ttlSeconds())
+              .setRemainingSeconds(lease.remainingSeconds())
+              .build());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static BackupVersion version(VersionKey at, byte[] record) {
+    ByteString key = UnsafeByteOperations.unsafeWrap(at.userKey());
+    boolean deleted = KeyRecord.isTombstone(record);
+    return BackupVersion.newBuilder()
+        .setSubRevision(at.revision().sub())
+        .setDeleted(deleted)
+        .setKeyValue(
+            deleted
+                ? KeyValue.newBuilder().setKey(key).setModRevision(at.revision().main()).build()
+                : KeyRecord.decode(record).toKeyValue(key))
+        .build();
+  }
+}

@@ -1,0 +1,15 @@
+package io.metastore.core.typed;
+
+import io.metastore.core.message.WatchRequest;
+
+/** Source of the responses of one watch. Thread-safe; no call blocks for long. */
+public interface WatchFeed {
+  /** Creates the watch. Called once; a refusal arrives as a response. */
+  void request(WatchRequest request);
+
+  /** Called when the {@link WatchSink} has become ready. */
+  void ready();
+
+  /** Ends the watch. Closing twice is harmless. */
+  void close();
+}

@@ -1,0 +1,40 @@
+/**
+ * Code that both ends of a connection share: etcd's messages and ours, the typed API over them, TLS
+ * files, and the task scopes that these need.
+ */
+// The qualified exports name modules that are built after this one.
+@SuppressWarnings("module")
+module io.metastore.protocol {
+  requires transitive com.google.protobuf;
+  requires transitive io.metastore.api;
+  requires java.naming;
+  requires static org.jspecify;
+  requires org.slf4j;
+
+  exports io.metastore.core.message;
+  exports io.metastore.core.task to
+      io.metastore.app,
+      io.metastore.bench,
+      io.metastore.client,
+      io.metastore.core,
+      io.metastore.raft,
+      io.metastore.tools;
+  exports io.metastore.core.text to
+      io.metastore.app,
+      io.metastore.backup,
+      io.metastore.bench,
+      io.metastore.tools;
+  exports io.metastore.core.tls to
+      io.metastore.app,
+      io.metastore.bench,
+      io.metastore.client,
+      io.metastore.junit,
+      io.metastore.raft;
+  exports io.metastore.core.typed to
+      io.metastore.client,
+      io.metastore.raft;
+  exports io.metastore.protocol to
+      io.metastore.app,
+      io.metastore.core,
+      io.metastore.tools;
+}

@@ -1,0 +1,56 @@
+package io.metastore.tools;
+
+import io.metastore.core.archive.ArchiveSeries;
+import io.metastore.core.archive.SeriesCheck;
+import io.metastore.core.backup.BackupException;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Command {@code metastore snapshot verify}: reads an archive through. */
+@Command(
+    name = "verify",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Read an archive through, and print what can be restored from it.",
+      "Damaged files and gaps in the log get a line each."
+    })
+public final class SnapshotVerifyCommand implements Callable<Integer> {
+  private final PrintStream out;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Parameters(paramLabel = "<directory>", description = "Archive, or one series in it.")
+  private Path archive = Path.of("");
+
+  /** Creates the command, which prints to a stream. */
+  public SnapshotVerifyCommand(PrintStream out) {
+    this.out = out;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    List<ArchiveSeries> all = ArchiveSeries.in(archive);
+    if (all.isEmpty()) {
+      throw new BackupException(archive + " has no series: it is not an archive, or is empty");
+    }
+    boolean intact = true;
+    for (ArchiveSeries series : all) {
+      SeriesCheck check = SeriesCheck.of(series);
+      out.println(series.folder());
+      check.intervals().forEach(interval -> out.println("  " + ArchivePoint.text(interval)));
+      if (check.intervals().isEmpty()) {
+        out.println("  nothing: there is no complete snapshot");
+      }
+      check.faults().forEach(fault -> spec.commandLine().getErr().println("metastore: " + fault));
+      intact &= check.faults().isEmpty();
+    }
+    return intact ? 0 : ExitCodes.DATA;
+  }
+}

@@ -1,0 +1,124 @@
+package io.metastore.tools;
+
+import io.metastore.client.EtcdMethods;
+import io.metastore.core.message.UpgradeStatus;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Command {@code metastore upgrade}, whose subcommands show and raise the cluster version. */
+@Command(
+    name = "upgrade",
+    mixinStandardHelpOptions = true,
+    description = "Show the version of a cluster, and raise it when all members are upgraded.",
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      "0:done",
+      "1:no endpoint answers, or a member keeps the version from being raised",
+      "2:an argument cannot be used"
+    })
+public final class UpgradeCommand implements Runnable {
+  private static final String ENDPOINTS =
+      "--endpoints may have several URLs, separated by commas. They are tried in turn.";
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  private UpgradeCommand() {}
+
+  /** Returns the command with its subcommands, which print to a stream. */
+  public static CommandLine commandLine(PrintStream out) {
+    return new CommandLine(new UpgradeCommand())
+        .addSubcommand(new Status(out))
+        .addSubcommand(new Finalize(out));
+  }
+
+  @Override
+  public void run() {
+    throw new ParameterException(spec.commandLine(), "say what to do: status or finalize");
+  }
+
+  /** Command {@code metastore upgrade status}. */
+  @Command(
+      name = "status",
+      mixinStandardHelpOptions = true,
+      sortOptions = false,
+      description = {"Show the cluster version, and what each member supports.", ENDPOINTS})
+  static final class Status implements Callable<Integer> {
+    private final PrintStream out;
+
+    @Spec private CommandSpec spec = CommandSpec.create();
+    @Mixin private MemberOption members = new MemberOption();
+
+    @Option(names = "--json", description = "Print a JSON object instead of a table.")
+    private boolean json;
+
+    Status(PrintStream out) {
+      this.out = out;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+      UpgradeClient client = new UpgradeClient(members.connections(), spec.commandLine().getErr());
+      UpgradeReport report = new UpgradeReport(client.call(EtcdMethods.UPGRADE_STATUS));
+      if (json) {
+        out.println(report.json());
+      } else {
+        report.table().forEach(out::println);
+        out.println(report.advice());
+      }
+      return 0;
+    }
+  }
+
+  /** Command {@code metastore upgrade finalize}. */
+  @Command(
+      name = "finalize",
+      mixinStandardHelpOptions = true,
+      sortOptions = false,
+      description = {
+        "Raise the cluster version to the newest one that the members support.",
+        "Afterwards no member can go back to a release without that version. All members must"
+            + " answer, and support the same newest version.",
+        ENDPOINTS
+      })
+  static final class Finalize implements Callable<Integer> {
+    private final PrintStream out;
+
+    @Spec private CommandSpec spec = CommandSpec.create();
+    @Mixin private MemberOption members = new MemberOption();
+
+    Finalize(PrintStream out) {
+      this.out = out;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+      UpgradeClient client = new UpgradeClient(members.connections(), spec.commandLine().getErr());
+      // Without this check, a cluster of two releases might be raised to a version between them.
+      int before = unobstructed(client.call(EtcdMethods.UPGRADE_STATUS)).getVersion();
+      int after = unobstructed(client.call(EtcdMethods.UPGRADE_FINALIZE)).getVersion();
+      out.println(
+          after == before
+              ? "The cluster version is " + after + " already."
+              : "The cluster version is raised from " + before + " to " + after + ".");
+      return 0;
+    }
+
+    private static UpgradeStatus unobstructed(UpgradeStatus status) throws IOException {
+      Optional<String> obstacle = new UpgradeReport(status).obstacle();
+      if (obstacle.isPresent()) {
+        throw new IOException(
+            "the cluster version is " + status.getVersion() + ", and " + obstacle.get());
+      }
+      return status;
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package io.metastore.tools;
+
+import io.metastore.core.message.MemberSupport;
+import io.metastore.core.message.UpgradeStatus;
+import io.metastore.core.text.JsonText;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** State of an upgrade in words, and as JSON. Immutable. */
+record UpgradeReport(UpgradeStatus status) {
+  /** Returns the version, and a line for each member. */
+  List<String> table() {
+    int width = members().stream().mapToInt(member -> member.getName().length()).max().orElse(0);
+    String row = "%-16s  %-" + Math.max(width, "NAME".length()) + "s  %s";
+    List<String> lines = new ArrayList<>();
+    lines.add("Cluster version: " + status.getVersion());
+    lines.add(row.formatted("ID", "NAME", "SUPPORTS"));
+    for (MemberSupport member : members()) {
+      lines.add(row.formatted(id(member), member.getName(), range(member)));
+    }
+    return lines;
+  }
+
+  /** Returns a sentence with the next step. */
+  String advice() {
+    return obstacle()
+        .map(obstacle -> "The version cannot be raised, because " + obstacle + ".")
+        .orElse(
+            status.getTarget() > status.getVersion()
+                ? "`metastore upgrade finalize` raises the version to %d. Until then, members can go back."
+                    .formatted(status.getTarget())
+                : "This is the newest version that the members support.");
+  }
+
+  /** Returns the members that keep an upgrade from its end, with the remedy; empty if none does. */
+  Optional<String> obstacle() {
+    int newest = members().stream().mapToInt(MemberSupport::getMax).max().orElse(0);
+    String silent = names(member -> member.getMax() == 0);
+    String older = names(member -> member.getMax() != 0 && member.getMax() < newest);
+    List<String> reasons = new ArrayList<>();
+    if (!silent.isEmpty()) {
+      reasons.add("there is no answer from " + silent + ": start or remove each such member");
+    }
+    if (!older.isEmpty()) {
+      reasons.add(
+          "version %d is not supported by %s: restart each such member with the new release"
+              .formatted(newest, older));
+    }
+    return reasons.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", reasons));
+  }
+
+  /** Returns an object in one line. */
+  String json() {
+    return "{\"version\":%d,\"target\":%d,\"members\":[%s]}"
+        .formatted(
+            status.getVersion(),
+            status.getTarget(),
+            members().stream().map(UpgradeReport::json).collect(Collectors.joining(",")));
+  }
+
+  private static String json(MemberSupport member) {
+    StringBuilder name = new StringBuilder();
+    JsonText.quote(name, member.getName());
+    return "{\"id\":\"%s\",\"name\":%s,\"min\":%d,\"max\":%d}"
+        .formatted(id(member), name, member.getMin(), member.getMax());
+  }
+
+  private List<MemberSupport> members() {
+    return status.getMembersList().stream()
+        .sorted(Comparator.comparing(MemberSupport::getName))
+        .toList();
+  }
+
+  private String names(Predicate<MemberSupport> which) {
+    // A member that has never started has no name.
+    return members().stream()
+        .filter(which)
+        .map(member -> member.getName().isEmpty() ? id(member) : member.getName())
+        .collect(Collectors.joining(", "));
+  }
+
+  private static String id(MemberSupport member) {
+    return Long.toHexString(member.getId());
+  }
+
+  private static String range(MemberSupport member) {
+    if (member.getMax() == 0) {
+      return "no answer";
+    }
+    return member.getMin() == member.getMax()
+        ? String.valueOf(member.getMax())
+        : member.getMin() + " to " + member.getMax();
+  }
+}

@@ -1,0 +1,19 @@
+/** Commands that talk to a running cluster or read its backups, and need no member. */
+// The qualified exports name modules that are built after this one.
+@SuppressWarnings("module")
+module io.metastore.tools {
+  requires io.metastore.backup;
+  requires io.metastore.client;
+  requires info.picocli;
+  requires io.grpc;
+  requires io.grpc.stub;
+  requires static org.jspecify;
+
+  exports io.metastore.tools to
+      io.metastore.app;
+  exports io.metastore.tools.migrate to
+      io.metastore.app;
+
+  opens io.metastore.tools to
+      info.picocli;
+}

@@ -32,6 +32,7 @@ final class MemoryBudgetIT {
           .build();
 
   @Test
+  @SuppressWarnings("try") // The stores are only closed.
   void eachMemberHasTheLimitsOfItsBudget() {
     NodeProvider.Member small = open(16 * MIB);
     try (Metastore unused = small.store()) {

@@ -109,6 +109,11 @@ final class ClusterConnection implements AutoCloseable {
     }
   }
 
+  /** Returns the channel, on which only the thread that will close the connection starts calls. */
+  Channel channel() {
+    return channel;
+  }
+
   boolean isClosed() {
     return closed;
   }

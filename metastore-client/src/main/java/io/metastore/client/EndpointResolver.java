@@ -1,5 +1,9 @@
 package io.metastore.client;
 
+import io.metastore.api.net.Resolver;
+import java.nio.charset.StandardCharsets;
+import java.net.SocketAddress;
+import java.net.URLEncoder;
 import io.grpc.Attributes;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
@@ -16,22 +20,23 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Resolver of a cluster's endpoints, which gRPC gets as {@code metastore:///host:port,host:port}.
+ * Resolver of a cluster's endpoints, which gRPC gets as {@code metastore:///} and their URLs, encoded.
  * It returns them in random order, so that clients spread over the members.
  */
 final class EndpointResolver extends NameResolver {
   private static final String SCHEME = "metastore";
 
-  private final List<String> endpoints;
+  private final List<HostPort> endpoints;
   private Listener2 listener = new NoListener();
 
-  private EndpointResolver(List<String> endpoints) {
+  private EndpointResolver(List<HostPort> endpoints) {
     this.endpoints = endpoints;
   }
 
   /** Provider of the resolver, which gRPC finds by the service loader. */
   public static final class Provider extends NameResolverProvider {
-    private static final int PRIORITY = 5;
+    /** Below that of gRPC's DNS resolver, which stays the default of the program's other channels. */
+    private static final int PRIORITY = 4;
 
     /** Creates the provider; {@link java.util.ServiceLoader} calls this. */
     public Provider() {}
@@ -53,22 +58,20 @@ final class EndpointResolver extends NameResolver {
 
     @Override
     public NameResolver newNameResolver(URI target, NameResolver.Args args) {
-      return new EndpointResolver(Arrays.asList(target.getPath().substring(1).split(",")));
+      return new EndpointResolver(Arrays.stream(target.getPath().substring(1).split(",")).map(url -> HostPort.of(URI.create(url))).toList());
     }
   }
 
   /** Returns the target of a channel to these endpoints. */
   static String target(List<URI> endpoints) {
-    return SCHEME
-        + ":///"
-        + endpoints.stream()
-            .map(endpoint -> HostPort.of(endpoint).toString())
-            .collect(Collectors.joining(","));
+    // Encoded, because a path cannot have the brackets of an IPv6 address.
+    String urls = endpoints.stream().map(URI::toString).collect(Collectors.joining(","));
+    return SCHEME + ":///" + URLEncoder.encode(urls, StandardCharsets.UTF_8);
   }
 
   @Override
   public String getServiceAuthority() {
-    return endpoints.getFirst();
+    return endpoints.getFirst().toString();
   }
 
   @Override
@@ -80,19 +83,18 @@ final class EndpointResolver extends NameResolver {
   @Override
   public void refresh() {
     List<EquivalentAddressGroup> groups = new ArrayList<>();
-    for (String endpoint : endpoints) {
-      int colon = endpoint.lastIndexOf(':');
-      InetSocketAddress address =
-          new InetSocketAddress(
-              endpoint.substring(0, colon).replaceAll("[\\[\\]]", ""),
-              Integer.parseInt(endpoint.substring(colon + 1)));
-      if (!address.isUnresolved()) {
+    for (HostPort endpoint : endpoints) {
+      List<SocketAddress> addresses =
+          endpoint.addresses(Resolver.SYSTEM).stream()
+              .<SocketAddress>map(ip -> new InetSocketAddress(ip, endpoint.port()))
+              .toList();
+      if (!addresses.isEmpty()) {
         // With TLS, each member's certificate is for its own name, not for the first endpoint's.
         groups.add(
             new EquivalentAddressGroup(
-                address,
+                addresses,
                 Attributes.newBuilder()
-                    .set(EquivalentAddressGroup.ATTR_AUTHORITY_OVERRIDE, endpoint)
+                    .set(EquivalentAddressGroup.ATTR_AUTHORITY_OVERRIDE, endpoint.toString())
                     .build()));
       }
     }

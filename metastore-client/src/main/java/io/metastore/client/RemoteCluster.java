@@ -55,8 +55,7 @@ public final class RemoteCluster implements AutoCloseable {
   private final ConnectOptions options;
   private final Consumer<String> notices;
   private int member;
-  private @Nullable ManagedChannel channel;
-  private Metadata headers = new Metadata();
+  private @Nullable RemoteMember connection;
   private boolean answered;
 
   /**
@@ -133,31 +132,23 @@ public final class RemoteCluster implements AutoCloseable {
 
   /** Returns the connection to the present member, with the user's token. */
   public Channel channel() throws IOException {
-    ManagedChannel open = channel;
+    RemoteMember open = connection;
     if (open == null) {
-      RemoteMember present = new RemoteMember(endpoint(), options);
-      open =
-          present
-              .connection()
-              .maxInboundMessageSize(Integer.MAX_VALUE)
-              .keepAliveTime(10, TimeUnit.SECONDS)
-              .keepAliveTimeout(5, TimeUnit.SECONDS)
-              .build();
-      channel = open;
-      headers = logIn(present, open);
+      open = RemoteMember.open(endpoint(), options);
+      connection = open;
+      logIn(open);
     }
-    return ClientInterceptors.intercept(open, MetadataUtils.newAttachHeadersInterceptor(headers));
+    return open.channel();
   }
 
-  private static Metadata logIn(RemoteMember member, ManagedChannel open) {
+  private static void logIn(RemoteMember member) {
     try {
-      return member.logIn(open);
+      member.logIn();
     } catch (StatusRuntimeException e) {
       // A new cluster has no users until they are copied.
-      if (code(e.getStatus()) == ErrorCode.AUTH_NOT_ENABLED) {
-        return new Metadata();
+      if (code(e.getStatus()) != ErrorCode.AUTH_NOT_ENABLED) {
+        throw e;
       }
-      throw e;
     }
   }
 
@@ -287,10 +278,10 @@ public final class RemoteCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    ManagedChannel open = channel;
-    channel = null;
+    RemoteMember open = connection;
+    connection = null;
     if (open != null) {
-      open.shutdownNow();
+      open.close();
     }
   }
 }

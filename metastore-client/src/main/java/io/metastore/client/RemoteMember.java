@@ -2,108 +2,121 @@ package io.metastore.client;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
-import io.grpc.ChannelCredentials;
-import io.grpc.InsecureChannelCredentials;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.NettySslContextChannelCredentials;
 import io.grpc.stub.ClientCalls;
 import io.metastore.api.ConnectOptions;
-import io.metastore.api.net.HostPort;
+import io.metastore.api.error.RefusedException;
 import io.metastore.core.message.AuthenticateRequest;
-import io.metastore.core.tls.ClientTls;
-import io.metastore.core.tls.KeyFiles;
-import io.metastore.core.tls.TlsException;
-import io.netty.handler.ssl.ApplicationProtocolConfig;
-import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.IdentityCipherSuiteFilter;
-import io.netty.handler.ssl.JdkSslContext;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Running member of MetaStore or etcd to which a command connects. Immutable.
- *
- * @param endpoint client URL of the member
- * @param options certificates, user and timeout; their endpoints are not used
+ * Connection of a command to one member of MetaStore or etcd. A call blocks, fails at once if the
+ * member cannot be reached, and is not retried. Belongs to one thread; must be closed once.
  */
-public record RemoteMember(URI endpoint, ConnectOptions options) {
-  private static final Metadata.Key<String> TOKEN =
-      Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+public final class RemoteMember implements AutoCloseable {
+  private final ConnectOptions options;
+  private final ClusterConnection connection;
+  private final Metadata login = new Metadata();
 
-  private static final ApplicationProtocolConfig HTTP_2 =
-      new ApplicationProtocolConfig(
-          ApplicationProtocolConfig.Protocol.ALPN,
-          ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
-          ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
-          "h2");
-
-  /**
-   * Returns a connection that is not built yet.
-   *
-   * @throws IOException if a file for TLS cannot be used
-   */
-  @SuppressWarnings("deprecation") // The successor of the factory is a registry for the process.
-  public NettyChannelBuilder connection() throws IOException {
-    HostPort server = HostPort.of(endpoint);
-    return endpoint.getHost() != null
-        ? NettyChannelBuilder.forAddress(endpoint.getHost(), server.port(), credentials())
-        : NettyChannelBuilder.forTarget("dns:///" + server, credentials())
-            .nameResolverFactory(HostLookup.of(server));
+  private RemoteMember(ConnectOptions options) {
+    this.options = options;
+    this.connection = new ClusterConnection(options);
   }
 
-  private ChannelCredentials credentials() throws IOException {
-    if (!endpoint.getScheme().equals("https")) {
-      return InsecureChannelCredentials.create();
-    }
+  /**
+   * Opens a connection, which reaches the member with its first call.
+   *
+   * @param endpoint client URL of the member
+   * @param options certificates, user and timeout; their endpoints are not used
+   * @throws IOException if a file for TLS cannot be used
+   */
+  public static RemoteMember open(URI endpoint, ConnectOptions options) throws IOException {
     try {
-      ClientTls tls =
-          ClientTls.read(
-              new ClientTls.Files(
-                  options.tls().trusted(),
-                  options.tls().identity().map(own -> new KeyFiles(own.certificate(), own.key()))));
-      return NettySslContextChannelCredentials.create(
-          new JdkSslContext(
-              tls.context(),
-              true,
-              null,
-              IdentityCipherSuiteFilter.INSTANCE,
-              HTTP_2,
-              ClientAuth.NONE,
-              null,
-              false));
-    } catch (TlsException e) {
+      return new RemoteMember(
+          new ConnectOptions(
+              List.of(endpoint), options.requestTimeout(), options.tls(), options.user()));
+    } catch (RefusedException e) {
       throw new IOException(e.getMessage(), e);
     }
   }
 
   /**
-   * Logs in. Returns the headers of further calls, which are empty without a user.
+   * Logs in, once, so that further calls carry the user's token. Does nothing without a user.
    *
    * @throws StatusRuntimeException if the member cannot be reached or refuses
    */
-  public Metadata logIn(Channel connection) {
-    Metadata headers = new Metadata();
-    options
-        .user()
-        .ifPresent(
-            user ->
-                headers.put(
-                    TOKEN,
-                    ClientCalls.blockingUnaryCall(
-                            connection,
-                            EtcdMethods.AUTHENTICATE,
-                            CallOptions.DEFAULT.withDeadlineAfter(
-                                options.requestTimeout().toMillis(), TimeUnit.MILLISECONDS),
-                            AuthenticateRequest.newBuilder()
-                                .setName(user.name())
-                                .setPassword(user.password())
-                                .build())
-                        .getToken()));
-    return headers;
+  public void logIn() {
+    if (options.user().isPresent()) {
+      AuthenticateRequest request =
+          AuthenticateRequest.newBuilder()
+              .setName(options.user().get().name())
+              .setPassword(options.user().get().password())
+              .build();
+      login.put(
+          RetryingCall.TOKEN,
+          call(EtcdMethods.AUTHENTICATE, request, options.requestTimeout()).getToken());
+    }
+  }
+
+  /**
+   * Sends a request, and waits for its response.
+   *
+   * @throws StatusRuntimeException if the member cannot be reached or refuses
+   */
+  public <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+    return ClientCalls.blockingUnaryCall(
+        channel(),
+        method,
+        CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS),
+        request);
+  }
+
+  /** Returns the channel for streams, whose listeners run on the event loop and must not block. */
+  Channel channel() {
+    return ClientInterceptors.intercept(
+        connection.channel(),
+        new ClientInterceptor() {
+          @Override
+          public <Q, R> ClientCall<Q, R> interceptCall(
+              MethodDescriptor<Q, R> method, CallOptions call, Channel next) {
+            return new MemberCall<>(next.newCall(method, call));
+          }
+        });
+  }
+
+  /** Call with the user's token. A stream may still be read or cancelled after the close. */
+  private final class MemberCall<Q, R> extends SimpleForwardingClientCall<Q, R> {
+    MemberCall(ClientCall<Q, R> call) {
+      super(call);
+    }
+
+    @Override
+    public void start(Listener<R> listener, Metadata headers) {
+      headers.merge(login);
+      super.start(listener, headers);
+    }
+
+    @Override
+    public void request(int responses) {
+      boolean unused = connection.use(channel -> super.request(responses));
+    }
+
+    @Override
+    public void cancel(@Nullable String message, @Nullable Throwable cause) {
+      boolean unused = connection.use(channel -> super.cancel(message, cause));
+    }
   }
 
   /** Returns the reason of a failure in one line, that of the connection if there was none. */
@@ -115,5 +128,10 @@ public record RemoteMember(URI endpoint, ConnectOptions options) {
     return cause == null || cause.getMessage() == null
         ? status.getCode() + " " + status.getDescription()
         : cause.getMessage();
+  }
+
+  @Override
+  public void close() {
+    connection.close();
   }
 }

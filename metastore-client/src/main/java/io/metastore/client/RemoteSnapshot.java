@@ -51,38 +51,26 @@ public record RemoteSnapshot(ConnectOptions member, boolean ownFormat) {
    * @throws IOException if a file for TLS cannot be used
    */
   public Optional<String> awaitCurrent() throws IOException {
-    RemoteMember sender = new RemoteMember(member.endpoints().getFirst(), member);
-    ManagedChannel channel = sender.connection().build();
-    try {
-      read(
-          ClientInterceptors.intercept(
-              channel, MetadataUtils.newAttachHeadersInterceptor(sender.logIn(channel))));
+    try (RemoteMember sender = RemoteMember.open(member.endpoints().getFirst(), member)) {
+      sender.logIn();
+      read(sender);
       return Optional.empty();
     } catch (StatusRuntimeException e) {
       return Optional.of(RemoteMember.reason(e.getStatus()));
-    } finally {
-      channel.shutdownNow();
     }
   }
 
-  private void read(Channel channel) {
-    CallOptions call =
-        CallOptions.DEFAULT.withDeadlineAfter(
-            member.requestTimeout().toMillis(), TimeUnit.MILLISECONDS);
+  private void read(RemoteMember sender) {
     try {
       var unused =
-          ClientCalls.blockingUnaryCall(channel, EtcdMethods.RANGE, call, LINEARIZABLE_READ);
+          sender.call(EtcdMethods.RANGE, LINEARIZABLE_READ, member.requestTimeout());
     } catch (StatusRuntimeException e) {
       if (!ErrorCode.CORRUPT.text().equals(e.getStatus().getDescription())) {
         throw e;
       }
       // Behind the fence of a migration MetaStore shows no keys, but still its members.
       var unused =
-          ClientCalls.blockingUnaryCall(
-              channel,
-              EtcdMethods.MEMBERS,
-              call,
-              MemberListRequest.newBuilder().setLinearizable(true).build());
+          sender.call(EtcdMethods.MEMBERS, MemberListRequest.newBuilder().setLinearizable(true).build(), member.requestTimeout());
     }
   }
 
@@ -92,13 +80,11 @@ public record RemoteSnapshot(ConnectOptions member, boolean ownFormat) {
    * @throws IOException if the member cannot be reached, refuses or breaks off, or the stream fails
    */
   public void copyTo(OutputStream out, Progress progress) throws IOException {
-    RemoteMember sender = new RemoteMember(member.endpoints().getFirst(), member);
-    ManagedChannel channel = sender.connection().build();
-    try {
+    try (RemoteMember sender = RemoteMember.open(member.endpoints().getFirst(), member)) {
+      sender.logIn();
       Iterator<SnapshotResponse> pieces =
           ClientCalls.blockingServerStreamingCall(
-              ClientInterceptors.intercept(
-                  channel, MetadataUtils.newAttachHeadersInterceptor(sender.logIn(channel))),
+              sender.channel(),
               EtcdMethods.SNAPSHOT,
               CallOptions.DEFAULT,
               SnapshotRequest.newBuilder().setMetastoreFormat(ownFormat).build());
@@ -112,10 +98,8 @@ public record RemoteSnapshot(ConnectOptions member, boolean ownFormat) {
       }
     } catch (StatusRuntimeException e) {
       throw new IOException(
-          sender.endpoint() + " sent no complete snapshot: " + RemoteMember.reason(e.getStatus()),
+          member.endpoints().getFirst() + " sent no complete snapshot: " + RemoteMember.reason(e.getStatus()),
           e);
-    } finally {
-      channel.shutdownNow();
     }
   }
 }

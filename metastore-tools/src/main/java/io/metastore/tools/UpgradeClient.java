@@ -53,8 +53,9 @@ final class UpgradeClient {
   UpgradeStatus call(MethodDescriptor<UpgradeRequest, UpgradeStatus> method) throws IOException {
     while (true) {
       URI endpoint = endpoints.getFirst();
-      try {
-        return call(new RemoteMember(endpoint, options), method);
+      try (RemoteMember member = RemoteMember.open(endpoint, options)) {
+        member.logIn();
+        return member.call(method, UpgradeRequest.getDefaultInstance(), TIMEOUT);
       } catch (StatusRuntimeException e) {
         String failure = endpoint + " " + describe(e.getStatus());
         if (refusesUser(e) || endpoints.size() == 1) {
@@ -63,22 +64,6 @@ final class UpgradeClient {
         err.println("metastore: " + failure + "; trying the next endpoint");
         endpoints.removeFirst();
       }
-    }
-  }
-
-  private static UpgradeStatus call(
-      RemoteMember member, MethodDescriptor<UpgradeRequest, UpgradeStatus> method)
-      throws IOException {
-    ManagedChannel channel = member.connection().build();
-    try {
-      Metadata headers = member.logIn(channel);
-      return ClientCalls.blockingUnaryCall(
-          ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers)),
-          method,
-          CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS),
-          UpgradeRequest.getDefaultInstance());
-    } finally {
-      channel.shutdownNow();
     }
   }
 

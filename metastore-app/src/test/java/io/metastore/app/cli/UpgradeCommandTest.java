@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.client.EtcdMethods;
+import java.time.Duration;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.StatusRuntimeException;
@@ -177,18 +179,17 @@ final class UpgradeCommandTest {
       try {
         enableAuthentication(AuthGrpc.newBlockingStub(channel));
         // The command stops at Status, so the other method is called directly.
-        RemoteMember app =
-            new RemoteMember(URI.create(url), ConnectOptions.to(url).asUser("app", "pw"));
-        var stub =
-            UpgradeGrpc.newBlockingStub(channel)
-                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(app.logIn(channel)));
-        var refused =
-            assertThrows(
-                StatusRuntimeException.class,
-                () -> stub.finalizeUpgrade(UpgradeRequest.getDefaultInstance()));
-        assertEquals(
-            ErrorCode.PERMISSION_DENIED,
-            ErrorCode.ofText(String.valueOf(refused.getStatus().getDescription())));
+        try (RemoteMember app =
+            RemoteMember.open(URI.create(url), ConnectOptions.to(url).asUser("app", "pw"))) {
+          app.logIn();
+          var refused =
+              assertThrows(
+                  StatusRuntimeException.class,
+                  () -> app.call(EtcdMethods.UPGRADE_FINALIZE, UpgradeRequest.getDefaultInstance(), Duration.ofMinutes(1)));
+          assertEquals(
+              ErrorCode.PERMISSION_DENIED,
+              ErrorCode.ofText(String.valueOf(refused.getStatus().getDescription())));
+        }
       } finally {
         channel.shutdownNow();
       }

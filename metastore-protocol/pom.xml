@@ -27,6 +27,12 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
+      <!-- Only for JsonText, which a client does not use. -->
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>io.metastore</groupId>
       <artifactId>metastore-testkit</artifactId>
       <version>${project.version}</version>

@@ -3,6 +3,7 @@
 @SuppressWarnings("module")
 module io.metastore.backup {
   requires transitive io.metastore.protocol;
+  requires com.fasterxml.jackson.core;
   requires static org.jspecify;
   requires org.slf4j;
 

@@ -8,6 +8,7 @@ module io.metastore.protocol {
   requires transitive com.google.protobuf;
   requires transitive io.metastore.api;
   requires java.naming;
+  requires static com.fasterxml.jackson.core;
   requires static org.jspecify;
   requires org.slf4j;
 

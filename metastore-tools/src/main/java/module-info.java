@@ -7,6 +7,7 @@ module io.metastore.tools {
   requires info.picocli;
   requires io.grpc;
   requires io.grpc.stub;
+  requires com.fasterxml.jackson.core;
   requires static org.jspecify;
 
   exports io.metastore.tools to

@@ -1,5 +1,8 @@
 package io.metastore.tools;
 
+import io.metastore.core.text.JsonText;
+import java.io.IOException;
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.core.backup.snapshot.SnapshotStatus;
 import java.io.PrintStream;
 import java.util.LinkedHashMap;
@@ -29,17 +32,11 @@ public final class SnapshotFigures {
 
   /** Prints an object in one line. Names that etcd's tools print too are theirs. */
   public static void printJson(SnapshotStatus status, PrintStream out) {
-    out.println(
-        figures(status).entrySet().stream()
-            .map(
-                figure ->
-                    "\"%s\":%s"
-                        .formatted(
-                            figure.getKey(),
-                            figure.getValue() instanceof String text
-                                ? "\"" + text + "\""
-                                : figure.getValue()))
-            .collect(Collectors.joining(",", "{", "}")));
+    out.println(JsonText.object(json -> {
+      for (Map.Entry<String, Object> figure : figures(status).entrySet()) {
+        json.writeObjectField(figure.getKey(), figure.getValue());
+      }
+    }));
   }
 
   /** Prints a line for each figure. */

@@ -1,5 +1,7 @@
 package io.metastore.tools;
 
+import java.io.IOException;
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.core.message.MemberSupport;
 import io.metastore.core.message.UpgradeStatus;
 import io.metastore.core.text.JsonText;
@@ -55,18 +57,22 @@ record UpgradeReport(UpgradeStatus status) {
 
   /** Returns an object in one line. */
   String json() {
-    return "{\"version\":%d,\"target\":%d,\"members\":[%s]}"
-        .formatted(
-            status.getVersion(),
-            status.getTarget(),
-            members().stream().map(UpgradeReport::json).collect(Collectors.joining(",")));
+    return JsonText.object(this::write);
   }
 
-  private static String json(MemberSupport member) {
-    StringBuilder name = new StringBuilder();
-    JsonText.quote(name, member.getName());
-    return "{\"id\":\"%s\",\"name\":%s,\"min\":%d,\"max\":%d}"
-        .formatted(id(member), name, member.getMin(), member.getMax());
+  private void write(JsonGenerator json) throws IOException {
+    json.writeNumberField("version", status.getVersion());
+    json.writeNumberField("target", status.getTarget());
+    json.writeArrayFieldStart("members");
+    for (MemberSupport member : members()) {
+      json.writeStartObject();
+      json.writeStringField("id", id(member));
+      json.writeStringField("name", member.getName());
+      json.writeNumberField("min", member.getMin());
+      json.writeNumberField("max", member.getMax());
+      json.writeEndObject();
+    }
+    json.writeEndArray();
   }
 
   private List<MemberSupport> members() {

@@ -1,5 +1,6 @@
 package io.metastore.app.cli;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.app.config.ConfigException;
 import io.metastore.app.config.ServerConfig;
 import io.metastore.app.plugin.EngineCheck;
@@ -66,7 +67,7 @@ final class EnginesCommand implements Callable<Integer> {
           new Row(engine.provider().name(), engine.provider().version(), health, engine.where()));
     }
     if (json) {
-      printJson(rows, engines.warnings());
+      out.println(JsonText.spaced(document -> write(document, rows, engines.warnings())));
     } else {
       printTable(rows, engines.warnings());
     }
@@ -88,21 +89,19 @@ final class EnginesCommand implements Callable<Integer> {
     warnings.forEach(out::println);
   }
 
-  private void printJson(List<Row> rows, List<String> warnings) {
-    String engines = rows.stream().map(EnginesCommand::object).collect(Collectors.joining(", "));
-    String ignored =
-        warnings.stream().map(EnginesCommand::quoted).collect(Collectors.joining(", "));
-    out.println("{\"engines\": [" + engines + "], \"ignored\": [" + ignored + "]}");
-  }
-
-  private static String object(Row row) {
-    return "{\"name\": %s, \"version\": %s, \"health\": %s, \"from\": %s}"
-        .formatted(quoted(row.name), quoted(row.version), quoted(row.health), quoted(row.from));
-  }
-
-  private static String quoted(String text) {
-    StringBuilder json = new StringBuilder();
-    JsonText.quote(json, text);
-    return json.toString();
+  private static void write(JsonGenerator json, List<Row> rows, List<String> warnings) throws IOException {
+    json.writeStartObject();
+    json.writeArrayFieldStart("engines");
+    for (Row row : rows) {
+      json.writeStartObject();
+      json.writeStringField("name", row.name);
+      json.writeStringField("version", row.version);
+      json.writeStringField("health", row.health);
+      json.writeStringField("from", row.from);
+      json.writeEndObject();
+    }
+    json.writeEndArray();
+    JsonText.writeStrings(json, "ignored", warnings);
+    json.writeEndObject();
   }
 }

@@ -1,5 +1,8 @@
 package io.metastore.app.gateway;
 
+import java.util.List;
+import java.io.IOException;
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.grpc.Status;
 import io.metastore.app.http.HttpReply;
 import io.metastore.core.text.JsonText;
@@ -69,24 +72,29 @@ final class Errors {
 
   /** Returns the JSON object of an error. */
   static byte[] body(Status status) {
-    StringBuilder json = new StringBuilder("{\"error\":");
-    JsonText.quote(json, text(status));
-    json.append(",\"message\":");
-    JsonText.quote(json, text(status));
-    json.append(",\"code\":").append(status.getCode().value()).append(",\"details\":[]}");
-    return json.toString().getBytes(StandardCharsets.UTF_8);
+    String body = JsonText.object(json -> {
+      json.writeStringField("error", text(status));
+      json.writeStringField("message", text(status));
+      json.writeNumberField("code", status.getCode().value());
+      JsonText.writeStrings(json, "details", List.of());
+    });
+    return body.getBytes(StandardCharsets.UTF_8);
   }
 
   /** Returns the line that ends a stream with an error. */
   static byte[] line(Status status) {
     int code = status.getCode().value();
     int http = httpStatus(status.getCode());
-    StringBuilder json = new StringBuilder("{\"error\":{\"grpc_code\":").append(code);
-    json.append(",\"http_code\":").append(http).append(",\"message\":");
-    JsonText.quote(json, text(status));
-    json.append(",\"http_status\":");
-    JsonText.quote(json, HttpResponseStatus.valueOf(http).reasonPhrase());
-    json.append(",\"code\":").append(code).append(",\"details\":[]}}\n");
-    return json.toString().getBytes(StandardCharsets.UTF_8);
+    String line = JsonText.object(json -> {
+      json.writeObjectFieldStart("error");
+      json.writeNumberField("grpc_code", code);
+      json.writeNumberField("http_code", http);
+      json.writeStringField("message", text(status));
+      json.writeStringField("http_status", HttpResponseStatus.valueOf(http).reasonPhrase());
+      json.writeNumberField("code", code);
+      JsonText.writeStrings(json, "details", List.of());
+      json.writeEndObject();
+    });
+    return (line + "\n").getBytes(StandardCharsets.UTF_8);
   }
 }

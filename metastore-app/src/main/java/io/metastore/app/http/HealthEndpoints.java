@@ -1,5 +1,7 @@
 package io.metastore.app.http;
 
+import java.io.IOException;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.message.AlarmMember;
@@ -184,10 +186,11 @@ public final class HealthEndpoints {
   }
 
   private static HttpReply health(String reason) {
-    StringBuilder json = new StringBuilder("{\"health\":\"");
-    json.append(reason.isEmpty()).append("\",\"reason\":");
-    JsonText.quote(json, reason);
-    return HttpReply.json(reason.isEmpty() ? 200 : 503, json.append('}').toString());
+    String body = JsonText.object(json -> {
+      json.writeStringField("health", String.valueOf(reason.isEmpty()));
+      json.writeStringField("reason", reason);
+    });
+    return HttpReply.json(reason.isEmpty() ? 200 : 503, body);
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.metastore.app.http;
 
+import java.io.IOException;
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.core.text.JsonText;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
@@ -45,12 +47,13 @@ public record HttpReply(int status, String contentType, byte[] body, Map<String,
    * @param code number of the gRPC status that means the same, as etcd's errors have it
    */
   public static HttpReply problem(int status, int code, String detail) {
-    StringBuilder json = new StringBuilder("{\"title\":");
-    JsonText.quote(json, HttpResponseStatus.valueOf(status).reasonPhrase());
-    json.append(",\"status\":").append(status).append(",\"detail\":");
-    JsonText.quote(json, detail);
-    json.append(",\"code\":").append(code).append("}\n");
-    return of(status, "application/problem+json", json.toString());
+    String body = JsonText.object(json -> {
+      json.writeStringField("title", HttpResponseStatus.valueOf(status).reasonPhrase());
+      json.writeNumberField("status", status);
+      json.writeStringField("detail", detail);
+      json.writeNumberField("code", code);
+    });
+    return of(status, "application/problem+json", body + "\n");
   }
 
   /** Returns the same reply with more headers. */

@@ -1,5 +1,7 @@
 package io.metastore.app.http;
 
+import io.metastore.core.text.JsonText;
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.app.metrics.ProcessVariables;
 import io.metastore.app.version.Versions;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
@@ -16,8 +18,11 @@ public final class InfoEndpoints {
   private static final HttpReply VERSION =
       HttpReply.json(
           200,
-          "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\",\"storage\":\"%s\"}"
-              .formatted(Versions.ETCD_SERVER, Versions.ETCD_CLUSTER, Versions.ETCD_STORAGE));
+          JsonText.object(json -> {
+  json.writeStringField("etcdserver", Versions.ETCD_SERVER);
+  json.writeStringField("etcdcluster", Versions.ETCD_CLUSTER);
+  json.writeStringField("storage", Versions.ETCD_STORAGE);
+}));
 
   private final PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.create();
   private final PrometheusRegistry registry;

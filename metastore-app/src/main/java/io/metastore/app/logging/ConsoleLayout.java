@@ -73,7 +73,7 @@ final class ConsoleLayout extends LayoutBase<ILoggingEvent> {
     if (plain) {
       line.append(value);
     } else {
-      JsonText.quote(line, value);
+      line.append(JsonText.quote(value));
     }
   }
 }

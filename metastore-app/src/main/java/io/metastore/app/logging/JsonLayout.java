@@ -1,5 +1,7 @@
 package io.metastore.app.logging;
 
+import java.io.IOException;
+import com.fasterxml.jackson.core.JsonGenerator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.LayoutBase;
@@ -28,41 +30,31 @@ final class JsonLayout extends LayoutBase<ILoggingEvent> {
 
   @Override
   public String doLayout(ILoggingEvent event) {
-    StringBuilder line = new StringBuilder(240);
-    line.append("{\"level\":\"").append(event.getLevel().toString().toLowerCase(Locale.ROOT));
-    line.append("\",\"ts\":\"");
-    ConsoleLayout.TIME.formatTo(Instant.ofEpochMilli(event.getTimeStamp()), line);
-    line.append("\",\"logger\":");
-    JsonText.quote(line, event.getLoggerName());
-    line.append(",\"msg\":");
-    JsonText.quote(line, event.getFormattedMessage());
+    return JsonText.object(json -> write(json, event)) + "\n";
+  }
+
+  private void write(JsonGenerator json, ILoggingEvent event) throws IOException {
+    json.writeStringField("level", event.getLevel().toString().toLowerCase(Locale.ROOT));
+    json.writeStringField("ts", ConsoleLayout.TIME.format(Instant.ofEpochMilli(event.getTimeStamp())));
+    json.writeStringField("logger", event.getLoggerName());
+    json.writeStringField("msg", event.getFormattedMessage());
     if (event.getKeyValuePairs() != null) {
       for (KeyValuePair pair : event.getKeyValuePairs()) {
-        if (pair.value instanceof Number || pair.value instanceof Boolean) {
-          key(line, pair.key).append(pair.value);
-        } else {
-          pair(line, pair.key, String.valueOf(pair.value));
+        json.writeFieldName(pair.key);
+        switch (pair.value) {
+          case Number number -> json.writeNumber(number.toString());
+          case Boolean flag -> json.writeBoolean(flag);
+          case null, default -> json.writeString(String.valueOf(pair.value));
         }
       }
     }
     Optional<ShortCause> cause = ShortCause.of(event, traced);
     if (cause.isPresent()) {
-      pair(line, "error", cause.get().because());
-      pair(line, "at", cause.get().at());
+      json.writeStringField("error", cause.get().because());
+      json.writeStringField("at", cause.get().at());
     } else if (event.getThrowableProxy() != null) {
-      pair(line, "error", String.valueOf(event.getThrowableProxy().getMessage()));
-      pair(line, "stacktrace", ThrowableProxyUtil.asString(event.getThrowableProxy()));
+      json.writeStringField("error", String.valueOf(event.getThrowableProxy().getMessage()));
+      json.writeStringField("stacktrace", ThrowableProxyUtil.asString(event.getThrowableProxy()));
     }
-    return line.append("}\n").toString();
-  }
-
-  private static void pair(StringBuilder line, String key, String value) {
-    JsonText.quote(key(line, key), value);
-  }
-
-  private static StringBuilder key(StringBuilder line, String key) {
-    line.append(',');
-    JsonText.quote(line, key);
-    return line.append(':');
   }
 }

@@ -1,5 +1,8 @@
 package io.metastore.app.metrics;
 
+import java.util.stream.Stream;
+import java.io.IOException;
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.core.text.JsonText;
 import io.metastore.raft.options.DescriptorShares;
 import java.lang.management.GarbageCollectorMXBean;
@@ -18,42 +21,28 @@ public final class ProcessVariables {
 
   /** Returns the present values. */
   public static String json() {
+    return JsonText.object(ProcessVariables::write) + "\n";
+  }
+
+  private static void write(JsonGenerator json) throws IOException {
     MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
     long heapUsed = memory.getHeapMemoryUsage().getUsed();
     long heapSize = memory.getHeapMemoryUsage().getCommitted();
     List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
-    return "{\"cmdline\":"
-        + commandLine(ProcessHandle.current().info())
-        + ",\"file_descriptor_limit\":"
-        + DescriptorShares.ofProcess().limit()
-        + ",\"memstats\":{\"Alloc\":"
-        + heapUsed
-        + ",\"Sys\":"
-        + (heapSize + memory.getNonHeapMemoryUsage().getCommitted())
-        + ",\"HeapAlloc\":"
-        + heapUsed
-        + ",\"HeapSys\":"
-        + heapSize
-        + ",\"NumGC\":"
-        + collectors.stream().mapToLong(GarbageCollectorMXBean::getCollectionCount).sum()
-        + ",\"PauseTotalNs\":"
-        + TimeUnit.MILLISECONDS.toNanos(
-            collectors.stream().mapToLong(GarbageCollectorMXBean::getCollectionTime).sum())
-        + "}}\n";
+    JsonText.writeStrings(json, "cmdline", commandLine(ProcessHandle.current().info()));
+    json.writeNumberField("file_descriptor_limit", DescriptorShares.ofProcess().limit());
+    json.writeObjectFieldStart("memstats");
+    json.writeNumberField("Alloc", heapUsed);
+    json.writeNumberField("Sys", heapSize + memory.getNonHeapMemoryUsage().getCommitted());
+    json.writeNumberField("HeapAlloc", heapUsed);
+    json.writeNumberField("HeapSys", heapSize);
+    json.writeNumberField("NumGC", collectors.stream().mapToLong(GarbageCollectorMXBean::getCollectionCount).sum());
+    json.writeNumberField("PauseTotalNs", TimeUnit.MILLISECONDS.toNanos(
+            collectors.stream().mapToLong(GarbageCollectorMXBean::getCollectionTime).sum()));
+    json.writeEndObject();
   }
 
-  private static String commandLine(ProcessHandle.Info info) {
-    StringJoiner words = new StringJoiner(",", "[", "]");
-    info.command().ifPresent(command -> words.add(quoted(command)));
-    for (String argument : info.arguments().orElse(new String[0])) {
-      words.add(quoted(argument));
-    }
-    return words.toString();
-  }
-
-  private static String quoted(String word) {
-    StringBuilder quoted = new StringBuilder();
-    JsonText.quote(quoted, word);
-    return quoted.toString();
+  private static List<String> commandLine(ProcessHandle.Info info) {
+    return Stream.concat(info.command().stream(), info.arguments().stream().flatMap(Stream::of)).toList();
   }
 }

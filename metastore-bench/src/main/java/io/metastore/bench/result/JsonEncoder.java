@@ -1,5 +1,7 @@
 package io.metastore.bench.result;
 
+import java.io.IOException;
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.core.text.JsonText;
 import java.util.List;
 import java.util.Map;
@@ -11,23 +13,30 @@ final class JsonEncoder {
 
   /** Returns the JSON text of a value; infinite numbers and NaN become null. */
   static String write(Object value) {
-    return switch (value) {
-      case Map<?, ?> map ->
-          map.entrySet().stream()
-              .map(entry -> quote(entry.getKey().toString()) + ": " + write(entry.getValue()))
-              .collect(Collectors.joining(", ", "{", "}"));
-      case List<?> list ->
-          list.stream().map(JsonEncoder::write).collect(Collectors.joining(", ", "[", "]"));
-      case Double number when !Double.isFinite(number) -> "null";
-      case Number number -> number.toString();
-      case Boolean flag -> flag.toString();
-      default -> quote(value.toString());
-    };
+    return JsonText.spaced(json -> write(json, value));
   }
 
-  private static String quote(String text) {
-    StringBuilder json = new StringBuilder();
-    JsonText.quote(json, text);
-    return json.toString();
+  private static void write(JsonGenerator json, Object value) throws IOException {
+    switch (value) {
+      case Map<?, ?> map -> {
+        json.writeStartObject();
+        for (Map.Entry<?, ?> entry : map.entrySet()) {
+          json.writeFieldName(entry.getKey().toString());
+          write(json, entry.getValue());
+        }
+        json.writeEndObject();
+      }
+      case List<?> list -> {
+        json.writeStartArray();
+        for (Object item : list) {
+          write(json, item);
+        }
+        json.writeEndArray();
+      }
+      case Double number when !Double.isFinite(number) -> json.writeNull();
+      case Number number -> json.writeNumber(number.toString());
+      case Boolean flag -> json.writeBoolean(flag);
+      default -> json.writeString(value.toString());
+    }
   }
 }

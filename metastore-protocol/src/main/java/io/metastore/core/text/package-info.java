@@ -1,8 +1,8 @@
 /**
- * Text formats that several modules write: strings in JSON.
+ * Text formats that several modules write: JSON documents of one line.
  *
- * <p>The log lines, the HTTP API and the load generator's results all escape strings here, so that
- * they agree. Stateless; uses no other package of MetaStore.
+ * <p>A module that uses this package requires Jackson itself, so that a client needs none. Stateless;
+ * uses no other package of MetaStore.
  */
 @NullMarked
 package io.metastore.core.text;

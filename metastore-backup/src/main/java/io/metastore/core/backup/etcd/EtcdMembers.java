@@ -1,5 +1,7 @@
 package io.metastore.core.backup.etcd;
 
+import java.io.IOException;
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.core.message.Member;
 import io.metastore.core.text.JsonText;
 import java.util.List;
@@ -15,44 +17,40 @@ final class EtcdMembers {
   }
 
   static byte[] member(Member member) {
-    StringBuilder json = new StringBuilder("{\"id\":" + Long.toUnsignedString(member.getID()));
-    json.append(",\"peerURLs\":");
-    quote(json, member.getPeerURLsList());
-    if (member.getIsLearner()) {
-      json.append(",\"isLearner\":true");
-    }
-    if (!member.getName().isEmpty()) {
-      JsonText.quote(json.append(",\"name\":"), member.getName());
-    }
-    if (member.getClientURLsCount() > 0) {
-      quote(json.append(",\"clientURLs\":"), member.getClientURLsList());
-    }
-    return EtcdSchema.text(json.append('}').toString());
+    return EtcdSchema.text(JsonText.object(json -> write(json, member)));
   }
 
-  private static void quote(StringBuilder json, List<String> texts) {
-    String separator = "[";
-    for (String text : texts) {
-      JsonText.quote(json.append(separator), text);
-      separator = ",";
+  private static void write(JsonGenerator json, Member member) throws IOException {
+    json.writeFieldName("id");
+    json.writeNumber(Long.toUnsignedString(member.getID()));
+    JsonText.writeStrings(json, "peerURLs", member.getPeerURLsList());
+    if (member.getIsLearner()) {
+      json.writeBooleanField("isLearner", true);
     }
-    json.append(texts.isEmpty() ? "[]" : "]");
+    if (!member.getName().isEmpty()) {
+      json.writeStringField("name", member.getName());
+    }
+    if (member.getClientURLsCount() > 0) {
+      JsonText.writeStrings(json, "clientURLs", member.getClientURLsList());
+    }
   }
 
   /** Returns the configuration of the Raft group, {@code raftpb.ConfState}. */
   static byte[] configuration(List<Member> members) {
-    return EtcdSchema.text(
-        "{"
-            + ids("voters", members.stream().filter(member -> !member.getIsLearner()).toList())
-            + ids("learners", members.stream().filter(Member::getIsLearner).toList())
-            + "\"auto_leave\":false}");
+    return EtcdSchema.text(JsonText.object(json -> {
+      writeIds(json, "voters", members.stream().filter(member -> !member.getIsLearner()).toList());
+      writeIds(json, "learners", members.stream().filter(Member::getIsLearner).toList());
+      json.writeBooleanField("auto_leave", false);
+    }));
   }
 
-  private static String ids(String name, List<Member> members) {
-    return members.isEmpty()
-        ? ""
-        : members.stream()
-            .map(member -> Long.toUnsignedString(member.getID()))
-            .collect(Collectors.joining(",", "\"" + name + "\":[", "],"));
+  private static void writeIds(JsonGenerator json, String name, List<Member> members) throws IOException {
+    if (!members.isEmpty()) {
+      json.writeArrayFieldStart(name);
+      for (Member member : members) {
+        json.writeNumber(Long.toUnsignedString(member.getID()));
+      }
+      json.writeEndArray();
+    }
   }
 }

@@ -1,0 +1,57 @@
+package io.metastore.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.metastore.api.Metastore;
+import io.metastore.api.OpenOptions;
+import io.metastore.testkit.ShortJvm;
+import java.io.File;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Test of a program that depends on metastore-client, and excludes metastore-core. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class PureClientTest {
+  private static final Pattern NOT_NEEDED =
+      Pattern.compile(
+          ".*/(metastore-(?!api|protocol|client)[a-z-]+/target/.*|jackson-core-[^/]*)");
+
+  @Test
+  void aClientNeedsNeitherTheStateMachineNorJackson() throws Exception {
+    String classPath =
+        Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+            .filter(NOT_NEEDED.asMatchPredicate().negate())
+            .collect(Collectors.joining(File.pathSeparator));
+    assertFalse(classPath.contains("metastore-core"), classPath);
+    InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    try (Metastore server = Metastore.open(OpenOptions.inMemory().servingClients(any))) {
+      String url = server.endpoints().getFirst().toString();
+      Process process =
+          new ProcessBuilder(ShortJvm.command("-cp", classPath, Program.class.getName(), url))
+              .redirectErrorStream(true)
+              .start();
+      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      assertEquals(0, process.waitFor(), output);
+      assertEquals("client", server.get("from").orElseThrow().value().utf8());
+    }
+  }
+
+  /** Program that writes a key. */
+  static final class Program {
+    private Program() {}
+
+    /** Takes the URL of a server. */
+    public static void main(String[] arguments) {
+      try (Metastore store = Metastore.connect(arguments[0])) {
+        store.put("from", "client");
+      }
+    }
+  }
+}

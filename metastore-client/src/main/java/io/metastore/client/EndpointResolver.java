@@ -1,9 +1,5 @@
 package io.metastore.client;
 
-import io.metastore.api.net.Resolver;
-import java.nio.charset.StandardCharsets;
-import java.net.SocketAddress;
-import java.net.URLEncoder;
 import io.grpc.Attributes;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
@@ -11,8 +7,12 @@ import io.grpc.NameResolverProvider;
 import io.grpc.Status;
 import io.grpc.StatusOr;
 import io.metastore.api.net.HostPort;
+import io.metastore.api.net.Resolver;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Resolver of a cluster's endpoints, which gRPC gets as {@code metastore:///} and their URLs, encoded.
- * It returns them in random order, so that clients spread over the members.
+ * Resolver of a cluster's endpoints, which gRPC gets as {@code metastore:///} and their URLs,
+ * encoded. It returns them in random order, so that clients spread over the members.
  */
 final class EndpointResolver extends NameResolver {
   private static final String SCHEME = "metastore";
@@ -35,7 +35,9 @@ final class EndpointResolver extends NameResolver {
 
   /** Provider of the resolver, which gRPC finds by the service loader. */
   public static final class Provider extends NameResolverProvider {
-    /** Below that of gRPC's DNS resolver, which stays the default of the program's other channels. */
+    /**
+     * Below that of gRPC's DNS resolver, which stays the default of the program's other channels.
+     */
     private static final int PRIORITY = 4;
 
     /** Creates the provider; {@link java.util.ServiceLoader} calls this. */
@@ -58,7 +60,10 @@ final class EndpointResolver extends NameResolver {
 
     @Override
     public NameResolver newNameResolver(URI target, NameResolver.Args args) {
-      return new EndpointResolver(Arrays.stream(target.getPath().substring(1).split(",")).map(url -> HostPort.of(URI.create(url))).toList());
+      return new EndpointResolver(
+          Arrays.stream(target.getPath().substring(1).split(","))
+              .map(url -> HostPort.of(URI.create(url)))
+              .toList());
     }
   }
 

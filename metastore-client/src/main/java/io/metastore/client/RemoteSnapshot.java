@@ -2,12 +2,8 @@ package io.metastore.client;
 
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientInterceptors;
-import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
-import io.grpc.stub.MetadataUtils;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.core.message.MemberListRequest;
@@ -18,7 +14,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Iterator;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Snapshot that a running member of MetaStore or etcd sends. Immutable.
@@ -62,15 +57,17 @@ public record RemoteSnapshot(ConnectOptions member, boolean ownFormat) {
 
   private void read(RemoteMember sender) {
     try {
-      var unused =
-          sender.call(EtcdMethods.RANGE, LINEARIZABLE_READ, member.requestTimeout());
+      var unused = sender.call(EtcdMethods.RANGE, LINEARIZABLE_READ, member.requestTimeout());
     } catch (StatusRuntimeException e) {
       if (!ErrorCode.CORRUPT.text().equals(e.getStatus().getDescription())) {
         throw e;
       }
       // Behind the fence of a migration MetaStore shows no keys, but still its members.
       var unused =
-          sender.call(EtcdMethods.MEMBERS, MemberListRequest.newBuilder().setLinearizable(true).build(), member.requestTimeout());
+          sender.call(
+              EtcdMethods.MEMBERS,
+              MemberListRequest.newBuilder().setLinearizable(true).build(),
+              member.requestTimeout());
     }
   }
 
@@ -98,7 +95,9 @@ public record RemoteSnapshot(ConnectOptions member, boolean ownFormat) {
       }
     } catch (StatusRuntimeException e) {
       throw new IOException(
-          member.endpoints().getFirst() + " sent no complete snapshot: " + RemoteMember.reason(e.getStatus()),
+          member.endpoints().getFirst()
+              + " sent no complete snapshot: "
+              + RemoteMember.reason(e.getStatus()),
           e);
     }
   }

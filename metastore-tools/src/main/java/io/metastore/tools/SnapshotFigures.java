@@ -1,14 +1,11 @@
 package io.metastore.tools;
 
-import io.metastore.core.text.JsonText;
-import java.io.IOException;
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.core.backup.snapshot.SnapshotStatus;
+import io.metastore.core.text.JsonText;
 import java.io.PrintStream;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /** Output of the figures of a snapshot. Stateless. */
 public final class SnapshotFigures {
@@ -32,11 +29,13 @@ public final class SnapshotFigures {
 
   /** Prints an object in one line. Names that etcd's tools print too are theirs. */
   public static void printJson(SnapshotStatus status, PrintStream out) {
-    out.println(JsonText.object(json -> {
-      for (Map.Entry<String, Object> figure : figures(status).entrySet()) {
-        json.writeObjectField(figure.getKey(), figure.getValue());
-      }
-    }));
+    out.println(
+        JsonText.object(
+            json -> {
+              for (Map.Entry<String, Object> figure : figures(status).entrySet()) {
+                json.writeObjectField(figure.getKey(), figure.getValue());
+              }
+            }));
   }
 
   /** Prints a line for each figure. */

@@ -1,14 +1,8 @@
 package io.metastore.tools;
 
-import io.grpc.CallOptions;
-import io.grpc.ClientInterceptors;
-import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.MetadataUtils;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.client.RemoteMember;
@@ -20,7 +14,6 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Client of the service for the cluster version. It keeps to the first endpoint that answers.

@@ -1,10 +1,10 @@
 package io.metastore.tools;
 
-import java.io.IOException;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.core.message.MemberSupport;
 import io.metastore.core.message.UpgradeStatus;
 import io.metastore.core.text.JsonText;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -89,7 +88,8 @@ final class EnginesCommand implements Callable<Integer> {
     warnings.forEach(out::println);
   }
 
-  private static void write(JsonGenerator json, List<Row> rows, List<String> warnings) throws IOException {
+  private static void write(JsonGenerator json, List<Row> rows, List<String> warnings)
+      throws IOException {
     json.writeStartObject();
     json.writeArrayFieldStart("engines");
     for (Row row : rows) {

@@ -1,13 +1,11 @@
 package io.metastore.app.gateway;
 
-import java.util.List;
-import java.io.IOException;
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.grpc.Status;
 import io.metastore.app.http.HttpReply;
 import io.metastore.core.text.JsonText;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -72,12 +70,14 @@ final class Errors {
 
   /** Returns the JSON object of an error. */
   static byte[] body(Status status) {
-    String body = JsonText.object(json -> {
-      json.writeStringField("error", text(status));
-      json.writeStringField("message", text(status));
-      json.writeNumberField("code", status.getCode().value());
-      JsonText.writeStrings(json, "details", List.of());
-    });
+    String body =
+        JsonText.object(
+            json -> {
+              json.writeStringField("error", text(status));
+              json.writeStringField("message", text(status));
+              json.writeNumberField("code", status.getCode().value());
+              JsonText.writeStrings(json, "details", List.of());
+            });
     return body.getBytes(StandardCharsets.UTF_8);
   }
 
@@ -85,16 +85,18 @@ final class Errors {
   static byte[] line(Status status) {
     int code = status.getCode().value();
     int http = httpStatus(status.getCode());
-    String line = JsonText.object(json -> {
-      json.writeObjectFieldStart("error");
-      json.writeNumberField("grpc_code", code);
-      json.writeNumberField("http_code", http);
-      json.writeStringField("message", text(status));
-      json.writeStringField("http_status", HttpResponseStatus.valueOf(http).reasonPhrase());
-      json.writeNumberField("code", code);
-      JsonText.writeStrings(json, "details", List.of());
-      json.writeEndObject();
-    });
+    String line =
+        JsonText.object(
+            json -> {
+              json.writeObjectFieldStart("error");
+              json.writeNumberField("grpc_code", code);
+              json.writeNumberField("http_code", http);
+              json.writeStringField("message", text(status));
+              json.writeStringField("http_status", HttpResponseStatus.valueOf(http).reasonPhrase());
+              json.writeNumberField("code", code);
+              JsonText.writeStrings(json, "details", List.of());
+              json.writeEndObject();
+            });
     return (line + "\n").getBytes(StandardCharsets.UTF_8);
   }
 }

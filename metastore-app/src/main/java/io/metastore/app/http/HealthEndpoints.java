@@ -1,7 +1,5 @@
 package io.metastore.app.http;
 
-import java.io.IOException;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.message.AlarmMember;
@@ -186,10 +184,12 @@ public final class HealthEndpoints {
   }
 
   private static HttpReply health(String reason) {
-    String body = JsonText.object(json -> {
-      json.writeStringField("health", String.valueOf(reason.isEmpty()));
-      json.writeStringField("reason", reason);
-    });
+    String body =
+        JsonText.object(
+            json -> {
+              json.writeStringField("health", String.valueOf(reason.isEmpty()));
+              json.writeStringField("reason", reason);
+            });
     return HttpReply.json(reason.isEmpty() ? 200 : 503, body);
   }
 

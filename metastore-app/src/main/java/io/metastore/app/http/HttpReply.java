@@ -1,7 +1,5 @@
 package io.metastore.app.http;
 
-import java.io.IOException;
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.core.text.JsonText;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
@@ -47,12 +45,14 @@ public record HttpReply(int status, String contentType, byte[] body, Map<String,
    * @param code number of the gRPC status that means the same, as etcd's errors have it
    */
   public static HttpReply problem(int status, int code, String detail) {
-    String body = JsonText.object(json -> {
-      json.writeStringField("title", HttpResponseStatus.valueOf(status).reasonPhrase());
-      json.writeNumberField("status", status);
-      json.writeStringField("detail", detail);
-      json.writeNumberField("code", code);
-    });
+    String body =
+        JsonText.object(
+            json -> {
+              json.writeStringField("title", HttpResponseStatus.valueOf(status).reasonPhrase());
+              json.writeNumberField("status", status);
+              json.writeStringField("detail", detail);
+              json.writeNumberField("code", code);
+            });
     return of(status, "application/problem+json", body + "\n");
   }
 

@@ -1,9 +1,8 @@
 package io.metastore.app.http;
 
-import io.metastore.core.text.JsonText;
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.app.metrics.ProcessVariables;
 import io.metastore.app.version.Versions;
+import io.metastore.core.text.JsonText;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.ByteArrayOutputStream;
@@ -18,11 +17,12 @@ public final class InfoEndpoints {
   private static final HttpReply VERSION =
       HttpReply.json(
           200,
-          JsonText.object(json -> {
-  json.writeStringField("etcdserver", Versions.ETCD_SERVER);
-  json.writeStringField("etcdcluster", Versions.ETCD_CLUSTER);
-  json.writeStringField("storage", Versions.ETCD_STORAGE);
-}));
+          JsonText.object(
+              json -> {
+                json.writeStringField("etcdserver", Versions.ETCD_SERVER);
+                json.writeStringField("etcdcluster", Versions.ETCD_CLUSTER);
+                json.writeStringField("storage", Versions.ETCD_STORAGE);
+              }));
 
   private final PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.create();
   private final PrometheusRegistry registry;

@@ -1,11 +1,11 @@
 package io.metastore.app.logging;
 
-import java.io.IOException;
-import com.fasterxml.jackson.core.JsonGenerator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.LayoutBase;
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.core.text.JsonText;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
@@ -35,7 +35,8 @@ final class JsonLayout extends LayoutBase<ILoggingEvent> {
 
   private void write(JsonGenerator json, ILoggingEvent event) throws IOException {
     json.writeStringField("level", event.getLevel().toString().toLowerCase(Locale.ROOT));
-    json.writeStringField("ts", ConsoleLayout.TIME.format(Instant.ofEpochMilli(event.getTimeStamp())));
+    json.writeStringField(
+        "ts", ConsoleLayout.TIME.format(Instant.ofEpochMilli(event.getTimeStamp())));
     json.writeStringField("logger", event.getLoggerName());
     json.writeStringField("msg", event.getFormattedMessage());
     if (event.getKeyValuePairs() != null) {

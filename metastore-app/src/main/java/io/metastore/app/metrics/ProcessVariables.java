@@ -1,16 +1,15 @@
 package io.metastore.app.metrics;
 
-import java.util.stream.Stream;
-import java.io.IOException;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.core.text.JsonText;
 import io.metastore.raft.options.DescriptorShares;
+import java.io.IOException;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
 import java.util.List;
-import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Variables of this process as JSON, with the names of Go's package expvar, which etcd uses. Of
@@ -36,13 +35,17 @@ public final class ProcessVariables {
     json.writeNumberField("Sys", heapSize + memory.getNonHeapMemoryUsage().getCommitted());
     json.writeNumberField("HeapAlloc", heapUsed);
     json.writeNumberField("HeapSys", heapSize);
-    json.writeNumberField("NumGC", collectors.stream().mapToLong(GarbageCollectorMXBean::getCollectionCount).sum());
-    json.writeNumberField("PauseTotalNs", TimeUnit.MILLISECONDS.toNanos(
+    json.writeNumberField(
+        "NumGC", collectors.stream().mapToLong(GarbageCollectorMXBean::getCollectionCount).sum());
+    json.writeNumberField(
+        "PauseTotalNs",
+        TimeUnit.MILLISECONDS.toNanos(
             collectors.stream().mapToLong(GarbageCollectorMXBean::getCollectionTime).sum()));
     json.writeEndObject();
   }
 
   private static List<String> commandLine(ProcessHandle.Info info) {
-    return Stream.concat(info.command().stream(), info.arguments().stream().flatMap(Stream::of)).toList();
+    return Stream.concat(info.command().stream(), info.arguments().stream().flatMap(Stream::of))
+        .toList();
   }
 }

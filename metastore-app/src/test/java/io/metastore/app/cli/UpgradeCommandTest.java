@@ -4,21 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.client.EtcdMethods;
-import java.time.Duration;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
-import io.grpc.stub.MetadataUtils;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.app.FakeUpgrades;
 import io.metastore.app.TestServer;
 import io.metastore.app.differential.OurNode;
 import io.metastore.app.grpc.stub.AuthGrpc;
-import io.metastore.app.grpc.stub.UpgradeGrpc;
+import io.metastore.client.EtcdMethods;
 import io.metastore.client.RemoteMember;
 import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.AuthEnableRequest;
@@ -36,6 +33,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -185,7 +183,11 @@ final class UpgradeCommandTest {
           var refused =
               assertThrows(
                   StatusRuntimeException.class,
-                  () -> app.call(EtcdMethods.UPGRADE_FINALIZE, UpgradeRequest.getDefaultInstance(), Duration.ofMinutes(1)));
+                  () ->
+                      app.call(
+                          EtcdMethods.UPGRADE_FINALIZE,
+                          UpgradeRequest.getDefaultInstance(),
+                          Duration.ofMinutes(1)));
           assertEquals(
               ErrorCode.PERMISSION_DENIED,
               ErrorCode.ofText(String.valueOf(refused.getStatus().getDescription())));

@@ -1,11 +1,10 @@
 package io.metastore.bench.result;
 
-import java.io.IOException;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.core.text.JsonText;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /** Encoder of maps, lists, strings, numbers and booleans as JSON (RFC 8259). */
 final class JsonEncoder {

@@ -1,11 +1,10 @@
 package io.metastore.core.backup.etcd;
 
-import java.io.IOException;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.core.message.Member;
 import io.metastore.core.text.JsonText;
+import java.io.IOException;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** Members of a cluster in JSON, as etcd stores them. Stateless. */
 final class EtcdMembers {
@@ -37,14 +36,20 @@ final class EtcdMembers {
 
   /** Returns the configuration of the Raft group, {@code raftpb.ConfState}. */
   static byte[] configuration(List<Member> members) {
-    return EtcdSchema.text(JsonText.object(json -> {
-      writeIds(json, "voters", members.stream().filter(member -> !member.getIsLearner()).toList());
-      writeIds(json, "learners", members.stream().filter(Member::getIsLearner).toList());
-      json.writeBooleanField("auto_leave", false);
-    }));
+    return EtcdSchema.text(
+        JsonText.object(
+            json -> {
+              writeIds(
+                  json,
+                  "voters",
+                  members.stream().filter(member -> !member.getIsLearner()).toList());
+              writeIds(json, "learners", members.stream().filter(Member::getIsLearner).toList());
+              json.writeBooleanField("auto_leave", false);
+            }));
   }
 
-  private static void writeIds(JsonGenerator json, String name, List<Member> members) throws IOException {
+  private static void writeIds(JsonGenerator json, String name, List<Member> members)
+      throws IOException {
     if (!members.isEmpty()) {
       json.writeArrayFieldStart(name);
       for (Member member : members) {

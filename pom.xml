@@ -64,6 +64,8 @@
     <unit.tags.excluded>long</unit.tags.excluded>
     <it.tags>quick</it.tags>
     <it.tags.excluded/>
+    <!-- The start cache takes a minute to make, and the quick tests do not need it. -->
+    <start.cache>${skipTests}</start.cache>
 
     <errorprone.version>2.52.0</errorprone.version>
     <protobuf.version>4.36.2</protobuf.version>
@@ -396,6 +398,7 @@
       <properties>
         <unit.tags.excluded/>
         <it.tags/>
+        <start.cache>true</start.cache>
       </properties>
     </profile>
     <profile>
@@ -405,6 +408,7 @@
         <unit.tags>long</unit.tags>
         <unit.tags.excluded/>
         <it.tags/>
+        <start.cache>true</start.cache>
         <it.tags.excluded>quick</it.tags.excluded>
         <surefire.reportNameSuffix>long</surefire.reportNameSuffix>
       </properties>
@@ -432,6 +436,7 @@
       </activation>
       <properties>
         <it.tags/>
+        <start.cache>true</start.cache>
         <test>None</test>
       </properties>
     </profile>

@@ -220,6 +220,7 @@
                 <argument>${project.basedir}/src/main/assembly/start-cache.sh</argument>
                 <argument>${project.build.directory}/metastore-${project.version}</argument>
                 <argument>${project.build.directory}/start-cache</argument>
+                <argument>${start.cache}</argument>
               </arguments>
             </configuration>
           </execution>

@@ -1,15 +1,23 @@
 #!/bin/sh
-# Adds the start cache to the distribution: start-cache.sh FOLDER KEPT
+# Adds the start cache to the distribution: start-cache.sh FOLDER KEPT MAKE
 #
 # Creating the cache requires a start and a stop of the server. Therefore a copy is kept in KEPT, and the
 # cache is created again only if an input has changed. The JVM compares only times and sizes of jars, which
 # may be equal for different builds. This script compares their content.
+#
+# Unless MAKE is true, no new cache is created. The file FOLDER.cache-postponed then tells bin/metastore of the
+# clone to complete the build before it starts a server.
 set -eu
 
-folder=$1 kept=$2
+folder=$1 kept=$2 make=$3
+rm -f "$folder.cache-postponed"
 
 made_from="$folder $(cat "$folder"/lib/*.jar "$folder/runtime/lib/modules" "$folder/conf/jvm.options" | cksum)"
 if [ "$(cat "$kept/made-from" 2>/dev/null)" != "$made_from" ]; then
+  if [ "$make" != true ]; then
+    : >"$folder.cache-postponed"
+    exit 0
+  fi
   rm -rf "$kept"
   # Without a cache the server only starts more slowly, so the build does not fail.
   "$folder/bin/make-start-cache" || exit 0

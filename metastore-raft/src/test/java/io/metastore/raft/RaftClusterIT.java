@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads and writes through several members in one JVM. */
-@Tag("quick")
 class RaftClusterIT {
   @TempDir private Path temp;
 
@@ -60,6 +59,7 @@ class RaftClusterIT {
   }
 
   @Test
+  @Tag("quick")
   void aLostLeaderIsFollowedByAnotherAndNoWriteIsLostOrDoneTwice() throws Exception {
     try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
       String leader = cluster.leader();

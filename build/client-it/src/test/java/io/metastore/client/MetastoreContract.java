@@ -38,6 +38,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -355,6 +356,7 @@ abstract class MetastoreContract {
   }
 
   @Test
+  @Tag("long")
   void leaseKeepsItsKeysWhileItIsOpen() throws Exception {
     Lease lease = store.lease(Duration.ofSeconds(15)); // longer than pauses of the machine
     long start = store.put(Put.of(key("a"), "1").withLease(lease)).revision();

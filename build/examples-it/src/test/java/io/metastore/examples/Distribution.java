@@ -3,7 +3,6 @@ package io.metastore.examples;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -34,28 +33,15 @@ record Distribution(Path folder) {
     return new Distribution(folder);
   }
 
-  /** Puts a plug-in where the server looks for it. */
-  void addPlugin(String name, Stream<Path> jars) throws IOException {
-    Path plugin = Files.createDirectories(folder.resolve("plugins").resolve(name));
-    for (Path jar : jars.toList()) {
-      Files.copy(jar, plugin.resolve(jar.getFileName()));
-    }
-  }
-
-  String metastore() {
-    return folder.resolve("bin/metastore").toString();
-  }
-
-  /** Starts a server on a data directory, and waits until it serves. */
-  Server serve(Path data, int port, int peerPort, String... flags)
+  /** Starts a server by a shell command, on other ports than its own, and waits until it serves. */
+  Server serve(Path workingDirectory, String command, int port, int peerPort)
       throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of(metastore(), "serve"));
-    command.add("--data-dir=" + data);
-    command.add("--listen-client-urls=http://127.0.0.1:" + port);
-    command.add("--listen-peer-urls=http://127.0.0.1:" + peerPort);
-    command.addAll(List.of(flags));
     Path output = Files.createTempFile(folder, "server-", ".txt");
-    Process process = Program.start(folder, output, command);
+    ProcessBuilder builder =
+        Program.prepare(workingDirectory, output, List.of("sh", "-c", "exec " + command));
+    builder.environment().put("METASTORE_LISTEN_CLIENT_URLS", "http://127.0.0.1:" + port);
+    builder.environment().put("METASTORE_LISTEN_PEER_URLS", "http://127.0.0.1:" + peerPort);
+    Process process = builder.start();
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
     while (!Files.readString(output).contains("Try ")) {
       if (!process.isAlive() || System.nanoTime() > deadline) {

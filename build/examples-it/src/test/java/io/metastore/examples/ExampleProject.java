@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param folder its own
  */
 record ExampleProject(Path folder) {
-  /** Copies a project. */
+  /** Copies a project, and gives Maven there the local repository {@code ../repository}. */
   static ExampleProject copy(String name, Path folder) throws IOException {
     Path source = Path.of("../../examples").resolve(name);
     try (Stream<Path> files = Files.walk(source)) {
@@ -25,6 +25,11 @@ record ExampleProject(Path folder) {
         }
       }
     }
+    boolean offline = System.getProperty("metastore.connection", "").equals("offline=true");
+    Files.writeString(
+        Files.createDirectories(folder.resolve(".mvn")).resolve("maven.config"),
+        "--batch-mode\n--no-transfer-progress\n-Dmaven.repo.local=../repository\n"
+            + (offline ? "--offline\n" : ""));
     return new ExampleProject(folder);
   }
 

@@ -1,6 +1,7 @@
 package io.metastore.examples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.testkit.Etcd;
@@ -14,8 +15,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Projects of docs/embedding.md and docs/plugins.md, built and run as their readers would. */
+/** The README and the projects of two guides, built and run by the commands that they print. */
 final class ExamplesIT {
+  private static final Guide README = new Guide("README.md");
+  private static final Guide EMBEDDING = new Guide("docs/embedding.md");
+  private static final Guide PLUGINS = new Guide("docs/plugins.md");
   private static final Path ETCDCTL = Path.of("/usr/bin/etcdctl");
   private static final List<String> JOBS =
       List.of(
@@ -42,27 +46,19 @@ final class ExamplesIT {
         }
       }
     }
-    Path repository = LayeredRepository.create(FOLDER.resolve("repository"));
+    LayeredRepository.create(FOLDER.resolve("repository"));
     jobs = ExampleProject.copy("embedding", FOLDER.resolve("embedding"));
     engine = ExampleProject.copy("engine-mvstore", FOLDER.resolve("engine-mvstore"));
     modules = ExampleProject.copy("modular-test", FOLDER.resolve("modular-test"));
-    Maven.build(
-        FOLDER, repository, List.of("embedding", "engine-mvstore", "modular-test"), "package");
+    EMBEDDING.run(jobs.folder(), "mvn package");
+    PLUGINS.run(engine.folder(), "mvn package");
+    EMBEDDING.run(modules.folder(), "mvn package");
   }
 
-  private static List<String> runJobs(String argument) throws Exception {
-    return run("example.Jobs", argument);
-  }
-
-  private static List<String> run(String program, String argument) throws Exception {
+  private static List<String> runJobsAgainst(int port) throws Exception {
+    String command = EMBEDDING.command("example.Jobs data");
     return Program.run(
-        FOLDER,
-        Path.of(System.getProperty("java.home", ""), "bin", "java").toString(),
-        "--enable-native-access=ALL-UNNAMED",
-        "-cp",
-        jobs.target().resolve("classes") + ":" + jobs.target().resolve("lib") + "/*",
-        program,
-        argument);
+        jobs.folder(), "sh", "-c", command.replace("Jobs data", "Jobs http://127.0.0.1:" + port));
   }
 
   private static List<String> withoutLog(List<String> lines) {
@@ -72,26 +68,24 @@ final class ExamplesIT {
   @Test
   void engineOfAThirdPartyPassesTheContractAndServesEtcdctlAndPrograms() throws Exception {
     assertTrue(engine.testsPassed() > 80, () -> "only " + engine.testsPassed() + " tests");
-    Distribution distribution = Distribution.create(FOLDER.resolve("metastore"));
-    try (Stream<Path> libraries = Files.list(engine.target().resolve("plugin"))) {
-      Path jar = engine.target().resolve("engine-mvstore-1.jar");
-      distribution.addPlugin("mvstore", Stream.concat(Stream.of(jar), libraries));
+    Path project = engine.folder();
+    Distribution distribution = Distribution.create(project.resolve("metastore"));
+    for (String command : PLUGINS.commands("metastore/plugins/mvstore")) {
+      Program.run(project, "sh", "-c", command);
     }
-    List<String> engines = Program.run(FOLDER, distribution.metastore(), "engines");
+    List<String> engines = PLUGINS.run(project, "metastore engines");
     String line = engines.stream().filter(row -> row.startsWith("mvstore")).findFirst().orElse("");
     assertTrue(line.matches("mvstore +1 +plug-in .*/plugins/mvstore +ok"), engines::toString);
 
     int port = FreePorts.next();
     int peerPort = FreePorts.next();
-    Path data = FOLDER.resolve("data");
-    try (Distribution.Server server =
-        distribution.serve(data, port, peerPort, "--storage=mvstore")) {
-      assertEquals(JOBS, withoutLog(runJobs("http://127.0.0.1:" + port)));
+    String serve = PLUGINS.command("serve --storage=mvstore");
+    try (Distribution.Server server = distribution.serve(project, serve, port, peerPort)) {
+      assertEquals(JOBS, withoutLog(runJobsAgainst(port)));
       etcdctl(port, List.of("OK"), "put", "a", "b");
       assertTrue(server.isAlive());
     }
-    try (Distribution.Server server =
-        distribution.serve(data, port, peerPort, "--storage=mvstore")) {
+    try (Distribution.Server server = distribution.serve(project, serve, port, peerPort)) {
       etcdctl(port, List.of("a", "b"), "get", "a");
       etcdctl(port, List.of("/jobs/1", "done", "/jobs/2", "done"), "get", "--prefix", "/jobs/");
       assertTrue(server.isAlive());
@@ -120,13 +114,48 @@ final class ExamplesIT {
 
   @Test
   void firstProgramOfTheGuideSaysHello() throws Exception {
-    assertTrue(run("example.Hello", FOLDER.resolve("hello").toString()).contains("hello"));
+    assertTrue(EMBEDDING.run(jobs.folder(), "example.Hello data").contains("hello"));
   }
 
   @Test
   void embeddingProgramRunsOnADirectoryAndFindsWhatItLeft() throws Exception {
-    String directory = FOLDER.resolve("jobs").toString();
-    assertEquals(JOBS, withoutLog(runJobs(directory)));
-    assertTrue(runJobs(directory).contains("/jobs/1 exists"));
+    assertEquals(JOBS, withoutLog(EMBEDDING.run(jobs.folder(), "example.Jobs data")));
+    assertTrue(EMBEDDING.run(jobs.folder(), "example.Jobs data").contains("/jobs/1 exists"));
+    if (Runtime.version().feature() >= 25) {
+      EMBEDDING.run(jobs.folder(), "-XX:AOTCacheOutput=");
+      assertTrue(Files.exists(jobs.folder().resolve("jobs.aot")));
+      assertTrue(EMBEDDING.run(jobs.folder(), "-XX:AOTCache=").contains("/jobs/1 exists"));
+    }
+  }
+
+  @Test
+  void firstCommandsOfTheReadmeWriteAndReadAKey() throws Exception {
+    Installed.require(ETCDCTL, "etcd-client");
+    Installed.require(Path.of("/usr/bin/curl"), "curl");
+    Distribution distribution = Distribution.create(FOLDER.resolve("metastore"));
+    Path home = distribution.folder();
+    int port = FreePorts.next();
+    String endpoint = "127.0.0.1:" + port;
+    try (Distribution.Server server =
+        distribution.serve(home, README.command("bin/metastore"), port, FreePorts.next())) {
+      List<String> output = List.of();
+      for (String command : README.commands("hello")) {
+        // The default port may belong to another server.
+        assertFalse(command.replace("127.0.0.1:2379", "").contains("2379"), command);
+        String moved = command.replace("127.0.0.1:2379", endpoint);
+        output =
+            Program.run(
+                home,
+                "env",
+                "ETCDCTL_ENDPOINTS=" + endpoint,
+                "ETCDCTL_DIAL_TIMEOUT=300s",
+                "ETCDCTL_COMMAND_TIMEOUT=300s",
+                "sh",
+                "-c",
+                moved);
+      }
+      assertEquals(List.of("hello", "world"), output);
+      assertTrue(server.isAlive());
+    }
   }
 }

@@ -18,9 +18,17 @@ final class LayeredRepository {
 
   private LayeredRepository() {}
 
-  /** Makes a repository in a folder that is not there yet. */
-  static Path create(Path folder) throws IOException {
+  /**
+   * Makes a repository in a folder that is not there yet. With {@code -Dmetastore.installed=true}
+   * it is the build's own repository, into which {@code .ci/run} has installed the artifacts.
+   */
+  static void create(Path folder) throws IOException {
     Path below = Path.of(System.getProperty("metastore.repository", ""));
+    if (Boolean.getBoolean("metastore.installed")) {
+      Files.createDirectories(folder.getParent());
+      Files.createSymbolicLink(folder, below);
+      return;
+    }
     link(below, folder, "io");
     link(below.resolve("io"), folder.resolve("io"), "metastore");
     Path artifacts = Files.createDirectory(folder.resolve("io/metastore"));
@@ -33,7 +41,6 @@ final class LayeredRepository {
         }
       }
     }
-    return folder;
   }
 
   private static void link(Path below, Path folder, String except) throws IOException {

@@ -16,27 +16,31 @@ final class Program {
 
   private Program() {}
 
-  /** A process whose output and errors go to one file. */
-  static Process start(Path folder, Path output, List<String> command) throws IOException {
+  /** Prepares a process whose output and errors go to one file. */
+  static ProcessBuilder prepare(Path folder, Path output, List<String> command) {
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .directory(folder.toFile())
             .redirectErrorStream(true)
             .redirectOutput(output.toFile());
-    builder.environment().put("JAVA_HOME", System.getProperty("java.home", ""));
+    // The commands java and mvn are those of this build.
+    String java = System.getProperty("java.home", "");
+    String maven = System.getProperty("metastore.maven", "");
+    builder.environment().put("JAVA_HOME", java);
+    builder.environment().put("PATH", java + "/bin:" + maven + "/bin:" + System.getenv("PATH"));
     builder.environment().put("ETCDCTL_API", "3");
     // The default of 7 s is too short for a busy machine.
     builder.environment().put("METASTORE_REQUEST_TIMEOUT", "60000");
     // For every JVM, also for those that a JVM starts.
     builder.environment().put("JDK_JAVA_OPTIONS", ShortJvm.OPTIONS);
-    return builder.start();
+    return builder;
   }
 
   /** Runs a program that must succeed; gives the lines that it said. */
   static List<String> run(Path folder, String... command) throws IOException, InterruptedException {
     Path output = Files.createTempFile("metastore-examples-", ".txt");
     try {
-      Process process = start(folder, output, List.of(command));
+      Process process = prepare(folder, output, List.of(command)).start();
       boolean ended = process.waitFor(DEADLINE_SECONDS, TimeUnit.SECONDS);
       process.destroyForcibly();
       String said = Files.readString(output);

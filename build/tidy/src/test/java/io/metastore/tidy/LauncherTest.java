@@ -294,9 +294,13 @@ class LauncherTest {
     assertEquals("runs serve", second.output());
     assertEquals("", second.errors(), "nothing to build");
 
+    Path postponed = Files.createFile(target.resolve("metastore-1.2.cache-postponed"));
+    assertTrue(machine.run(launcher).errors().startsWith("metastore: building"), "no start cache");
+    Files.delete(postponed);
+
     Files.setLastModifiedTime(source, FileTime.from(Instant.now().plusSeconds(120)));
     assertTrue(machine.run(launcher).errors().startsWith("metastore: building"));
-    assertEquals("built\nbuilt\n", Files.readString(folder.resolve("builds")));
+    assertEquals("built\nbuilt\nbuilt\n", Files.readString(folder.resolve("builds")));
   }
 
   @Test

@@ -18,11 +18,11 @@ class TestKindsTest {
   /** Calls of the fixtures that start a cluster or the distribution. */
   private static final Predicate<String> STARTS_CLUSTER =
       finds(
-          "\\b(Test|Process|Mixed)Cluster\\.start|new (Test|Process|Mixed)Cluster\\("
+          "\\b(Test|Process)Cluster\\.start|new (Test|Process|Mixed)Cluster\\("
               + "|ServerProcess\\.(start|launch)|@MetastoreTest\\([^)]*members = [2-9]");
 
   private static final Predicate<String> NEEDS_PROGRAM =
-      finds("\\b(Installed\\.require|Etcd\\.start|Python\\.run)\\(");
+      finds("\\b(Installed\\.require|assumeInstalled|Etcd\\.start|Python\\.run)\\(");
 
   /** Text of each class that Surefire runs. */
   private static Map<Path, String> unitTests;

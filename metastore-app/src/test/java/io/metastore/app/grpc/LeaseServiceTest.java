@@ -31,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests of the lease service over real gRPC. The fake store answers with the id as the TTL. */
@@ -126,6 +127,7 @@ final class LeaseServiceTest {
 
   @Test
   @DisplayName("54: with hasleader, keep-alives end when the leader is lost; without, they go on")
+  @Tag("long")
   void streamThatDemandsALeaderEndsWithoutOne() throws Exception {
     Metadata headers = new Metadata();
     headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");

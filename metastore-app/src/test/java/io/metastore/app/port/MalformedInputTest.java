@@ -37,6 +37,7 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,7 @@ import org.slf4j.LoggerFactory;
  * Test of a whole server with random input from many clients, with and without TLS. {@code
  * -Dmetastore.port.inputs} sets the number of inputs.
  */
+@Tag("long")
 final class MalformedInputTest {
   private static final int INPUTS = Integer.getInteger("metastore.port.inputs", 2000);
   private static final int SENDERS = 64;

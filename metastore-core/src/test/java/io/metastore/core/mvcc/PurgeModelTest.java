@@ -29,6 +29,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests of random histories against a list of events, on both engines at once. The histories
  * contain compactions, purges that are interrupted at any step, and crashes.
  */
+@Tag("long")
 final class PurgeModelTest {
   private static final int STEPS = 400;
   private static final int KEYS = 6;

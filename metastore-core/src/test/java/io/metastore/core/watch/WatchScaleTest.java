@@ -8,12 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests with many watches: their memory, and the delivery of events to each. */
 @Isolated
+@Tag("long")
 final class WatchScaleTest {
   private static final int STREAMS = 100;
   private static final int WATCHES_OF_STREAM = 1000;

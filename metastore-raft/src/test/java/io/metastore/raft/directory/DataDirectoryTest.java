@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.ratis.util.AtomicFileOutputStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -212,6 +213,7 @@ final class DataDirectoryTest {
   }
 
   @Test
+  @Tag("long")
   void anyDamageOfTheIdentityIsRefusedAndKept() throws Exception {
     openAndClose(OWN);
     Path file = path.resolve("identity");

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -201,6 +202,7 @@ final class HandoverQueueTest {
   }
 
   @Test
+  @Tag("long")
   void manyWritersLoseNothingAndKeepTheirOwnOrder() throws Exception {
     int writers = 4;
     int each = 20_000;
@@ -230,6 +232,7 @@ final class HandoverQueueTest {
   }
 
   @Test
+  @Tag("long")
   void writersAndACloseTogetherLoseNothingThatWasAccepted() throws Exception {
     for (int round = 0; round < 300; round++) {
       HandoverQueue<Integer> closing = new HandoverQueue<>(2);

@@ -36,6 +36,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -485,6 +486,7 @@ final class ProposerTest {
   }
 
   @Test
+  @Tag("long")
   void noInterleavingLeavesAnOutcomeOpenOrStopsWhatWasProposed() throws Exception {
     Random random = Seed.random("ProposerTest");
     for (int round = 0; round < 200; round++) {

@@ -170,7 +170,8 @@ final class StoreRig implements AutoCloseable {
             Duration.ZERO,
             () -> 0,
             NodeMetrics.NONE);
-    return new LeaseRenewer(consensus.ports(), expirer, LeasePeers.NONE, NodeMetrics.NONE);
+    return new LeaseRenewer(
+        consensus.ports(), expirer, LeasePeers.NONE, TestTimer.SHARED, NodeMetrics.NONE);
   }
 
   static PutRequest.Builder put(String key, String value) {

@@ -4,7 +4,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.consensus.Consensus;
-import io.metastore.core.task.Timeouts;
+import io.metastore.core.task.ScopeTimer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -43,7 +43,7 @@ final class Currency implements AutoCloseable {
   private final PublishedViews views;
   private final BooleanSupplier leaderKnown;
   private final long intervalNanos;
-  private final Timeouts timeouts = new Timeouts();
+  private final ScopeTimer timer;
   private final Semaphore wake = new Semaphore(0);
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, like the next two fields.
@@ -65,9 +65,11 @@ final class Currency implements AutoCloseable {
       Consensus.Barrier barrier,
       PublishedViews views,
       BooleanSupplier leaderKnown,
+      ScopeTimer timer,
       Duration interval) {
     this.barrier = barrier;
     this.views = views;
+    this.timer = timer;
     this.leaderKnown = leaderKnown;
     this.intervalNanos = interval.toNanos();
   }
@@ -178,9 +180,9 @@ final class Currency implements AutoCloseable {
     } finally {
       lock.unlock();
     }
-    CompletableFuture<Void> timer = timeouts.limit(new CompletableFuture<>(), timeout);
-    var unusedTimer =
-        timer.whenComplete(
+    CompletableFuture<Void> limit = timer.limit(new CompletableFuture<>(), timeout);
+    var unusedLimit =
+        limit.whenComplete(
             (answered, timedOut) -> {
               if (timedOut != null) {
                 caller.completeExceptionally(late());
@@ -190,7 +192,7 @@ final class Currency implements AutoCloseable {
         caller.whenComplete(
             (current, failure) -> {
               forget(caller);
-              timer.complete(null);
+              limit.complete(null);
             });
     release(); // the store may have become current meanwhile
     return caller;

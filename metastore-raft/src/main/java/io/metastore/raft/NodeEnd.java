@@ -94,7 +94,7 @@ final class NodeEnd {
   }
 
   private void closeInBackground() {
-    // Not a task of the node's scope, because it closes that scope.
+    // A thread outside the node's scope, because it closes that scope.
     Thread.ofPlatform().daemon().name(name + "/fail").start(this::closeQuietly);
   }
 

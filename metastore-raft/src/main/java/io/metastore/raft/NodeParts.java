@@ -25,6 +25,8 @@ import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.quota.Quota;
+import io.metastore.core.task.ScopeTimer;
+import io.metastore.core.task.TaskScope;
 import io.metastore.core.task.ThreadPool;
 import io.metastore.core.watch.WatchHub;
 import io.metastore.core.watch.WatchHubOptions;
@@ -88,6 +90,8 @@ final class NodeParts {
   private final DataDirectory directory;
   final MemoryBudget memory;
   final MemberDisks disks;
+  final ScopeTimer timer;
+  final CompletableFuture<Throwable> timerFailure = new CompletableFuture<>();
   final ReplaceableEngine engine;
   final PublishedStore views;
   final Flusher flusher;
@@ -143,6 +147,7 @@ final class NodeParts {
     views = PublishedStore.open(engine);
     closing.add("state machine", views::close);
     flusher = new Flusher(engine, views);
+    timer = startTimer(closing);
 
     // The log and the other members. These parts work once the Ratis server runs.
     ratis =
@@ -156,17 +161,24 @@ final class NodeParts {
             () -> disks.work() && !views.isDistrusted());
     log = newLog();
     questions =
-        new PeerLink(options.member().name() + "/questions", ratis.localPeer(), ratis.silenceMax());
+        new PeerLink(
+            options.member().name() + "/questions", ratis.localPeer(), timer, ratis.silenceMax());
     peers = new PeerClient(questions, ratis::address);
     proposer = newProposer();
-    barrier = new ReadBarrier(log, READERS_MAX, requestTimeout(), options.metrics());
+    barrier = new ReadBarrier(log, timer, READERS_MAX, requestTimeout(), options.metrics());
     consensus = new Consensus(proposer, barrier, log::status);
-    ownBarrier = new ReadBarrier(log, 1, requestTimeout(), NodeMetrics.NONE);
+    ownBarrier = new ReadBarrier(log, timer, 1, requestTimeout(), NodeMetrics.NONE);
     currency = newCurrency();
     startup = newStartup();
     membership =
         new Membership(
-            options, directory.identity(), new RatisMembership(ratis), consensus, views, peers);
+            options,
+            directory.identity(),
+            new RatisMembership(ratis),
+            consensus,
+            views,
+            peers,
+            timer);
 
     // Parts that follow the contents of the store.
     compactor = new Compactor(views::acquire, System::nanoTime, CountIndex::allowsPurge);
@@ -177,6 +189,7 @@ final class NodeParts {
 
     // The API for clients.
     quota = newQuota();
+    // Platform threads, because a scan is a long native call.
     scans = new ThreadPool(options.member().name() + "/scan", SCAN_THREADS, READERS_MAX);
     snapshots = newSnapshotSender();
     storeSnapshots =
@@ -191,9 +204,17 @@ final class NodeParts {
     archiver = options.maintenance().archive().map(this::newArchiver).orElse(null);
   }
 
+  /** Starts the timer. A failure does not cancel its scope, because the close needs timeouts. */
+  private ScopeTimer startTimer(CloseSequence closing) {
+    TaskScope scope = TaskScope.open(options.member().name(), timerFailure::complete);
+    closing.add("timer", scope::close);
+    return ScopeTimer.start(scope);
+  }
+
   private RatisRaftLog newLog() {
     return new RatisRaftLog(
         ratis,
+        timer,
         requestTimeout(),
         options.tuning().electionTimeout(),
         memory.bytes(MemoryShare.ENTRIES));
@@ -233,7 +254,7 @@ final class NodeParts {
   private Currency newCurrency() {
     Duration share = options.tuning().tokenTtl().dividedBy(BARRIERS_PER_TOKEN_TTL);
     Duration interval = Collections.max(List.of(share, options.tuning().electionTimeout()));
-    return new Currency(ownBarrier, views, () -> log.status().hasLeader(), interval);
+    return new Currency(ownBarrier, views, () -> log.status().hasLeader(), timer, interval);
   }
 
   private TokenTable newTokenTable() {
@@ -387,7 +408,7 @@ final class NodeParts {
             views,
             consensus,
             watches,
-            new LeaseRenewer(consensus, leaseExpirer, peers, options.metrics()),
+            new LeaseRenewer(consensus, leaseExpirer, peers, timer, options.metrics()),
             scans,
             new ReplicatedStore.Maintenance(engine::sizes, compactor, quota, snapshots),
             new ReplicatedStore.Settings(

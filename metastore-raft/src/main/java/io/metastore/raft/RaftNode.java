@@ -82,6 +82,7 @@ final class RaftNode implements Node, TestHooks {
             parts.memory,
             options.metrics());
     TaskScope scope = TaskScope.open(options.member().name(), this::failed);
+    var unused = parts.timerFailure.thenAccept(this::failed);
     StoreReplacement replacement =
         new StoreReplacement(
             installer,
@@ -121,7 +122,8 @@ final class RaftNode implements Node, TestHooks {
             parts.log::committed,
             () -> parts.log.status().committedIndex()),
         parts.log::append,
-        listener::answer);
+        listener::answer,
+        parts.timer);
     try {
       startTasks(scope, replacement);
     } catch (IllegalStateException e) {
@@ -134,7 +136,8 @@ final class RaftNode implements Node, TestHooks {
 
   private NodeLogListener newListener(StoreReplacement replacement) {
     LeaseRenewer leases =
-        new LeaseRenewer(parts.consensus, parts.leaseExpirer, LeasePeers.NONE, options.metrics());
+        new LeaseRenewer(
+            parts.consensus, parts.leaseExpirer, LeasePeers.NONE, parts.timer, options.metrics());
     return new NodeLogListener(
         options,
         directory,
@@ -152,7 +155,7 @@ final class RaftNode implements Node, TestHooks {
   }
 
   private void startTasks(TaskScope scope, StoreReplacement replacement) {
-    parts.proposer.start(scope);
+    parts.proposer.start(scope, parts.timer);
     scope.fork("log-mark", directory.logMark()::writeLoop);
     parts.log.start(scope);
     scope.fork("currency", parts.currency::run);

@@ -111,8 +111,9 @@ final class RaftNodeRestartTest {
               Duration.ofMillis(1),
               Duration.ofSeconds(2),
               NodeMetrics.NONE);
-      ReadBarrier barrier = new ReadBarrier(log, 10, Nodes.TIMEOUT, NodeMetrics.NONE);
-      proposer.start(scope);
+      ReadBarrier barrier =
+          new ReadBarrier(log, TestTimer.SHARED, 10, Nodes.TIMEOUT, NodeMetrics.NONE);
+      proposer.start(scope, TestTimer.SHARED);
       CompletableFuture<Reply> outcome =
           proposer.propose(Proposal.getDefaultInstance(), Nodes.TIMEOUT);
       CompletableFuture<Void> passed = barrier.await();

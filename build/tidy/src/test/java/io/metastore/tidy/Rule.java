@@ -127,6 +127,16 @@ record Rule(
               source -> !source.path().endsWith("MemoryBudget.java"),
               source -> names(source, Set.of("maxMemory"))),
           new Rule(
+              "laterWorkBelongsToAScope",
+              "nothing of a closed member may run again: use the ScopeTimer, or pass an executor",
+              ThreadRules::applies,
+              ThreadRules::unownedWork),
+          new Rule(
+              "threadsHaveTheirReason",
+              "a task is a virtual thread of a scope: say in a comment above why this thread is not",
+              ThreadRules::applies,
+              ThreadRules::threadsWithoutReason),
+          new Rule(
               "optionalIsAnAnswer",
               "an Optional is a result: a field is nullable, and a parameter is another method",
               source -> true,

@@ -39,6 +39,7 @@ public final class Passwords implements AutoCloseable {
   public Passwords(int cost) {
     this.cost = cost;
     int count = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+    // Platform threads, because bcrypt takes the processor for long.
     threads = new ThreadPool("passwords", count, WAITING_MAX);
   }
 

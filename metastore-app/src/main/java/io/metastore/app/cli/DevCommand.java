@@ -89,7 +89,8 @@ final class DevCommand implements Callable<Integer> {
       members.add(new DevMember(name(i), home.resolve(name(i)), clientPort(i), security, flags));
     }
     DevCluster running = new DevCluster(members, security, out);
-    // Before the first start, so that a signal during the start stops the members too.
+    // The thread of a shutdown hook. Before the first start, so that a signal during the start
+    // stops the members too.
     Thread hook = Thread.ofPlatform().name("metastore-dev-stop").unstarted(() -> halt(running));
     Runtime.getRuntime().addShutdownHook(hook);
     try {

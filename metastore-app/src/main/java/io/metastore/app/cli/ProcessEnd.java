@@ -38,6 +38,7 @@ final class ProcessEnd {
 
   private final Runnable stopping;
   private final Thread starting = Thread.currentThread();
+  // The thread of a shutdown hook, which the JVM starts.
   private final Thread hook = Thread.ofPlatform().name("metastore-stop").unstarted(this::shutdown);
   private final CompletableFuture<Server> started = new CompletableFuture<>();
   private volatile boolean signalled;
@@ -117,6 +118,7 @@ final class ProcessEnd {
 
   private void shutdown() {
     signalled = true;
+    // A thread in no scope, because the process ends without it if the close hangs.
     Thread closing = Thread.ofPlatform().name("metastore-close").start(this::stop);
     boolean closed = false;
     try {

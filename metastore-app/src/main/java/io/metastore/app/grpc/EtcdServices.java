@@ -34,6 +34,7 @@ import io.metastore.core.message.MoveLeaderRequest;
 import io.metastore.core.message.MoveLeaderResponse;
 import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.SnapshotResponse;
+import io.metastore.core.task.ScopeTimer;
 import io.metastore.protocol.EtcdHash;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -99,11 +100,12 @@ public final class EtcdServices implements AutoCloseable {
       BooleanSupplier learner,
       BooleanSupplier leaderKnown,
       ServiceLimits limits,
+      ScopeTimer timer,
       CallMetrics metrics) {
     MemoryBudget memory = limits.memory();
     open = CallMemoryLimit.of(memory.bytes(MemoryShare.CALLS));
     incoming = new IncomingRequests(memory.bytes(MemoryShare.REQUESTS));
-    untaken = new UntakenResponses(memory.bytes(MemoryShare.UNTAKEN_RESPONSES));
+    untaken = UntakenResponses.of(memory.bytes(MemoryShare.UNTAKEN_RESPONSES), timer);
     this.stores = stores;
     this.methods =
         new Methods(
@@ -127,7 +129,7 @@ public final class EtcdServices implements AutoCloseable {
             this::snapshot,
             SnapshotStream::isLast,
             leaders);
-    locks = new LockServices(methods, leaders);
+    locks = new LockServices(methods, leaders, timer);
   }
 
   /**

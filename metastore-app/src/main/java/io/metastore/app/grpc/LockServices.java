@@ -13,6 +13,7 @@ import io.metastore.core.lock.Locks;
 import io.metastore.core.lock.Observation;
 import io.metastore.core.message.LeaderResponse;
 import io.metastore.core.task.Failures;
+import io.metastore.core.task.ScopeTimer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +28,7 @@ import java.util.function.BiFunction;
  */
 final class LockServices {
   private final Methods methods;
+  private final ScopeTimer timer;
   private final LeaderMonitor leaders;
   private final List<ServerStreamMethod<?, ?>> waiting = new ArrayList<>();
 
@@ -35,8 +37,9 @@ final class LockServices {
    *
    * @param leaders ends the calls of clients that demand a leader when there is none
    */
-  LockServices(Methods methods, LeaderMonitor leaders) {
+  LockServices(Methods methods, LeaderMonitor leaders, ScopeTimer timer) {
     this.methods = methods;
+    this.timer = timer;
     this.leaders = leaders;
   }
 
@@ -51,7 +54,7 @@ final class LockServices {
     methods.addStored(
         service,
         LockGrpc.getUnlockMethod(),
-        (store, request, timeout) -> textOnly(new Locks(store, timeout).unlock(request)));
+        (store, request, timeout) -> textOnly(new Locks(store, timer, timeout).unlock(request)));
     return service.build();
   }
 
@@ -70,15 +73,18 @@ final class LockServices {
     methods.addStored(
         service,
         ElectionGrpc.getProclaimMethod(),
-        (store, request, timeout) -> textOnly(new Elections(store, timeout).proclaim(request)));
+        (store, request, timeout) ->
+            textOnly(new Elections(store, timer, timeout).proclaim(request)));
     methods.addStored(
         service,
         ElectionGrpc.getLeaderMethod(),
-        (store, request, timeout) -> textOnly(new Elections(store, timeout).leader(request)));
+        (store, request, timeout) ->
+            textOnly(new Elections(store, timer, timeout).leader(request)));
     methods.addStored(
         service,
         ElectionGrpc.getResignMethod(),
-        (store, request, timeout) -> textOnly(new Elections(store, timeout).resign(request)));
+        (store, request, timeout) ->
+            textOnly(new Elections(store, timer, timeout).resign(request)));
     return service.build();
   }
 
@@ -88,11 +94,11 @@ final class LockServices {
   }
 
   private Locks locks(MetadataStore store) {
-    return new Locks(store, methods.requestTimeout());
+    return new Locks(store, timer, methods.requestTimeout());
   }
 
   private Elections elections(MetadataStore store) {
-    return new Elections(store, methods.requestTimeout());
+    return new Elections(store, timer, methods.requestTimeout());
   }
 
   private <Q extends MessageLite, R extends MessageLite> void addWaiting(

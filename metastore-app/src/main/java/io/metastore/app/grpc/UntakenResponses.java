@@ -10,13 +10,12 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.metastore.app.port.Disconnection;
 import io.metastore.core.consensus.Backlog;
+import io.metastore.core.task.ScopeTimer;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
@@ -50,8 +49,13 @@ final class UntakenResponses implements ServerInterceptor {
   private final Set<Call<?, ?>> held = new HashSet<>();
   private boolean checking;
 
-  UntakenResponses(long bytesMax) {
-    this(bytesMax, CompletableFuture.delayedExecutor(PATIENCE.toNanos(), TimeUnit.NANOSECONDS));
+  /** Returns a limit whose checks end with a timer. */
+  static UntakenResponses of(long bytesMax, ScopeTimer timer) {
+    return new UntakenResponses(
+        bytesMax,
+        check -> {
+          var unused = timer.delay(PATIENCE).thenRun(check);
+        });
   }
 
   /**

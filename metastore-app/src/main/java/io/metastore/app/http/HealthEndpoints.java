@@ -5,6 +5,7 @@ import io.metastore.core.MetadataStore;
 import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.RangeRequest;
+import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.text.JsonText;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +17,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -61,33 +61,43 @@ public final class HealthEndpoints {
   private final Supplier<Optional<String>> diskTrouble;
   private final BooleanSupplier serving;
   private final Consumer<Boolean> checked;
+  private final ScopeTimer timer;
   private final Duration timeout;
+
+  /**
+   * State of the member.
+   *
+   * @param leaderKnown true while the cluster has a leader
+   * @param learner true while this member is a learner
+   * @param diskTrouble what is wrong with a disk that stalls; empty if none does
+   */
+  public record MemberState(
+      BooleanSupplier leaderKnown,
+      BooleanSupplier learner,
+      Supplier<Optional<String>> diskTrouble) {}
 
   /**
    * Creates the endpoints of a node.
    *
    * @param store store that the checks read from
-   * @param leaderKnown true while the cluster has a leader
-   * @param learner true while this member is a learner
-   * @param diskTrouble what is wrong with a disk that stalls; empty if none does
    * @param serving false when the server is stopping
    * @param checked receives the result of each request to {@code /health}, true for healthy
    * @param timeout longest time of a read
    */
   public HealthEndpoints(
       MetadataStore store,
-      BooleanSupplier leaderKnown,
-      BooleanSupplier learner,
-      Supplier<Optional<String>> diskTrouble,
+      MemberState member,
       BooleanSupplier serving,
       Consumer<Boolean> checked,
+      ScopeTimer timer,
       Duration timeout) {
     this.store = store;
-    this.leaderKnown = leaderKnown;
-    this.learner = learner;
-    this.diskTrouble = diskTrouble;
+    this.leaderKnown = member.leaderKnown();
+    this.learner = member.learner();
+    this.diskTrouble = member.diskTrouble();
     this.serving = serving;
     this.checked = checked;
+    this.timer = timer;
     this.timeout = timeout;
   }
 
@@ -176,10 +186,10 @@ public final class HealthEndpoints {
     CompletableFuture<Outcome> read = read(LINEARIZABLE_READ, LINEARIZABLE);
     return diskTrouble.get().isPresent()
         // It may wait for the disk, and a prober that gives up would not learn the reason.
-        ? read.completeOnTimeout(
-            new Outcome(LINEARIZABLE_READ, "no answer while a disk stalls"),
-            READ_ON_STALLED_DISK_MAX.toMillis(),
-            TimeUnit.MILLISECONDS)
+        ? timer.limit(
+            read,
+            READ_ON_STALLED_DISK_MAX,
+            new Outcome(LINEARIZABLE_READ, "no answer while a disk stalls"))
         : read;
   }
 

@@ -10,7 +10,7 @@ import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.flow.FlowControlHandler;
 import io.netty.handler.flush.FlushConsolidationHandler;
-import io.netty.util.concurrent.GlobalEventExecutor;
+import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import jdk.net.ExtendedSocketOptions;
@@ -35,7 +35,8 @@ public final class HttpConnections {
   /** Time in which the next complete request must arrive, on an idle connection too. */
   private static final Duration REQUEST_ARRIVAL_MAX = Duration.ofSeconds(60);
 
-  private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
+  private final ChannelGroup channels =
+      new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
   private final AtomicLong arrivingBytes = new AtomicLong();
   private final Endpoint root;
   private final int bodyBytesMax;

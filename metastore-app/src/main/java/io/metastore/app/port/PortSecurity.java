@@ -53,6 +53,7 @@ public final class PortSecurity implements AutoCloseable {
   public PortSecurity(TlsCredentials credentials, boolean identifiesUsers) {
     this.credentials = credentials;
     this.identifiesUsers = identifiesUsers;
+    // Platform threads, because a handshake takes the processor for long.
     this.handshakes =
         new ThreadPool("tls-handshake", Runtime.getRuntime().availableProcessors(), WAITING_MAX);
   }

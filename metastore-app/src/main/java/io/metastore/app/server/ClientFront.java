@@ -32,6 +32,8 @@ import io.metastore.app.port.PortSecurity;
 import io.metastore.app.rest.RestApi;
 import io.metastore.core.auth.AuthStore;
 import io.metastore.core.auth.Tokens;
+import io.metastore.core.task.ScopeTimer;
+import io.metastore.core.task.TaskScope;
 import io.metastore.raft.Node;
 import io.metastore.raft.embedded.FrontEndProvider;
 import io.metastore.raft.options.DescriptorShares;
@@ -45,8 +47,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
@@ -112,7 +112,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
   private final EtcdServices services;
   private final AtomicBoolean serving;
   private final Duration drain;
-  private final ExecutorService scraping;
+  private final TaskScope scope;
   private final Passwords passwords;
 
   private ClientFront(
@@ -120,13 +120,13 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       EtcdServices services,
       AtomicBoolean serving,
       Duration drain,
-      ExecutorService scraping,
+      TaskScope scope,
       Passwords passwords) {
     this.ports = ports;
     this.services = services;
     this.serving = serving;
     this.drain = drain;
-    this.scraping = scraping;
+    this.scope = scope;
     this.passwords = passwords;
   }
 
@@ -141,8 +141,8 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       Node node, Addresses addresses, Monitoring monitoring, Limits limits, AuthOptions auth)
       throws StartException {
     PrometheusRegistry registry = monitoring.registry();
-    // For scrapes, which call native code of the storage engine.
-    ExecutorService scraping = Executors.newVirtualThreadPerTaskExecutor();
+    TaskScope scope = TaskScope.open("clients");
+    ScopeTimer timer = ScopeTimer.start(scope);
     Passwords passwords = new Passwords(auth.bcryptCost());
     CompletableFuture<?> prepared =
         node.auth().enabled().thenCompose(enabled -> passwords.prepare());
@@ -150,13 +150,13 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       NodeGauges.register(registry, node);
       AtomicBoolean serving = new AtomicBoolean(true);
       Logins logins = logins(node.auth(), passwords, auth, new LoginMetrics(registry));
-      EtcdServices services = services(node, logins, limits, new CallMetrics(registry));
+      EtcdServices services = services(node, logins, limits, timer, new CallMetrics(registry));
       BacklogGauges.register(
           registry,
           () -> Stream.of(node.backlogs(), services.backlogs()).flatMap(List::stream).toList());
-      InfoEndpoints info = new InfoEndpoints(registry, scraping);
+      InfoEndpoints info = new InfoEndpoints(registry, timer);
       Map<String, Endpoint> watched = new HashMap<>(info.metrics());
-      watched.putAll(health(node, serving, monitoring.process(), limits).endpoints());
+      watched.putAll(health(node, serving, monitoring.process(), limits, timer).endpoints());
       Map<String, Endpoint> all = new HashMap<>(info.process());
       all.putAll(watched);
       List<ServerServiceDefinition> definitions =
@@ -193,28 +193,30 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
             services,
             serving,
             limits.drain(),
-            scraping,
+            scope,
             passwords);
       } catch (StartException | RuntimeException e) {
         metrics.close(Duration.ZERO);
         throw e;
       }
     } catch (StartException | RuntimeException e) {
-      scraping.shutdownNow();
       passwords.close();
+      scope.close();
       throw e;
     }
   }
 
   private static HealthEndpoints health(
-      Node node, AtomicBoolean serving, ProcessGauges process, Limits limits) {
+      Node node, AtomicBoolean serving, ProcessGauges process, Limits limits, ScopeTimer timer) {
     return new HealthEndpoints(
         node.store(),
-        () -> node.consensus().hasLeader(),
-        () -> node.consensus().learner(),
-        node::diskTrouble,
+        new HealthEndpoints.MemberState(
+            () -> node.consensus().hasLeader(),
+            () -> node.consensus().learner(),
+            node::diskTrouble),
         serving::get,
         process::healthChecked,
+        timer,
         limits.requestTimeout());
   }
 
@@ -232,7 +234,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
   }
 
   private static EtcdServices services(
-      Node node, Logins logins, Limits limits, CallMetrics metrics) {
+      Node node, Logins logins, Limits limits, ScopeTimer timer, CallMetrics metrics) {
     return new EtcdServices(
         new EtcdServices.Stores(
             node.store(), node.cluster(), node.upgrades(), logins, node::whenCurrent),
@@ -243,6 +245,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
             limits.requestTimeout(),
             limits.requestBytesMax(),
             new MemoryBudget(node.memoryBytes())),
+        timer,
         metrics);
   }
 
@@ -272,7 +275,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       ports.metrics().close(METRICS_DRAIN);
       ports.security().ifPresent(PortSecurity::close);
       passwords.close();
-      scraping.shutdownNow();
+      scope.close();
     }
   }
 }

@@ -7,11 +7,11 @@ import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.consensus.Reply;
 import io.metastore.core.task.Failures;
+import io.metastore.core.task.ScopeTimer;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -30,14 +30,20 @@ public final class LeaseRenewer {
   private final Consensus consensus;
   private final LeaseExpirer expirer;
   private final LeasePeers peers;
+  private final ScopeTimer timer;
   private final NodeMetrics metrics;
 
   /** Creates a renewer that uses the deadlines of a member's expirer. */
   public LeaseRenewer(
-      Consensus consensus, LeaseExpirer expirer, LeasePeers peers, NodeMetrics metrics) {
+      Consensus consensus,
+      LeaseExpirer expirer,
+      LeasePeers peers,
+      ScopeTimer timer,
+      NodeMetrics metrics) {
     this.consensus = consensus;
     this.expirer = expirer;
     this.peers = peers;
+    this.timer = timer;
     this.metrics = metrics;
   }
 
@@ -150,10 +156,9 @@ public final class LeaseRenewer {
     }
     Duration pause =
         RETRY_INTERVAL.compareTo(deadline.left()) < 0 ? RETRY_INTERVAL : deadline.left();
-    return change
-        .copy()
-        .completeOnTimeout(null, pause.toNanos(), TimeUnit.NANOSECONDS)
-        .thenCompose(looked -> atLeader(deadline, here, there));
+    CompletableFuture<Void> paused = timer.delay(pause);
+    var unused = change.thenRun(() -> paused.complete(null));
+    return paused.thenCompose(looked -> atLeader(deadline, here, there));
   }
 
   private boolean isCurrent(Leadership leadership) {
@@ -171,10 +176,9 @@ public final class LeaseRenewer {
     return await(change, deadline);
   }
 
-  private static CompletableFuture<Void> await(CompletableFuture<Void> event, Deadline deadline) {
-    return event
-        .copy()
-        .orTimeout(deadline.left().toNanos(), TimeUnit.NANOSECONDS)
+  private CompletableFuture<Void> await(CompletableFuture<Void> event, Deadline deadline) {
+    return timer
+        .limit(event.copy(), deadline.left())
         .exceptionally(
             late -> {
               throw MetastoreException.of(ErrorCode.TIMEOUT);

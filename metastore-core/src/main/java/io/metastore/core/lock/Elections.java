@@ -14,6 +14,7 @@ import io.metastore.core.message.ProclaimResponse;
 import io.metastore.core.message.ResignRequest;
 import io.metastore.core.message.ResignResponse;
 import io.metastore.core.message.ResponseHeader;
+import io.metastore.core.task.ScopeTimer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -23,9 +24,10 @@ import java.util.concurrent.CompletableFuture;
  * <p>Thread-safe; no method blocks.
  *
  * @param store acts with the caller's permissions
+ * @param timer pauses between the attempts to give up a place
  * @param timeout longest time of each operation on the store; a campaign has no limit
  */
-public record Elections(MetadataStore store, Duration timeout) {
+public record Elections(MetadataStore store, ScopeTimer timer, Duration timeout) {
   /**
    * Waits until the caller is elected. A caller that no longer waits completes the future itself,
    * and leaves no key behind.
@@ -123,6 +125,6 @@ public record Elections(MetadataStore store, Duration timeout) {
   }
 
   private LockQueue queue(ByteString name) {
-    return new LockQueue(store, timeout, name);
+    return new LockQueue(store, timer, timeout, name);
   }
 }

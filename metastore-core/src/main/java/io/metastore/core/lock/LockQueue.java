@@ -19,9 +19,9 @@ import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.task.Failures;
+import io.metastore.core.task.ScopeTimer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,10 +32,11 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe; no method blocks.
  *
  * @param store acts with the caller's permissions
+ * @param timer pauses between the attempts to give up a place
  * @param timeout longest time of each operation on the store; waiting for a turn has no limit
  * @param name common name of the contenders, without the slash after it
  */
-record LockQueue(MetadataStore store, Duration timeout, ByteString name) {
+record LockQueue(MetadataStore store, ScopeTimer timer, Duration timeout, ByteString name) {
   private static final Logger LOG = LoggerFactory.getLogger(LockQueue.class);
 
   /** TTL of the lease that a contender gets if it has none. Nobody renews it, as in etcd. */
@@ -44,7 +45,7 @@ record LockQueue(MetadataStore store, Duration timeout, ByteString name) {
   /** Together with the pauses, this outlasts an election, but not by much the lease above. */
   private static final int LEAVE_ATTEMPTS_MAX = 60;
 
-  private static final long LEAVE_PAUSE_SECONDS = 1;
+  private static final Duration LEAVE_PAUSE = Duration.ofSeconds(1);
 
   private static final ByteString SLASH = ByteString.copyFromUtf8("/");
   private static final ByteString AFTER_SLASH = ByteString.copyFromUtf8("0");
@@ -243,11 +244,22 @@ record LockQueue(MetadataStore store, Duration timeout, ByteString name) {
   private void leaveLater(Place place, int attempt, Throwable failure) {
     if (attempt < LEAVE_ATTEMPTS_MAX && mayPass(failure)) {
       var unused =
-          new CompletableFuture<Void>()
-              .completeOnTimeout(null, LEAVE_PAUSE_SECONDS, TimeUnit.SECONDS)
-              .thenRun(() -> leave(place, attempt + 1));
-      return;
+          timer
+              .delay(LEAVE_PAUSE)
+              .whenComplete(
+                  (paused, stopped) -> {
+                    if (stopped == null) {
+                      leave(place, attempt + 1);
+                    } else {
+                      keep(place, stopped);
+                    }
+                  });
+    } else {
+      keep(place, failure);
     }
+  }
+
+  private static void keep(Place place, Throwable failure) {
     LOG.atWarn()
         .addKeyValue("key", place.key().toStringUtf8())
         .addKeyValue("lease", Long.toHexString(place.lease()))

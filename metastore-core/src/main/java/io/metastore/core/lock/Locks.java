@@ -8,6 +8,7 @@ import io.metastore.core.message.LockRequest;
 import io.metastore.core.message.LockResponse;
 import io.metastore.core.message.UnlockRequest;
 import io.metastore.core.message.UnlockResponse;
+import io.metastore.core.task.ScopeTimer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -17,9 +18,10 @@ import java.util.concurrent.CompletableFuture;
  * <p>Thread-safe; no method blocks.
  *
  * @param store acts with the caller's permissions
+ * @param timer pauses between the attempts to give up a place
  * @param timeout longest time of each operation on the store; waiting for a lock has no limit
  */
-public record Locks(MetadataStore store, Duration timeout) {
+public record Locks(MetadataStore store, ScopeTimer timer, Duration timeout) {
   /**
    * Waits for a lock. It is held until the key in the response is deleted, at the latest when the
    * lease ends; a lease that has the lock already gets the same key again.
@@ -28,7 +30,7 @@ public record Locks(MetadataStore store, Duration timeout) {
    * future fails with {@link ErrorCode#SESSION_EXPIRED} if the lease ends during the wait.
    */
   public CompletableFuture<LockResponse> lock(LockRequest request) {
-    LockQueue queue = new LockQueue(store, timeout, request.getName());
+    LockQueue queue = new LockQueue(store, timer, timeout, request.getName());
     return queue.contend(
         request.getLease(),
         lease -> queue.enter(lease, ByteString.EMPTY),

@@ -115,6 +115,7 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
   public void start(TaskScope scope) {
     // Platform threads, because with some engines reading the history is a long native call.
     scope.forkPlatform("watch-hub", dispatcher::run);
+    // This thread reads the history, too.
     scope.forkPlatform("watch-catch-up", catchUp::run);
     for (int i = 0; i < SENDERS; i++) {
       scope.fork("watch-send-" + i, this::sendLoop);

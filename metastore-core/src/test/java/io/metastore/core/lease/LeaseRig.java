@@ -30,6 +30,7 @@ import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.quota.Quota;
+import io.metastore.core.TestTimer;
 import io.metastore.core.watch.WatchHub;
 import io.metastore.core.watch.WatchHubOptions;
 import java.nio.file.Path;
@@ -92,7 +93,12 @@ final class LeaseRig implements AutoCloseable {
                     stateMachine,
                     revision -> ResponseHeader.getDefaultInstance(),
                     WatchHubOptions.of(Duration.ofMinutes(10), 1 << 20)),
-                new LeaseRenewer(consensus.ports(), expirer, LeasePeers.NONE, NodeMetrics.NONE),
+                new LeaseRenewer(
+                    consensus.ports(),
+                    expirer,
+                    LeasePeers.NONE,
+                    TestTimer.SHARED,
+                    NodeMetrics.NONE),
                 Runnable::run,
                 new ReplicatedStore.Maintenance(
                     engine::sizes,

@@ -14,6 +14,7 @@ import io.metastore.core.message.LeaderRequest;
 import io.metastore.core.message.LeaderResponse;
 import io.metastore.core.message.ProclaimRequest;
 import io.metastore.core.message.ResignRequest;
+import io.metastore.core.TestTimer;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -31,7 +32,7 @@ final class ElectionsTest {
   @BeforeEach
   void open(@TempDir Path directory) throws Exception {
     rig = new LockRig(directory);
-    elections = new Elections(rig.store, LockRig.TIMEOUT);
+    elections = new Elections(rig.store, TestTimer.SHARED, LockRig.TIMEOUT);
     rig.grant(1);
     rig.grant(2);
   }

@@ -28,6 +28,7 @@ import io.metastore.core.message.Proposal;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.quota.Quota;
 import io.metastore.core.task.TaskScope;
+import io.metastore.core.TestTimer;
 import io.metastore.core.watch.WatchHub;
 import io.metastore.core.watch.WatchHubOptions;
 import io.metastore.testkit.Await;
@@ -85,7 +86,12 @@ final class LockRig implements AutoCloseable {
                 machine,
                 consensus.ports(),
                 hub,
-                new LeaseRenewer(consensus.ports(), expirer, LeasePeers.NONE, NodeMetrics.NONE),
+                new LeaseRenewer(
+                    consensus.ports(),
+                    expirer,
+                    LeasePeers.NONE,
+                    TestTimer.SHARED,
+                    NodeMetrics.NONE),
                 Runnable::run,
                 new ReplicatedStore.Maintenance(
                     engine::sizes,

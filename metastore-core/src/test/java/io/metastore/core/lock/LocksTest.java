@@ -12,6 +12,7 @@ import io.metastore.core.message.LeaseTimeToLiveRequest;
 import io.metastore.core.message.LockRequest;
 import io.metastore.core.message.LockResponse;
 import io.metastore.core.message.UnlockRequest;
+import io.metastore.core.TestTimer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +30,7 @@ final class LocksTest {
   @BeforeEach
   void open(@TempDir Path directory) throws Exception {
     rig = new LockRig(directory);
-    locks = new Locks(rig.store, LockRig.TIMEOUT);
+    locks = new Locks(rig.store, TestTimer.SHARED, LockRig.TIMEOUT);
     for (long lease = 1; lease <= 3; lease++) {
       rig.grant(lease);
     }

@@ -24,6 +24,7 @@ import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.quota.Quota;
 import io.metastore.core.task.TaskScope;
+import io.metastore.core.TestTimer;
 import io.metastore.core.watch.WatchHub;
 import io.metastore.core.watch.WatchHubOptions;
 import io.metastore.testkit.model.Answer;
@@ -110,7 +111,8 @@ final class Member implements AutoCloseable {
                   stateMachine,
                   log.ports(),
                   hub,
-                  new LeaseRenewer(log.ports(), expirer, LeasePeers.NONE, NodeMetrics.NONE),
+                  new LeaseRenewer(
+                      log.ports(), expirer, LeasePeers.NONE, TestTimer.SHARED, NodeMetrics.NONE),
                   Runnable::run,
                   new ReplicatedStore.Maintenance(
                       engine::sizes,

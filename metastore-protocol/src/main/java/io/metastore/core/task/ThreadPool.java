@@ -26,6 +26,7 @@ public final class ThreadPool extends ThreadPoolExecutor {
    * @param waitingMax number of waiting tasks at which further ones are rejected
    */
   public ThreadPool(String name, int threads, int waitingMax) {
+    // Platform threads: the owner of each pool says why it needs them.
     super(
         threads,
         threads,

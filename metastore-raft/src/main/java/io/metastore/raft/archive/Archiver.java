@@ -130,9 +130,10 @@ public final class Archiver {
     standIn = new StandIn(options.interval().multipliedBy(PATIENCE), System.nanoTime());
   }
 
-  /** Starts the threads. They are platform threads, because calls of the file system may hang. */
+  /** Starts the threads. */
   public void start(TaskScope scope) {
     started = true;
+    // Platform threads, because calls of the file system may hang.
     scope.forkPlatform("archive", this::run);
     // This thread has time to notice that the other one hangs.
     scope.forkPlatform("archive-snapshots", () -> snapshots.run(this::alarmIfStuck));

@@ -11,6 +11,7 @@ import io.metastore.core.consensus.Consensus;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.consensus.Reply;
 import io.metastore.core.message.Proposal;
+import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -122,12 +123,12 @@ public final class Proposer implements Consensus.Log, LocalProposals {
   }
 
   /** Starts the loops as tasks of a scope. Earlier proposals have waited for this. */
-  public void start(TaskScope scope) {
+  public void start(TaskScope scope, ScopeTimer timer) {
     answers.start(scope);
     started = true;
     // Created before the first entry, so that it notices every election after that.
     TimeoutCodes timeoutCodes = new TimeoutCodes(log, leaderMissedMax);
-    scope.fork("proposer", this::proposeLoop);
+    scope.fork("proposer", () -> proposeLoop(timer));
     scope.fork("proposal-sweeper", () -> sweepLoop(timeoutCodes));
   }
 
@@ -162,7 +163,7 @@ public final class Proposer implements Consensus.Log, LocalProposals {
     return queue.backlog("proposals");
   }
 
-  private void proposeLoop() throws InterruptedException {
+  private void proposeLoop(ScopeTimer timer) throws InterruptedException {
     long batch = 0;
     try {
       while (true) {
@@ -173,7 +174,7 @@ public final class Proposer implements Consensus.Log, LocalProposals {
         }
         taken.removeIf(pending -> pending.outcome().isDone());
         if (!taken.isEmpty()) {
-          submit(new EntryCodec.Header(origin, ++batch), taken);
+          submit(new EntryCodec.Header(origin, ++batch), taken, timer);
         }
       }
     } catch (InterruptedException e) {
@@ -185,7 +186,7 @@ public final class Proposer implements Consensus.Log, LocalProposals {
     }
   }
 
-  private void submit(EntryCodec.Header header, List<PendingProposal> taken) {
+  private void submit(EntryCodec.Header header, List<PendingProposal> taken, ScopeTimer timer) {
     List<Proposal> proposals = new ArrayList<>(taken.size());
     taken.forEach(pending -> proposals.add(pending.proposal()));
     Batch batch = new Batch(taken, unanswered.add(taken.size() > SMALL_MAX), new AtomicBoolean());
@@ -196,10 +197,10 @@ public final class Proposer implements Consensus.Log, LocalProposals {
       return;
     }
     metrics.proposed(taken.size());
-    trySubmit(header, batch, EntryCodec.encode(header, proposals));
+    trySubmit(header, batch, EntryCodec.encode(header, proposals), timer);
   }
 
-  private void trySubmit(EntryCodec.Header header, Batch batch, byte[] entry) {
+  private void trySubmit(EntryCodec.Header header, Batch batch, byte[] entry, ScopeTimer timer) {
     CompletableFuture<Void> submitted;
     try {
       submitted = log.submit(entry);
@@ -214,8 +215,17 @@ public final class Proposer implements Consensus.Log, LocalProposals {
               if (failure instanceof RaftLog.RetryableException && isWanted(header)) {
                 // Or many later entries might pass this one, which would then count as applied.
                 batch.entry().hold();
-                CompletableFuture.delayedExecutor(RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
-                    .execute(() -> retry(header, batch, entry));
+                var unusedRetry =
+                    timer
+                        .delay(RETRY_INTERVAL)
+                        .whenComplete(
+                            (paused, stopped) -> {
+                              if (stopped == null && isWanted(header)) {
+                                trySubmit(header, batch, entry, timer);
+                              } else {
+                                giveUp(header, batch, ErrorCode.TIMEOUT);
+                              }
+                            });
                 return;
               }
               batch.entry().answered();
@@ -224,14 +234,6 @@ public final class Proposer implements Consensus.Log, LocalProposals {
               }
               batch.submitted().set(true);
             });
-  }
-
-  private void retry(EntryCodec.Header header, Batch batch, byte[] entry) {
-    if (isWanted(header)) {
-      trySubmit(header, batch, entry);
-    } else {
-      giveUp(header, batch, ErrorCode.TIMEOUT);
-    }
   }
 
   private void giveUp(EntryCodec.Header header, Batch batch, ErrorCode code) {

@@ -5,12 +5,11 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.core.consensus.Consensus;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.task.Failures;
-import io.metastore.core.task.Timeouts;
+import io.metastore.core.task.ScopeTimer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -50,11 +49,12 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
       List<CompletableFuture<Void>> callers, long startedNanos, CompletableFuture<Void> outcome) {}
 
   private final RaftLog log;
+  private final ScopeTimer timer;
   private final int callersMax;
   private final Duration timeout;
   private final Duration closingMax;
   private final NodeMetrics metrics;
-  private final Timeouts timeouts = new Timeouts();
+
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, like the fields below: callers that came after the start of the last round.
   private List<CompletableFuture<Void>> waiting = new ArrayList<>();
@@ -67,14 +67,21 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
    * @param callersMax maximum number of callers that wait for the next round, at least 1
    * @param timeout time after which a round fails with {@code request timed out}
    */
-  public ReadBarrier(RaftLog log, int callersMax, Duration timeout, NodeMetrics metrics) {
-    this(log, callersMax, timeout, CLOSING_MAX, metrics);
+  public ReadBarrier(
+      RaftLog log, ScopeTimer timer, int callersMax, Duration timeout, NodeMetrics metrics) {
+    this(log, timer, callersMax, timeout, CLOSING_MAX, metrics);
   }
 
   /** Creates a barrier whose close gives another time to running rounds. */
   ReadBarrier(
-      RaftLog log, int callersMax, Duration timeout, Duration closingMax, NodeMetrics metrics) {
+      RaftLog log,
+      ScopeTimer timer,
+      int callersMax,
+      Duration timeout,
+      Duration closingMax,
+      NodeMetrics metrics) {
     this.log = log;
+    this.timer = timer;
     this.callersMax = callersMax;
     this.timeout = timeout;
     this.closingMax = closingMax;
@@ -134,7 +141,7 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
       if (running != null || waiting.isEmpty()) {
         return null;
       }
-      CompletableFuture<Void> outcome = timeouts.limit(new CompletableFuture<>(), timeout);
+      CompletableFuture<Void> outcome = timer.limit(new CompletableFuture<>(), timeout);
       running = new Round(waiting, System.nanoTime(), outcome);
       waiting = new ArrayList<>();
       return running;
@@ -169,9 +176,21 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
                   } else if (isClosed()) {
                     round.outcome().completeExceptionally(failure(ErrorCode.STOPPED));
                   } else {
-                    CompletableFuture.delayedExecutor(
-                            RETRY_INTERVAL.toNanos(), TimeUnit.NANOSECONDS)
-                        .execute(() -> ask(round));
+                    askLater(round);
+                  }
+                });
+  }
+
+  private void askLater(Round round) {
+    var unused =
+        timer
+            .delay(RETRY_INTERVAL)
+            .whenComplete(
+                (paused, stopped) -> {
+                  if (stopped == null) {
+                    ask(round);
+                  } else {
+                    round.outcome().completeExceptionally(stopped);
                   }
                 });
   }
@@ -215,8 +234,7 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
     } finally {
       lock.unlock();
     }
-    CompletableFuture.delayedExecutor(closingMax.toNanos(), TimeUnit.NANOSECONDS)
-        .execute(this::stop);
+    var unused = timer.delay(closingMax).whenComplete((paused, stopped) -> stop());
   }
 
   private void stop() {

@@ -6,10 +6,10 @@ import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberListRequest;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
+import io.metastore.core.task.ScopeTimer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
@@ -28,7 +28,8 @@ record JoinAnswers(
     ClusterStore facade,
     Reconfigurer reconfigurer,
     Supplier<List<Member>> table,
-    LongPredicate removed) {
+    LongPredicate removed,
+    ScopeTimer timer) {
 
   /**
    * Lists the members as of the question, so that a new member finds itself although this one lags.
@@ -45,10 +46,10 @@ record JoinAnswers(
     if (needed.isEmpty() || !question.hasSupport()) {
       return all;
     }
-    return all.completeOnTimeout(
-        PeerResponse.newBuilder().addAllMembers(needed).setPartial(true),
-        timeout.toMillis() / 2,
-        TimeUnit.MILLISECONDS);
+    return timer.limit(
+        all,
+        timeout.dividedBy(2),
+        PeerResponse.newBuilder().addAllMembers(needed).setPartial(true));
   }
 
   /** Records an announcement. The answer names the leader, which the new member may not know. */

@@ -26,6 +26,7 @@ import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.message.ResponseHeader;
+import io.metastore.core.task.ScopeTimer;
 import io.metastore.raft.peer.PeerClient;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +35,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -60,31 +60,35 @@ final class MemberFacade implements ClusterStore, AutoCloseable {
   private final Reconfigurer reconfigurer;
   private final PeerClient peers;
   private final MemberChecks checks;
+  private final ScopeTimer timer;
   private final NodeMetrics metrics;
   private final MembershipQueue changes = new MembershipQueue();
   // Changes requested by this member's clients that are not answered yet.
   private final Set<CompletableFuture<List<Member>>> unanswered = ConcurrentHashMap.newKeySet();
 
   /**
-   * Creates the façade.
+   * Table of members in the newest view.
    *
-   * @param table returns the members in the newest view, or the founders if it has none
-   * @param hasTable returns true once the newest view has a table of members
+   * @param members returns the members, or the founders if the view has no table
+   * @param exists returns true once the view has a table
    */
+  record Table(Supplier<List<Member>> members, BooleanSupplier exists) {}
+
   MemberFacade(
       Consensus consensus,
-      Supplier<List<Member>> table,
-      BooleanSupplier hasTable,
+      Table table,
       Reconfigurer reconfigurer,
       PeerClient peers,
       MemberChecks checks,
+      ScopeTimer timer,
       NodeMetrics metrics) {
     this.consensus = consensus;
-    this.table = table;
-    this.hasTable = hasTable;
+    this.table = table.members();
+    this.hasTable = table.exists();
     this.reconfigurer = reconfigurer;
     this.peers = peers;
     this.checks = checks;
+    this.timer = timer;
     this.metrics = metrics;
   }
 
@@ -184,7 +188,7 @@ final class MemberFacade implements ClusterStore, AutoCloseable {
         .exceptionallyCompose(
             failure ->
                 isNotLeading(failure)
-                    ? pause().thenCompose(again -> byLeader(change, deadline))
+                    ? timer.delay(LOOK_INTERVAL).thenCompose(again -> byLeader(change, deadline))
                     : CompletableFuture.failedFuture(failure));
   }
 
@@ -305,20 +309,18 @@ final class MemberFacade implements ClusterStore, AutoCloseable {
     return reconfigurer.transferToBest(left).thenCompose(moved -> failed(ErrorCode.NO_LEADER));
   }
 
-  private static CompletableFuture<Void> until(BooleanSupplier condition, long deadlineNanos) {
+  private CompletableFuture<Void> until(BooleanSupplier condition, long deadlineNanos) {
     if (condition.getAsBoolean()) {
       return CompletableFuture.completedFuture(null);
     }
     if (System.nanoTime() - deadlineNanos >= 0) {
       return failed(ErrorCode.TIMEOUT);
     }
-    return pause().thenCompose(waited -> until(condition, deadlineNanos));
-  }
-
-  private static CompletableFuture<Void> pause() {
-    return CompletableFuture.runAsync(
-        () -> {},
-        CompletableFuture.delayedExecutor(LOOK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
+    // If the member stops meanwhile, the outcome of the change is unknown.
+    return timer
+        .delay(LOOK_INTERVAL)
+        .exceptionallyCompose(stopped -> failed(ErrorCode.TIMEOUT))
+        .thenCompose(waited -> until(condition, deadlineNanos));
   }
 
   /** Returns a header without a revision, as in etcd. */

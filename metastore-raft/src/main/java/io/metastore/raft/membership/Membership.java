@@ -11,6 +11,7 @@ import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.VersionRecord;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.options.NodeOptions;
@@ -18,7 +19,6 @@ import io.metastore.raft.peer.PeerClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * This member's part in the membership of the cluster. It answers requests about the members, makes
@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Membership implements AutoCloseable {
   private final PublishedViews views;
+  private final ScopeTimer timer;
   private final OwnMembership own;
   private final Reconfigurer reconfigurer;
   private final MemberFacade facade;
@@ -47,8 +48,10 @@ public final class Membership implements AutoCloseable {
       ClusterLog log,
       Consensus consensus,
       PublishedViews views,
-      PeerClient peers) {
+      PeerClient peers,
+      ScopeTimer timer) {
     this.views = views;
+    this.timer = timer;
     long self = identity.memberId();
     upgrades = new UpgradeFacade(self, consensus, views, peers);
     own = new OwnMembership(options, identity, log, views, consensus, upgrades);
@@ -64,14 +67,15 @@ public final class Membership implements AutoCloseable {
     facade =
         new MemberFacade(
             consensus,
-            this::tableOrFounders,
-            () -> !table().isEmpty(),
+            new MemberFacade.Table(this::tableOrFounders, () -> !table().isEmpty()),
             reconfigurer,
             peers,
             checks,
+            timer,
             options.metrics());
     attendance = new Attendance(options, self, log, peers, facade);
-    joins = new JoinAnswers(log, consensus, facade, reconfigurer, this::table, this::isRemoved);
+    joins =
+        new JoinAnswers(log, consensus, facade, reconfigurer, this::table, this::isRemoved, timer);
   }
 
   private List<Member> table() {
@@ -148,11 +152,7 @@ public final class Membership implements AutoCloseable {
    * election timeout. Returns when that has succeeded, failed or timed out.
    */
   public void transferLeadership(Duration timeout) {
-    boolean unused =
-        reconfigurer
-            .transferToBest(timeout)
-            .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
-            .join();
+    boolean unused = timer.limit(reconfigurer.transferToBest(timeout), timeout, false).join();
   }
 
   /** Accepts no more changes. */

@@ -3,6 +3,7 @@ package io.metastore.raft.ratis;
 import io.metastore.core.apply.EntryGroup;
 import io.metastore.core.consensus.Backlog;
 import io.metastore.core.task.Failures;
+import io.metastore.core.task.ScopeTimer;
 import io.metastore.raft.log.Proposer;
 import io.metastore.raft.log.RaftLog.RetryableException;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -75,6 +75,7 @@ final class GroupAppender {
   }
 
   private final Function<byte[], CompletableFuture<Void>> log;
+  private final ScopeTimer timer;
   private final long waitingBytesMax;
   private final long earlyBytesMin;
   private final LongSupplier nanoTime;
@@ -104,17 +105,20 @@ final class GroupAppender {
    * @param log appends a group to the log; completes when it is applied
    * @param waitingBytesMax maximum size of the waiting entries; a single one may exceed it
    */
-  GroupAppender(Function<byte[], CompletableFuture<Void>> log, long waitingBytesMax) {
-    this(log, waitingBytesMax, System::nanoTime, () -> false);
+  GroupAppender(
+      Function<byte[], CompletableFuture<Void>> log, ScopeTimer timer, long waitingBytesMax) {
+    this(log, timer, waitingBytesMax, System::nanoTime, () -> false);
   }
 
   /** Creates an appender with a clock, and a test for whether this member is the only voter. */
   GroupAppender(
       Function<byte[], CompletableFuture<Void>> log,
+      ScopeTimer timer,
       long waitingBytesMax,
       LongSupplier nanoTime,
       BooleanSupplier alone) {
     this.log = log;
+    this.timer = timer;
     this.waitingBytesMax = waitingBytesMax;
     // Entries follow early long before further ones are refused.
     this.earlyBytesMin = Math.min(EARLY_BYTES_MIN, waitingBytesMax / 8);
@@ -123,7 +127,8 @@ final class GroupAppender {
   }
 
   /** Creates the appender to the log of a Ratis server. */
-  static GroupAppender of(RatisServer ratis, long waitingBytesMax, BooleanSupplier alone) {
+  static GroupAppender of(
+      RatisServer ratis, ScopeTimer timer, long waitingBytesMax, BooleanSupplier alone) {
     ClientId client = ClientId.randomId();
     AtomicLong calls = new AtomicLong();
     return new GroupAppender(
@@ -138,6 +143,7 @@ final class GroupAppender {
                     .setType(RaftClientRequest.writeRequestType())
                     .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(group)))
                     .build()),
+        timer,
         waitingBytesMax,
         System::nanoTime,
         alone);
@@ -175,13 +181,15 @@ final class GroupAppender {
   }
 
   /** Refuses an entry after a pause, because its member sends it again at once. */
-  private static CompletableFuture<Void> refusal() {
+  private CompletableFuture<Void> refusal() {
     CompletableFuture<Void> refused = new CompletableFuture<>();
-    CompletableFuture.delayedExecutor(REFUSAL_PAUSE.toNanos(), TimeUnit.NANOSECONDS)
-        .execute(
-            () ->
-                refused.completeExceptionally(
-                    new RetryableException("too many entries wait for the log", null)));
+    var unused =
+        timer
+            .delay(REFUSAL_PAUSE)
+            .whenComplete(
+                (paused, stopped) ->
+                    refused.completeExceptionally(
+                        new RetryableException("too many entries wait for the log", null)));
     return refused;
   }
 

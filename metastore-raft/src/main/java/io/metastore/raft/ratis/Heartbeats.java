@@ -67,7 +67,7 @@ final class Heartbeats {
         List<CompletableFuture<Void>> wanted = takeConfirmations();
         try {
           if (!isStuck() && beat()) {
-            wanted.forEach(Heartbeats::complete);
+            wanted.forEach(this::complete);
           } else {
             putBack(wanted);
           }
@@ -102,9 +102,10 @@ final class Heartbeats {
   }
 
   /** Completes a confirmation on another thread, because it may go on with a read. */
-  private static void complete(CompletableFuture<Void> confirmation) {
+  private void complete(CompletableFuture<Void> confirmation) {
     if (!confirmation.isDone()) {
-      CompletableFuture<Void> unused = confirmation.completeAsync(() -> null);
+      CompletableFuture<Void> unused =
+          confirmation.completeAsync(() -> null, peers.settings().timing().timer());
     }
   }
 

@@ -1,6 +1,7 @@
 package io.metastore.raft.ratis;
 
 import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.incarnation.AdmissionRounds;
 import io.metastore.raft.log.ReadLeases;
@@ -76,8 +77,6 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
    * Settings of a transport.
    *
    * @param own this member's end of connections, without a handshake
-   * @param heartbeatInterval between heartbeats to a follower
-   * @param silenceMax after which a member that does not answer counts as lost
    */
   record Settings(
       LocalPeer own,
@@ -85,12 +84,27 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
       Receivers receivers,
       ReadLeases leases,
       NodeMetrics metrics,
-      Duration heartbeatInterval,
-      Duration silenceMax) {
+      Timing timing) {
     List<SocketAddress> listen() {
       return member.addresses().listen();
     }
+
+    Duration heartbeatInterval() {
+      return timing.heartbeatInterval();
+    }
+
+    Duration silenceMax() {
+      return timing.silenceMax();
+    }
   }
+
+  /**
+   * Timer and intervals of a transport.
+   *
+   * @param heartbeatInterval between heartbeats to a follower
+   * @param silenceMax after which a member that does not answer counts as lost
+   */
+  record Timing(ScopeTimer timer, Duration heartbeatInterval, Duration silenceMax) {}
 
   /**
    * Parts of this member that requests of other members go to.
@@ -145,7 +159,8 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
         new Votes(member.identity().memberId(), member.incarnation(), member.removals(), lock);
     this.requests = new PeerRequests(this, admission, lock, votes);
     String name = RatisIds.peer(settings.own().greeting().member()).toString();
-    this.link = new PeerLink(name + "/raft", introduced, settings.silenceMax());
+    this.link =
+        new PeerLink(name + "/raft", introduced, settings.timing().timer(), settings.silenceMax());
     this.heartbeats = TaskScope.open(name + "/heartbeats");
     this.tasks = TaskScope.open(name + "/peers", member.failed());
   }

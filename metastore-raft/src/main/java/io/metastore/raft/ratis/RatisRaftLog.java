@@ -3,6 +3,7 @@ package io.metastore.raft.ratis;
 import io.metastore.core.consensus.Backlog;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.task.Failures;
+import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.log.Followers;
 import io.metastore.raft.log.RaftLog;
@@ -65,6 +66,7 @@ public final class RatisRaftLog implements RaftLog, AutoCloseable {
   private final PeerLink leaderLink;
   // Carries no entries, which would hold up reads.
   private final PeerLink readLink;
+  private final ScopeTimer timer;
   private final GroupAppender appender;
   private final Connections connections;
   private final Duration timeout;
@@ -84,15 +86,21 @@ public final class RatisRaftLog implements RaftLog, AutoCloseable {
    * @param waitingBytesMax size of the entries that may wait for this member as the leader
    */
   public RatisRaftLog(
-      RatisServer ratis, Duration timeout, Duration electionTimeout, long waitingBytesMax) {
+      RatisServer ratis,
+      ScopeTimer timer,
+      Duration timeout,
+      Duration electionTimeout,
+      long waitingBytesMax) {
     this.ratis = ratis;
     this.electionTimeout = electionTimeout;
     this.connections = new Connections(System.nanoTime(), electionTimeout.toMillis());
     this.timeout = timeout;
-    this.appender = GroupAppender.of(ratis, waitingBytesMax, this::isAlone);
+    this.timer = timer;
+    this.appender = GroupAppender.of(ratis, timer, waitingBytesMax, this::isAlone);
     this.leaderLink =
-        new PeerLink(ratis.peerId() + "/proposals", ratis.localPeer(), ratis.silenceMax());
-    this.readLink = new PeerLink(ratis.peerId() + "/reads", ratis.localPeer(), ratis.silenceMax());
+        new PeerLink(ratis.peerId() + "/proposals", ratis.localPeer(), timer, ratis.silenceMax());
+    this.readLink =
+        new PeerLink(ratis.peerId() + "/reads", ratis.localPeer(), timer, ratis.silenceMax());
   }
 
   @Override
@@ -164,7 +172,7 @@ public final class RatisRaftLog implements RaftLog, AutoCloseable {
   private CompletableFuture<Void> catchUp(ReadLeases.Round round, long term, ReadIndex answer) {
     CompletableFuture<Void> applied = applied(answer.index());
     // The reads that follow must not hold up the apply thread.
-    Executor reads = applied.isDone() ? Runnable::run : Thread::startVirtualThread;
+    Executor reads = applied.isDone() ? Runnable::run : timer;
     return applied.thenRunAsync(
         () -> {
           caughtUpTerm = term;
@@ -199,6 +207,7 @@ public final class RatisRaftLog implements RaftLog, AutoCloseable {
 
   /** Starts the loops as tasks of a scope. */
   public void start(TaskScope scope) {
+    // A platform thread, which its short waits wake directly, without the JDK's scheduler.
     scope.forkPlatform("group-appender", appender::run);
     scope.fork("deposed-leaders", this::abandonDeposedLoop);
   }

@@ -1,6 +1,7 @@
 package io.metastore.raft.ratis;
 
 import io.metastore.core.consensus.Backlog;
+import io.metastore.core.task.ScopeTimer;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.disk.WatchedDisk;
 import io.metastore.raft.incarnation.Incarnation;
@@ -120,7 +121,8 @@ public final class RatisServer implements AutoCloseable {
       String address,
       RatisStateMachine stateMachine,
       Function<byte[], CompletableFuture<Void>> proposals,
-      Function<byte[], CompletableFuture<byte[]>> questions)
+      Function<byte[], CompletableFuture<byte[]>> questions,
+      ScopeTimer timer)
       throws IOException, StartException {
     LocalMember member = member(address, stateMachine.listener());
     RatisThreads.leaveProcessAlone();
@@ -153,8 +155,8 @@ public final class RatisServer implements AutoCloseable {
                             electable),
                         leases,
                         options.metrics(),
-                        options.tuning().heartbeatInterval(),
-                        silenceMax())))
+                        new PeerServer.Timing(
+                            timer, options.tuning().heartbeatInterval(), silenceMax()))))
             .setOption(RaftStorage.StartupOption.RECOVER)
             .setStateMachineRegistry(group -> stateMachine)
             .setThreadGroup(new RatisThreads(groupName(), stateMachine::threadEnded))

@@ -58,10 +58,9 @@ final class SnapshotNotices {
       throws IOException, InterruptedException {
     byte[] request;
     try {
-      // On another thread, because it needs the monitor of Ratis' server, whose owner may be
-      // waiting for this thread to end.
-      request = CompletableFuture.supplyAsync(() -> notice(firstInLog).toByteArray()).get();
-    } catch (ExecutionException e) {
+      request =
+          CompletableFuture.supplyAsync(() -> notice(firstInLog).toByteArray(), this::fork).get();
+    } catch (ExecutionException | IllegalStateException e) {
       throw new IOException("no notice of a snapshot", e);
     }
     sender.getFollower().updateLastRpcSendTime(false);
@@ -69,6 +68,12 @@ final class SnapshotNotices {
     byte[] answer = connection.ask(RequestKind.SNAPSHOT, request);
     sender.getFollower().updateLastRpcResponseTime();
     return InstallSnapshotReplyProto.parseFrom(answer);
+  }
+
+  private void fork(Runnable task) {
+    // Another thread, because a notice needs the monitor of Ratis' server, whose owner may be
+    // waiting for this thread to end. A platform thread, because that wait would pin a carrier.
+    peers.heartbeats().forkPlatform("snapshot-notice", task::run);
   }
 
   /** Records an answer. Returns false if the follower has a later leader. */

@@ -193,6 +193,7 @@ public final class StoreReplacement {
     parts.flusher().engineReplaced(snapshot.state());
     Path oldFolder = folder;
     folder = snapshot.directory();
+    // A platform thread: closing an engine is a long native call.
     scope.forkPlatform("retired-store", () -> remove(before, oldFolder, disposal));
     LOG.atInfo()
         .addKeyValue("applied-index", snapshot.state().appliedIndex())

@@ -76,6 +76,7 @@ public final class StoreSnapshots implements AutoCloseable {
     this.engine = engine;
     this.directory = directory;
     this.idleMax = idleMax;
+    // Platform threads: a checkpoint is a long native call.
     this.executor = new ThreadPool("snapshot", THREADS, WAITING_MAX);
   }
 

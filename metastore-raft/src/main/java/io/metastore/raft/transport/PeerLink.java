@@ -1,5 +1,6 @@
 package io.metastore.raft.transport;
 
+import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,6 +25,7 @@ public final class PeerLink implements AutoCloseable {
 
   private final LocalPeer own;
   private final Duration connectTimeout;
+  private final ScopeTimer timer;
   private final TaskScope scope;
   private final Map<PeerAddress, SharedConnection> connections = new ConcurrentHashMap<>();
   // By address: when a request had no answer last.
@@ -34,9 +36,10 @@ public final class PeerLink implements AutoCloseable {
    *
    * @param name prefix of its threads' names
    */
-  public PeerLink(String name, LocalPeer own, Duration connectTimeout) {
+  public PeerLink(String name, LocalPeer own, ScopeTimer timer, Duration connectTimeout) {
     this.own = own;
     this.connectTimeout = connectTimeout;
+    this.timer = timer;
     this.scope = TaskScope.open(name);
   }
 
@@ -88,7 +91,7 @@ public final class PeerLink implements AutoCloseable {
           address,
           (key, now) ->
               now == null || now.isEnded()
-                  ? SharedConnection.open(address, own, connectTimeout, scope)
+                  ? SharedConnection.open(address, own, connectTimeout, scope, timer)
                   : now);
     } catch (IllegalStateException e) {
       throw new IOException("this member stops", e);

@@ -1,7 +1,7 @@
 package io.metastore.raft.transport;
 
+import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
-import io.metastore.core.task.Timeouts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -24,12 +24,13 @@ final class SharedConnection implements AutoCloseable {
   private final FrameWriter writer = new FrameWriter();
   private final Map<Long, CompletableFuture<byte[]>> calls = new ConcurrentHashMap<>();
   private final AtomicLong lastCall = new AtomicLong();
-  private final Timeouts timeouts = new Timeouts();
+  private final ScopeTimer timer;
   private final AtomicReference<@Nullable IOException> ended = new AtomicReference<>();
   private volatile @Nullable PeerChannel channel;
   private volatile long heardNanos = System.nanoTime();
 
-  private SharedConnection(PeerAddress address) {
+  private SharedConnection(PeerAddress address, ScopeTimer timer) {
+    this.timer = timer;
     this.address = address;
   }
 
@@ -40,8 +41,12 @@ final class SharedConnection implements AutoCloseable {
    * @throws IllegalStateException if the scope is closed
    */
   static SharedConnection open(
-      PeerAddress address, LocalPeer own, Duration connectTimeout, TaskScope scope) {
-    SharedConnection connection = new SharedConnection(address);
+      PeerAddress address,
+      LocalPeer own,
+      Duration connectTimeout,
+      TaskScope scope,
+      ScopeTimer timer) {
+    SharedConnection connection = new SharedConnection(address, timer);
     scope.fork("to " + address, () -> connection.run(own, connectTimeout, scope));
     return connection;
   }
@@ -105,7 +110,7 @@ final class SharedConnection implements AutoCloseable {
       answer.completeExceptionally(end);
     }
     CompletableFuture<byte[]> unused =
-        timeouts
+        timer
             .limit(answer, timeout)
             .whenComplete(
                 (done, failure) -> {

@@ -16,6 +16,7 @@ import io.metastore.core.message.Proposal;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.Nodes;
+import io.metastore.raft.TestTimer;
 import io.metastore.testkit.storage.TestThreads;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +48,7 @@ final class ProposerOutcomeTest {
   private Proposer started(int queueMax, Duration drainMax) {
     Proposer proposer =
         new Proposer(log, 99, queueMax, Long.MAX_VALUE, drainMax, LONG, NodeMetrics.NONE);
-    proposer.start(scope);
+    proposer.start(scope, TestTimer.SHARED);
     return proposer;
   }
 

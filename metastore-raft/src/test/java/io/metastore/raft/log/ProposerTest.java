@@ -20,6 +20,7 @@ import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.PutResponse;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.Nodes;
+import io.metastore.raft.TestTimer;
 import io.metastore.testkit.storage.Seed;
 import io.metastore.testkit.storage.TestThreads;
 import java.time.Duration;
@@ -67,7 +68,7 @@ final class ProposerTest {
   private Proposer started(int queueMax, Duration drainMax) {
     Proposer proposer =
         new Proposer(log, ORIGIN, queueMax, Long.MAX_VALUE, drainMax, LONG, metrics);
-    proposer.start(scope);
+    proposer.start(scope, TestTimer.SHARED);
     return proposer;
   }
 
@@ -116,7 +117,7 @@ final class ProposerTest {
       outcomes.add(proposer.propose(proposal(key), LONG));
     }
     assertEquals(3, proposer.pendingCount());
-    proposer.start(scope);
+    proposer.start(scope, TestTimer.SHARED);
     FakeRaftLog.Submission submission = log.submitted();
     assertEquals(List.of("a", "b", "c"), keys(submission));
     assertEquals(new EntryCodec.Header(ORIGIN, 1), header(submission));
@@ -202,7 +203,7 @@ final class ProposerTest {
       throws Exception {
     Proposer proposer = new Proposer(log, ORIGIN, 5000, Long.MAX_VALUE, LONG, LONG, metrics);
     List<CompletableFuture<Reply>> outcomes = new ArrayList<>(proposeLarge(proposer, "a"));
-    proposer.start(scope);
+    proposer.start(scope, TestTimer.SHARED);
     FakeRaftLog.Submission one = log.submitted();
     List<String> medium = new ArrayList<>();
     for (int i = 0; i <= Proposer.SMALL_MAX; i++) {
@@ -231,7 +232,7 @@ final class ProposerTest {
   void largeEntriesAreAsFewAsSmallOnes() throws Exception {
     Proposer proposer = new Proposer(log, ORIGIN, 5000, Long.MAX_VALUE, LONG, LONG, metrics);
     unheard.addAll(proposeLarge(proposer, "a"));
-    proposer.start(scope);
+    proposer.start(scope, TestTimer.SHARED);
     List<FakeRaftLog.Submission> entries = new ArrayList<>(List.of(log.submitted()));
     while (entries.size() < UnansweredEntries.MAX) {
       unheard.addAll(proposeLarge(proposer, "b"));
@@ -255,7 +256,7 @@ final class ProposerTest {
       threads.add(
           proposer.propose(proposal("k" + i), LONG).thenApply(reply -> Thread.currentThread()));
     }
-    proposer.start(scope);
+    proposer.start(scope, TestTimer.SHARED);
     apply(proposer, log.submitted());
     CompletableFuture<Thread> alone =
         proposer.propose(proposal("alone"), LONG).thenApply(reply -> Thread.currentThread());
@@ -277,7 +278,7 @@ final class ProposerTest {
     String large = "x".repeat((int) Proposer.BATCH_BYTES_MAX / 2);
     unheard.add(proposer.propose(proposal(large), LONG));
     unheard.add(proposer.propose(proposal(large), LONG));
-    proposer.start(scope);
+    proposer.start(scope, TestTimer.SHARED);
     List<Integer> sizes = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       FakeRaftLog.Submission submission = log.submitted();
@@ -511,7 +512,7 @@ final class ProposerTest {
             NodeMetrics.NONE);
     try (TestThreads threads = new TestThreads();
         TaskScope loops = TaskScope.open("round")) {
-      proposer.start(loops);
+      proposer.start(loops, TestTimer.SHARED);
       threads.run(
           () -> {
             for (int i = 0; !closed.get(); i++) {

@@ -10,6 +10,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.raft.Nodes;
+import io.metastore.raft.TestTimer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +36,7 @@ final class ReadBarrierTest {
       };
 
   private ReadBarrier barrier(int callersMax, Duration timeout) {
-    return new ReadBarrier(log, callersMax, timeout, metrics);
+    return new ReadBarrier(log, TestTimer.SHARED, callersMax, timeout, metrics);
   }
 
   private static ErrorCode failure(CompletableFuture<Void> caller) {
@@ -144,7 +145,7 @@ final class ReadBarrierTest {
 
   @Test
   void closeServesWhoIsThereAndRefusesTheRest() throws Exception {
-    ReadBarrier barrier = new ReadBarrier(log, 10, LONG, LONG, metrics);
+    ReadBarrier barrier = new ReadBarrier(log, TestTimer.SHARED, 10, LONG, LONG, metrics);
     CompletableFuture<Void> inRound = barrier.await();
     CompletableFuture<Void> round = log.round();
     CompletableFuture<Void> waiting = barrier.await();

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.core.apply.EntryGroup;
 import io.metastore.core.consensus.Backlog;
 import io.metastore.core.task.TaskScope;
+import io.metastore.raft.TestTimer;
 import io.metastore.raft.log.RaftLog.RetryableException;
 import io.metastore.testkit.storage.TestThreads;
 import java.nio.ByteBuffer;
@@ -33,7 +34,7 @@ class GroupAppenderTest {
   private final AtomicLong now = new AtomicLong();
   private boolean alone;
   private final GroupAppender appender =
-      new GroupAppender(this::log, WAITING_MAX, now::get, () -> alone);
+      new GroupAppender(this::log, TestTimer.SHARED, WAITING_MAX, now::get, () -> alone);
 
   private CompletableFuture<Void> log(byte[] group) {
     positions.add(
@@ -69,7 +70,7 @@ class GroupAppenderTest {
 
   @Test
   void entriesDoNotWaitLongForCallersThatStaySilent() {
-    GroupAppender timed = new GroupAppender(this::log, WAITING_MAX);
+    GroupAppender timed = new GroupAppender(this::log, TestTimer.SHARED, WAITING_MAX);
     try (TaskScope scope = TaskScope.open("test")) {
       scope.fork("appender", timed::run);
       outcomes.add(timed.append(new byte[1]));

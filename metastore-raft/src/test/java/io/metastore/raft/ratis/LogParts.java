@@ -1,5 +1,6 @@
 package io.metastore.raft.ratis;
 
+import io.metastore.core.task.ScopeTimer;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -17,8 +18,8 @@ public final class LogParts {
    * @param log appends a group of entries to the log; completes when it is applied
    * @param index last entry in the member's store
    */
-  public LogParts(Function<byte[], CompletableFuture<Void>> log, long index) {
-    this.appender = new GroupAppender(log, WAITING_BYTES_MAX);
+  public LogParts(Function<byte[], CompletableFuture<Void>> log, ScopeTimer timer, long index) {
+    this.appender = new GroupAppender(log, timer, WAITING_BYTES_MAX);
     this.applied = new AppliedIndex(index);
   }
 

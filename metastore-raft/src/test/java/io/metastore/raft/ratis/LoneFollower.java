@@ -3,6 +3,7 @@ package io.metastore.raft.ratis;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.member.ClusterVersion;
 import io.metastore.raft.Nodes;
+import io.metastore.raft.TestTimer;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.incarnation.Incarnation;
 import io.metastore.raft.incarnation.PeerVersions;
@@ -192,8 +193,7 @@ final class LoneFollower implements AutoCloseable {
             failures.add(member);
           }
         },
-        Duration.ofSeconds(1),
-        Nodes.TIMEOUT);
+        new PeerServer.Timing(TestTimer.SHARED, Duration.ofSeconds(1), Nodes.TIMEOUT));
   }
 
   private CompletableFuture<Void> applied(long index) {

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -88,40 +87,6 @@ public final class Hooks {
     var unused = future.whenComplete((done, failure) -> scheduler.wake(task));
   }
 
-  /** {@link CompletableFuture#orTimeout} */
-  public static <T> CompletableFuture<T> orTimeout(
-      CompletableFuture<T> future, long time, TimeUnit unit) {
-    later(future, time, unit, () -> future.completeExceptionally(new TimeoutException()));
-    return future;
-  }
-
-  /** {@link CompletableFuture#completeOnTimeout} */
-  public static <T> CompletableFuture<T> completeOnTimeout(
-      CompletableFuture<T> future, T value, long time, TimeUnit unit) {
-    later(future, time, unit, () -> future.complete(value));
-    return future;
-  }
-
-  private static void later(
-      CompletableFuture<?> future, long time, TimeUnit unit, Runnable completion) {
-    Scheduler scheduler = Scheduler.current();
-    Machine machine = scheduler.running().machine;
-    scheduler.after(
-        unit.toNanos(time),
-        () -> {
-          if (!future.isDone()) {
-            scheduler.fork(machine, "timeout", completion);
-          }
-        });
-  }
-
-  /** {@link CompletableFuture#delayedExecutor(long, TimeUnit)} */
-  public static Executor delayedExecutor(long time, TimeUnit unit) {
-    Scheduler scheduler = Scheduler.current();
-    Machine machine = scheduler.running().machine;
-    return task -> scheduler.forkAfter(machine, unit.toNanos(time), "delayed", task);
-  }
-
   /** {@link TaskScope#forkPlatform} */
   public static void forkPlatform(TaskScope scope, String name, TaskScope.Task body) {
     fork(scope, name, body);
@@ -159,11 +124,11 @@ public final class Hooks {
   /** {@link PeerLink#ask} */
   public static CompletableFuture<byte[]> ask(
       PeerLink link, PeerAddress address, RequestKind kind, byte[] body, Duration timeout) {
-    return orTimeout(
-        member().ask(address.address(), body), timeout.toNanos(), TimeUnit.NANOSECONDS);
+    return member().timer.limit(member().ask(address.address(), body), timeout);
   }
 
-  private static Member member() {
+  /** Returns the member on whose machine the caller runs. */
+  static Member member() {
     return Objects.requireNonNull(Scheduler.current().running().machine.member);
   }
 }

@@ -67,7 +67,7 @@ final class LockHolder {
     var unused =
         client.patientCall(
             step.member(),
-            store -> new Locks(store, Member.TIMEOUT).lock(request),
+            store -> new Locks(store, Hooks.member().timer, Member.TIMEOUT).lock(request),
             LockResponse::getHeader);
   }
 

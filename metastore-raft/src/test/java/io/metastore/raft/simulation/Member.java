@@ -12,6 +12,7 @@ import io.metastore.core.lease.LeaseExpirer;
 import io.metastore.core.lease.LeasePeers;
 import io.metastore.core.lease.LeaseRenewer;
 import io.metastore.core.quota.Quota;
+import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.watch.WatchHub;
 import io.metastore.core.watch.WatchHubOptions;
@@ -60,11 +61,10 @@ final class Member {
           Path.of("."),
           NodeMetrics.NONE);
 
-  /** Link that never connects, because its calls go to {@link Hooks#ask}. */
-  private static final PeerLink LINK =
-      new PeerLink("simulation", LocalPeer.unsecured(new Greeting(1, 1)), TIMEOUT);
+  private static final LocalPeer OWN_END = LocalPeer.unsecured(new Greeting(1, 1));
 
   final Machine machine;
+  final ScopeTimer timer;
   final MemberLog log;
   final ReplicatedStore store;
   final PublishedStore views;
@@ -74,6 +74,7 @@ final class Member {
   private final ApplyLoop applyLoop;
   private final WatchHub hub;
   private final Function<byte[], CompletableFuture<byte[]>> service;
+  private final TaskScope scope = TaskScope.open("member");
   private final Cluster cluster;
   private final int number;
   // True from the moment at which the member refuses calls, because it stops.
@@ -93,12 +94,13 @@ final class Member {
     this.cluster = cluster;
     this.number = number;
     this.machine = machine;
+    timer = ScopeTimer.start(scope);
     SimulatedDisk disk = cluster.disk(number);
     views = PublishedStore.open(disk);
     LeaseExpirer[] expirer = new LeaseExpirer[1];
     log =
         new MemberLog(
-            cluster, number, machine, views.state().appliedIndex(), () -> expirer[0].wake());
+            cluster, number, machine, timer, views.state().appliedIndex(), () -> expirer[0].wake());
     proposer =
         new Proposer(
             log,
@@ -108,7 +110,7 @@ final class Member {
             TIMEOUT,
             ELECTION.multipliedBy(2),
             NodeMetrics.NONE);
-    barrier = new ReadBarrier(log, 1 << 10, TIMEOUT, NodeMetrics.NONE);
+    barrier = new ReadBarrier(log, timer, 1 << 10, TIMEOUT, NodeMetrics.NONE);
     Consensus consensus = new Consensus(proposer, barrier, log::status);
     expirer[0] =
         new LeaseExpirer(
@@ -123,7 +125,9 @@ final class Member {
             views,
             revision -> consensus.status().header(revision),
             WatchHubOptions.of(Duration.ofMinutes(10), 1 << 20));
-    PeerClient peers = new PeerClient(LINK, this::address);
+    // It never connects, because its calls go to Hooks.ask.
+    PeerLink link = new PeerLink("simulation", OWN_END, timer, TIMEOUT);
+    PeerClient peers = new PeerClient(link, this::address);
     membership =
         new Membership(
             Identities.options(number),
@@ -131,7 +135,8 @@ final class Member {
             new MemberConfiguration(cluster, number, log),
             consensus,
             views,
-            peers);
+            peers,
+            timer);
     StateMachine stateMachine =
         StateMachine.of(
             disk,
@@ -150,20 +155,22 @@ final class Member {
     applyLoop = new ApplyLoop(stateMachine, flusher, NodeMetrics.NONE);
     service =
         PeerServices.of(
-            new LeaseRenewer(consensus, expirer[0], LeasePeers.NONE, NodeMetrics.NONE),
+            new LeaseRenewer(consensus, expirer[0], LeasePeers.NONE, timer, NodeMetrics.NONE),
             membership,
             new StoreSnapshots(disk, Path.of("."), StoreSnapshots.IDLE_MAX),
             stateMachine);
     store =
-        newStore(consensus, hub, new LeaseRenewer(consensus, expirer[0], peers, NodeMetrics.NONE));
+        newStore(
+            consensus,
+            hub,
+            new LeaseRenewer(consensus, expirer[0], peers, timer, NodeMetrics.NONE));
     start(program, expirer[0], flusher);
   }
 
   private void start(Program program, LeaseExpirer expirer, Flusher flusher) {
     machine.member = this;
-    TaskScope scope = TaskScope.open("member");
     applyLoop.start(scope);
-    proposer.start(scope);
+    proposer.start(scope, timer);
     if (program.has(Kind.REPLACE)) {
       membership.start(scope);
     }

@@ -3,6 +3,7 @@ package io.metastore.raft.simulation;
 import io.metastore.core.apply.Commit;
 import io.metastore.core.apply.EntryGroup;
 import io.metastore.core.consensus.ConsensusStatus;
+import io.metastore.core.task.ScopeTimer;
 import io.metastore.raft.apply.ApplyLoop;
 import io.metastore.raft.log.RaftLog;
 import io.metastore.raft.log.ReadIndex;
@@ -43,7 +44,12 @@ final class MemberLog implements RaftLog {
    * @param applied index of the last entry in the member's store
    */
   MemberLog(
-      Cluster cluster, int member, Machine machine, long applied, Runnable leadershipChanged) {
+      Cluster cluster,
+      int member,
+      Machine machine,
+      ScopeTimer timer,
+      long applied,
+      Runnable leadershipChanged) {
     this.cluster = cluster;
     this.member = member;
     this.machine = machine;
@@ -51,7 +57,7 @@ final class MemberLog implements RaftLog {
     this.id = cluster.identities.id(member);
     this.committed = applied;
     this.delivered = applied;
-    this.parts = new LogParts(this::appendGroup, applied);
+    this.parts = new LogParts(this::appendGroup, timer, applied);
   }
 
   private static <T> CompletableFuture<T> refused(String why) {

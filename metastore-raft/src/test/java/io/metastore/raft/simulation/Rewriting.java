@@ -45,9 +45,6 @@ final class Rewriting extends ClassVisitor {
           "io/metastore/raft/transport/PeerLink.ask",
           FUTURE + ".get",
           FUTURE + ".join",
-          FUTURE + ".orTimeout",
-          FUTURE + ".completeOnTimeout",
-          FUTURE + ".delayedExecutor",
           SCOPE + ".fork",
           SCOPE + ".forkPlatform",
           SCOPE + ".pause");
@@ -215,6 +212,7 @@ final class Rewriting extends ClassVisitor {
     private boolean isShared(String owner, String method) {
       return (owner.startsWith("java/util/concurrent/atomic/") && !method.equals("<init>"))
           || (owner.equals(FUTURE) && SHARED_FUTURE.contains(method))
+          || owner.equals("java/util/concurrent/ConcurrentNavigableMap")
           || (sharesMaps && owner.equals("java/util/Map"));
     }
 

@@ -3,6 +3,7 @@ package io.metastore.raft.transport;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 
 import io.metastore.core.task.TaskScope;
+import io.metastore.raft.TestTimer;
 import io.metastore.testkit.storage.Seed;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -85,7 +86,7 @@ final class MalformedPeerInputTest {
                 any,
                 LocalPeer.unsecured(SERVER),
                 (from, kind, body) -> CompletableFuture.completedFuture(body));
-        PeerLink link = new PeerLink("test", LocalPeer.unsecured(CLIENT), LONG);
+        PeerLink link = new PeerLink("test", LocalPeer.unsecured(CLIENT), TestTimer.SHARED, LONG);
         TaskScope senders = TaskScope.open("senders")) {
       askAsMember(link, listener.address());
       for (int i = 0; i < SENDERS; i++) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.raft.TestTimer;
 import io.metastore.raft.options.DescriptorShares;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
@@ -51,7 +52,7 @@ class PeerLinkTest {
 
   @BeforeEach
   void listen() throws IOException {
-    link = new PeerLink("test", end(CLIENT), LONG);
+    link = new PeerLink("test", end(CLIENT), TestTimer.SHARED, LONG);
     // Not an ephemeral port, which another connection could take before the listener is back.
     listener = listen(FreePorts.next());
     address = new PeerAddress(SERVER.member(), "127.0.0.1:" + listener.address().getPort());
@@ -178,7 +179,8 @@ class PeerLinkTest {
 
   @Test
   void aMemberOfAnotherClusterIsRefused() {
-    try (PeerLink stranger = new PeerLink("test", end(new Greeting(8, 2)), LONG)) {
+    try (PeerLink stranger =
+        new PeerLink("test", end(new Greeting(8, 2)), TestTimer.SHARED, LONG)) {
       CompletableFuture<byte[]> refused =
           stranger.ask(address, RequestKind.QUESTION, new byte[0], LONG);
       assertInstanceOf(

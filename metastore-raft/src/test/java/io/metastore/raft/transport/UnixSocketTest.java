@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.metastore.api.net.Resolver;
 import io.metastore.core.tls.TrialCertificates;
+import io.metastore.raft.TestTimer;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.net.UnixDomainSocketAddress;
@@ -55,7 +56,7 @@ final class UnixSocketTest {
     }
     Path file = folder.resolve("s");
     address = new PeerAddress(1, scheme + "://" + file);
-    link = new PeerLink("test", end(2), LONG);
+    link = new PeerLink("test", end(2), TestTimer.SHARED, LONG);
     listener =
         PeerListener.open("test", List.of(UnixDomainSocketAddress.of(file)), end(1), this::answer);
   }

@@ -169,7 +169,6 @@ public final class AuthFacade implements AuthStore, PublicationListener {
         .propose(
             () -> requireNoPassword(command),
             Proposal.newBuilder().setAuth(command),
-            0,
             timeout,
             Message.Builder.class,
             response ->

@@ -65,7 +65,6 @@ record DowngradeFacade(WritePath writes, ReadPath reads, String serverVersion) {
     return writes.propose(
         () -> {},
         Proposal.newBuilder().setDowngrade(command),
-        0,
         timeout,
         DowngradeResponse.Builder.class,
         response ->

@@ -23,7 +23,6 @@ import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.mvcc.LeaseRecord;
 import io.metastore.core.mvcc.LeaseTable;
 import io.metastore.core.mvcc.PublishedView;
-import io.metastore.core.quota.Costs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -96,7 +95,6 @@ final class LeaseFacade {
     return writes.propose(
         () -> check(request),
         Proposal.newBuilder().setLeaseGrant(fillIn(request)),
-        Costs.LEASE_BYTES,
         timeout,
         LeaseGrantResponse.Builder.class,
         response -> response.setHeader(writes.complete(response.getHeader())).build());
@@ -106,7 +104,6 @@ final class LeaseFacade {
     return writes.propose(
         () -> {},
         Proposal.newBuilder().setLeaseRevoke(request),
-        0,
         timeout,
         LeaseRevokeResponse.Builder.class,
         response -> response.setHeader(writes.complete(response.getHeader())).build());

@@ -8,7 +8,6 @@ import io.metastore.core.message.Proposal;
 import io.metastore.core.mirror.MirrorCheck;
 import io.metastore.core.mirror.MirrorTable;
 import io.metastore.core.mvcc.PublishedView;
-import io.metastore.core.quota.Costs;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -21,7 +20,6 @@ record MirrorFacade(Consensus consensus, WritePath writes, PublishedViews views)
     return writes.propose(
         () -> MirrorCheck.check(command),
         Proposal.newBuilder().setMirror(command),
-        Costs.of(command),
         timeout,
         MirrorStatus.Builder.class,
         this::complete);

@@ -48,7 +48,6 @@ import io.metastore.core.message.StatusResponse;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
 import io.metastore.core.quota.Alarms;
-import io.metastore.core.quota.Costs;
 import io.metastore.core.quota.Quota;
 import io.metastore.core.txn.Txns;
 import io.metastore.core.watch.ServedWatchStream;
@@ -185,7 +184,6 @@ public final class ReplicatedStore implements MetadataStore {
     return writes.propose(
         () -> Requests.check(request),
         Proposal.newBuilder().setPut(request),
-        Costs.of(request),
         timeout,
         PutResponse.Builder.class,
         response -> response.setHeader(writes.complete(response.getHeader())).build());
@@ -197,7 +195,6 @@ public final class ReplicatedStore implements MetadataStore {
     return writes.propose(
         () -> Requests.check(request),
         Proposal.newBuilder().setDeleteRange(request),
-        0,
         timeout,
         DeleteRangeResponse.Builder.class,
         response -> response.setHeader(writes.complete(response.getHeader())).build());
@@ -209,7 +206,6 @@ public final class ReplicatedStore implements MetadataStore {
       return writes.propose(
           () -> TxnRequests.check(request, parts.settings().txnOpsMax()),
           Proposal.newBuilder().setTxn(request),
-          Costs.of(request),
           timeout,
           TxnResponse.Builder.class,
           response -> response.setHeader(writes.complete(response.getHeader())).build());
@@ -257,7 +253,6 @@ public final class ReplicatedStore implements MetadataStore {
     return writes.propose(
         () -> {},
         Proposal.newBuilder().setAlarm(request),
-        0,
         timeout,
         AlarmResponse.Builder.class,
         response -> response.setHeader(writes.complete(response.getHeader())).build());
@@ -275,7 +270,6 @@ public final class ReplicatedStore implements MetadataStore {
         writes.propose(
             () -> {},
             Proposal.newBuilder().setCompaction(request),
-            0,
             timeout,
             CompactionResponse.Builder.class,
             response -> response.setHeader(writes.complete(response.getHeader())).build());

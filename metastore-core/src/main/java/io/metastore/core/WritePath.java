@@ -3,6 +3,7 @@ package io.metastore.core;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnknownOutcomeException;
+import io.metastore.core.apply.LogCommand;
 import io.metastore.core.consensus.Consensus;
 import io.metastore.core.consensus.Reply;
 import io.metastore.core.message.AlarmRequest;
@@ -53,19 +54,18 @@ final class WritePath {
    * way.
    *
    * @param check throws a {@link MetastoreException} if the request is refused
-   * @param cost estimated size in bytes; 0 for a command that is accepted even without space
    * @param complete turns the state machine's response into the one for the caller
    */
   <B, R> CompletableFuture<R> propose(
       Runnable check,
       Proposal.Builder builder,
-      long cost,
       Duration timeout,
       Class<B> responseType,
       Function<B, R> complete) {
     if (caller.views().isDistrusted()) {
       return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.CORRUPT));
     }
+    long cost = LogCommand.cost(builder);
     // The order of etcd: space first, then the checks of the request, then its size.
     if (!quota.admits(cost)) {
       return refuseForSpace(timeout);

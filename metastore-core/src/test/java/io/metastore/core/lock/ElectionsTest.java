@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.metastore.api.error.ErrorCode;
+import io.metastore.core.TestTimer;
 import io.metastore.core.message.CampaignRequest;
 import io.metastore.core.message.CampaignResponse;
 import io.metastore.core.message.LeaderKey;
@@ -14,7 +15,6 @@ import io.metastore.core.message.LeaderRequest;
 import io.metastore.core.message.LeaderResponse;
 import io.metastore.core.message.ProclaimRequest;
 import io.metastore.core.message.ResignRequest;
-import io.metastore.core.TestTimer;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;

@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.error.ErrorCode;
+import io.metastore.core.TestTimer;
 import io.metastore.core.message.LeaseTimeToLiveRequest;
 import io.metastore.core.message.LockRequest;
 import io.metastore.core.message.LockResponse;
 import io.metastore.core.message.UnlockRequest;
-import io.metastore.core.TestTimer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

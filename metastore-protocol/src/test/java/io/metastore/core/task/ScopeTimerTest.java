@@ -114,7 +114,8 @@ final class ScopeTimerTest {
               assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
               ended.set(true);
             });
-    assertSame(first, timer.limit(first, Duration.ofMillis(1)));
+    // In a task, because a caller may help to run the dependents of a future that is complete.
+    scope.fork("caller", () -> assertSame(first, timer.limit(first, SHORT)));
     blocked.await();
     assertTimesOut(limited(SHORT));
     scope.close();

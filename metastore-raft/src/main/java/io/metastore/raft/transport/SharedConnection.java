@@ -101,13 +101,13 @@ final class SharedConnection implements AutoCloseable {
     long call = lastCall.incrementAndGet();
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
     calls.put(call, answer);
-    if (!send(kind, Frame.request(kind, call, body))) {
-      answer.completeExceptionally(new IOException("too many requests wait for " + address));
-    }
+    boolean accepted = send(kind, Frame.request(kind, call, body));
     IOException end = ended.get();
     if (end != null) {
       // Or nothing would complete it: the connection may have ended before it was in the table.
       answer.completeExceptionally(end);
+    } else if (!accepted) {
+      answer.completeExceptionally(new IOException("too many requests wait for " + address));
     }
     CompletableFuture<byte[]> unused =
         timer

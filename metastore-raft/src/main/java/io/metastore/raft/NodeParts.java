@@ -32,7 +32,6 @@ import io.metastore.core.watch.WatchHub;
 import io.metastore.core.watch.WatchHubOptions;
 import io.metastore.raft.apply.ApplyLoop;
 import io.metastore.raft.apply.Flusher;
-import io.metastore.raft.apply.LogRetention;
 import io.metastore.raft.apply.ReplaceableEngine;
 import io.metastore.raft.archive.Archiver;
 import io.metastore.raft.directory.DataDirectory;
@@ -170,15 +169,7 @@ final class NodeParts {
     ownBarrier = new ReadBarrier(log, timer, 1, requestTimeout(), NodeMetrics.NONE);
     currency = newCurrency();
     startup = newStartup();
-    membership =
-        new Membership(
-            options,
-            directory.identity(),
-            new RatisMembership(ratis),
-            consensus,
-            views,
-            peers,
-            timer);
+    membership = newMembership();
 
     // Parts that follow the contents of the store.
     compactor = new Compactor(views::acquire, System::nanoTime, CountIndex::allowsPurge);
@@ -204,7 +195,7 @@ final class NodeParts {
     archiver = options.maintenance().archive().map(this::newArchiver).orElse(null);
   }
 
-  /** Starts the timer. A failure does not cancel its scope, because the close needs timeouts. */
+  /** Starts the timer in a scope of its own: the close after a failed task needs timeouts. */
   private ScopeTimer startTimer(CloseSequence closing) {
     TaskScope scope = TaskScope.open(options.member().name(), timerFailure::complete);
     closing.add("timer", scope::close);
@@ -238,6 +229,11 @@ final class NodeParts {
               membership.changed();
             }),
         memory);
+  }
+
+  private Membership newMembership() {
+    return new Membership(
+        options, directory.identity(), new RatisMembership(ratis), consensus, views, peers, timer);
   }
 
   private Startup newStartup() {
@@ -310,32 +306,6 @@ final class NodeParts {
     currency.close();
     ownBarrier.close();
     barrier.close();
-  }
-
-  /** Returns the rule for the part of the log that the store no longer needs. */
-  LogRetention retention() {
-    return new LogRetention(
-        log::purge,
-        flusher::loggedBytes,
-        this::neededElsewhere,
-        new LogRetention.Answering(log::answering, this::answeringBytesMax));
-  }
-
-  /**
-   * Returns the size of the log that may be kept for members that answer: as much as for silent
-   * ones, or as much as the store has. Beyond that, a snapshot is the shorter way to catch up.
-   */
-  private long answeringBytesMax() {
-    long silentBytesMax = LogRetention.FLUSHES_MAX * Flusher.FLUSH_BYTES;
-    return Math.min(
-        Math.max(silentBytesMax, engine.sizes().totalBytes()),
-        directory.log().toFile().getUsableSpace());
-  }
-
-  /** Returns the log index up to which neither another member nor the archive needs the log. */
-  private long neededElsewhere() {
-    long members = log.everywhere();
-    return archiver == null ? members : Math.min(members, archiver.archivedIndex());
   }
 
   /** Returns the sizes of what waits in memory. */

@@ -172,7 +172,7 @@ final class RaftNode implements Node, TestHooks {
                 new PeerHealthLog.Observation(
                     parts.log.status().leaderId(), parts.ratis.followers().silentMillis()));
     parts.watches.start(scope);
-    parts.flusher.start(scope, parts.retention()::flushed);
+    parts.flusher.start(scope, new LogDemand(parts, directory.log()).retention()::flushed);
     if (parts.archiver != null) {
       parts.archiver.start(scope);
     }

@@ -1,7 +1,6 @@
 package io.metastore.raft.ratis;
 
 import io.metastore.core.consensus.NodeMetrics;
-import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.incarnation.AdmissionRounds;
 import io.metastore.raft.log.ReadLeases;
@@ -84,7 +83,7 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
       Receivers receivers,
       ReadLeases leases,
       NodeMetrics metrics,
-      Timing timing) {
+      PeerTiming timing) {
     List<SocketAddress> listen() {
       return member.addresses().listen();
     }
@@ -97,14 +96,6 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
       return timing.silenceMax();
     }
   }
-
-  /**
-   * Timer and intervals of a transport.
-   *
-   * @param heartbeatInterval between heartbeats to a follower
-   * @param silenceMax after which a member that does not answer counts as lost
-   */
-  record Timing(ScopeTimer timer, Duration heartbeatInterval, Duration silenceMax) {}
 
   /**
    * Parts of this member that requests of other members go to.

@@ -14,7 +14,6 @@ import io.metastore.raft.transport.PeerAddress;
 import io.metastore.raft.transport.PeerLink;
 import io.metastore.raft.transport.RequestKind;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,22 +44,6 @@ public final class RatisRaftLog implements RaftLog, AutoCloseable {
   private static final long NO_TERM = -1;
 
   private static final Duration DEPOSED_INTERVAL = Duration.ofMillis(50);
-
-  /**
-   * Cached result for a configuration.
-   *
-   * @param self whether this member is its only voter
-   */
-  private record Voters(RaftConfiguration configuration, boolean self) {
-    static Voters of(RaftConfiguration configuration, RaftPeerId peerId) {
-      Collection<RaftPeer> current = configuration.getCurrentPeers();
-      return new Voters(
-          configuration,
-          configuration.getPreviousPeers().isEmpty()
-              && current.size() == 1
-              && current.iterator().next().getId().equals(peerId));
-    }
-  }
 
   private final RatisServer ratis;
   private final PeerLink leaderLink;

@@ -155,8 +155,7 @@ public final class RatisServer implements AutoCloseable {
                             electable),
                         leases,
                         options.metrics(),
-                        new PeerServer.Timing(
-                            timer, options.tuning().heartbeatInterval(), silenceMax()))))
+                        new PeerTiming(timer, options.tuning().heartbeatInterval(), silenceMax()))))
             .setOption(RaftStorage.StartupOption.RECOVER)
             .setStateMachineRegistry(group -> stateMachine)
             .setThreadGroup(new RatisThreads(groupName(), stateMachine::threadEnded))

@@ -44,7 +44,6 @@ final class FramePort implements PeerPort {
     }
     FramePort opened = new FramePort(ports, own, callers, TaskScope.open(name));
     // A platform thread, so that a busy member still accepts the connections of an election.
-    // Platform threads, so that busy carriers do not delay the connections of other members.
     ports.forEach(port -> opened.scope.forkPlatform("accept", () -> opened.acceptLoop(port)));
     return opened;
   }

@@ -193,7 +193,7 @@ final class LoneFollower implements AutoCloseable {
             failures.add(member);
           }
         },
-        new PeerServer.Timing(TestTimer.SHARED, Duration.ofSeconds(1), Nodes.TIMEOUT));
+        new PeerTiming(TestTimer.SHARED, Duration.ofSeconds(1), Nodes.TIMEOUT));
   }
 
   private CompletableFuture<Void> applied(long index) {

@@ -6,17 +6,19 @@ import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.transport.Greeting;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Search for the cluster of a founder without data, whose fellow founders were restored from a
- * backup. The id of that cluster cannot be derived from the options. Stateless.
+ * backup. The id of that cluster cannot be derived from the options. Immutable.
  */
 public final class RestoredCluster {
   private static final Logger LOG = LoggerFactory.getLogger(RestoredCluster.class);
@@ -24,7 +26,21 @@ public final class RestoredCluster {
   /** Each first start takes this much longer if an address drops packets. */
   private static final Duration GREETING_MAX = Duration.ofSeconds(1);
 
-  private RestoredCluster() {}
+  /** Client that greets the member at an address; see {@link ClusterProbe}. */
+  @FunctionalInterface
+  interface Greeter {
+    Greeting greet(String address, Duration timeout) throws IOException;
+  }
+
+  private final DataDirectory.Identity derived;
+  private final Greeter greeter;
+  private final MemberIdentity.Probe probe;
+
+  RestoredCluster(DataDirectory.Identity derived, Greeter greeter, MemberIdentity.Probe probe) {
+    this.derived = derived;
+    this.greeter = greeter;
+    this.probe = probe;
+  }
 
   /**
    * Greets the other founders. If one of them is in another cluster, waits for its members.
@@ -34,48 +50,72 @@ public final class RestoredCluster {
    */
   public static DataDirectory.Identity identity(DataDirectory.Identity derived, ClusterProbe probe)
       throws InterruptedException {
-    Map<String, Inquiry.Question<RunningCluster>> elsewhere = new ConcurrentHashMap<>();
-    try (TaskScope scope = TaskScope.open(derived.name() + "/founders")) {
-      derived
-          .founders()
-          .forEach(
-              (founder, address) ->
-                  scope.fork(
-                      address,
-                      () -> {
-                        if (founder != derived.memberId()
-                            && isElsewhere(probe, founder, address, derived.clusterId())) {
-                          elsewhere.put(
-                              MemberIds.hex(founder),
-                              patience -> Optional.of(probe.ask(address, patience)));
-                        }
-                      }));
-      scope.join();
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("the other founders were not greeted", e.getCause());
-    }
-    if (elsewhere.isEmpty()) {
+    return new RestoredCluster(derived, probe::greet, probe::ask).search();
+  }
+
+  DataDirectory.Identity search() throws InterruptedException {
+    Map<Long, String> others = new HashMap<>(derived.founders());
+    others.remove(derived.memberId());
+    if (!isAnyElsewhere(others)) {
       return derived;
     }
+    // Also those that are down now: the one that returns may be unable to lead without this one.
+    Map<String, Inquiry.Question<RunningCluster>> questions = new HashMap<>();
+    others.forEach(
+        (founder, address) ->
+            questions.put(MemberIds.hex(founder), patience -> ask(founder, address, patience)));
     RunningCluster cluster =
         new Inquiry<RunningCluster>(
                 derived.name(),
                 "the leader of the restored cluster that other founders are in",
                 new CompletableFuture<>())
-            .put(elsewhere);
-    return cluster.members().stream().anyMatch(member -> member.getID() == derived.memberId())
+            .put(questions);
+    return isListedIn(cluster)
         ? new DataDirectory.Identity(
             cluster.id(), derived.memberId(), derived.name(), derived.storage(), Map.of(), false)
         : derived;
   }
 
-  private static boolean isElsewhere(ClusterProbe probe, long founder, String at, long cluster) {
-    try {
-      Greeting greeting = probe.greet(at, GREETING_MAX);
-      return greeting.member() == founder && greeting.cluster() != cluster;
-    } catch (IOException e) {
-      LOG.debug("founder at {} does not run", at, e);
-      return false;
+  private boolean isAnyElsewhere(Map<Long, String> founders) throws InterruptedException {
+    AtomicBoolean found = new AtomicBoolean();
+    try (TaskScope scope = TaskScope.open(derived.name() + "/founders")) {
+      founders.forEach(
+          (founder, address) ->
+              scope.fork(
+                  address,
+                  () -> {
+                    try {
+                      if (isElsewhere(founder, greeter.greet(address, GREETING_MAX))) {
+                        found.set(true);
+                      }
+                    } catch (IOException e) {
+                      LOG.debug("founder at {} does not run", address, e);
+                    }
+                  }));
+      scope.join();
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("the other founders were not greeted", e.getCause());
     }
+    return found.get();
+  }
+
+  /**
+   * Returns the other cluster of a founder, if its list shows whether this member belongs to it.
+   */
+  private Optional<RunningCluster> ask(long founder, String address, Duration patience)
+      throws IOException, ExecutionException, TimeoutException, InterruptedException {
+    if (!isElsewhere(founder, greeter.greet(address, patience))) {
+      return Optional.empty();
+    }
+    return Optional.of(probe.ask(address, patience))
+        .filter(cluster -> !cluster.partial() || isListedIn(cluster));
+  }
+
+  private boolean isElsewhere(long founder, Greeting greeting) {
+    return greeting.member() == founder && greeting.cluster() != derived.clusterId();
+  }
+
+  private boolean isListedIn(RunningCluster cluster) {
+    return cluster.members().stream().anyMatch(member -> member.getID() == derived.memberId());
   }
 }

@@ -10,8 +10,18 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
-/** Cursor on a native iterator. Not thread-safe, but its view or engine may close at any time. */
+/**
+ * Cursor on a native iterator. Not thread-safe, but its view or engine may close at any time.
+ *
+ * <p>A long scan goes on with an iterator that reads ahead and adds nothing to the block cache.
+ * That halves its cost, and leaves the cache to the keys that are read often.
+ */
 final class RocksDbCursor implements Cursor {
+  /** Bytes of values after which a scan is long. */
+  static final int LONG_SCAN_BYTES = 2 << 20;
+
+  private static final int READAHEAD_BYTES = 64 << 10;
+
   /** Native objects of a scan: the iterator refers to the options, and these to the bounds. */
   record NativeScan(RocksIterator iterator, ReadOptions options, Slice from, @Nullable Slice to) {
     void free() {
@@ -32,17 +42,27 @@ final class RocksDbCursor implements Cursor {
   }
 
   private final RocksDbView view;
-  private final NativeScan scan;
+  private final Function<ReadOptions, NativeScan> scans;
   private final boolean forward;
+  private NativeScan scan;
+  private long valueBytesSeen;
+  private boolean isLong;
   private Position position = Position.BEFORE;
 
   // Read from RocksDB at the first request, as many scans need only keys.
   private byte @Nullable [] key;
   private byte @Nullable [] value;
 
-  RocksDbCursor(RocksDbView view, NativeScan scan, ScanDirection direction) {
+  /**
+   * Creates a cursor.
+   *
+   * @param scans opens a scan of the cursor's range, which owns the given options
+   */
+  RocksDbCursor(
+      RocksDbView view, Function<ReadOptions, NativeScan> scans, ScanDirection direction) {
     this.view = view;
-    this.scan = scan;
+    this.scans = scans;
+    this.scan = scans.apply(new ReadOptions());
     this.forward = direction == ScanDirection.FORWARD;
   }
 
@@ -63,6 +83,9 @@ final class RocksDbCursor implements Cursor {
   }
 
   private boolean move() {
+    if (!isLong && valueBytesSeen >= LONG_SCAN_BYTES) {
+      reopenForLongScan();
+    }
     RocksIterator iterator = scan.iterator();
     if (position == Position.AT_ENTRY) {
       if (forward) {
@@ -75,6 +98,27 @@ final class RocksDbCursor implements Cursor {
     } else {
       iterator.seekToLast();
     }
+    return isValid(iterator);
+  }
+
+  /** Replaces the iterator by one at the same entry, which the snapshot still has. */
+  private void reopenForLongScan() {
+    byte[] at = scan.iterator().key();
+    // RocksDB reads ahead only towards the end of a file.
+    NativeScan next =
+        scans.apply(
+            new ReadOptions().setFillCache(false).setReadaheadSize(forward ? READAHEAD_BYTES : 0));
+    scan.free();
+    scan = next;
+    isLong = true;
+    next.iterator().seek(at);
+    if (!isValid(next.iterator())) {
+      position = Position.END;
+      throw new IllegalStateException("an entry has vanished from a snapshot");
+    }
+  }
+
+  private boolean isValid(RocksIterator iterator) {
     if (iterator.isValid()) {
       return true;
     }
@@ -100,8 +144,12 @@ final class RocksDbCursor implements Cursor {
   @Override
   public byte[] value() {
     checkAtEntry();
-    byte[] known = value == null ? read(RocksIterator::value) : value;
-    value = known;
+    byte[] known = value;
+    if (known == null) {
+      known = read(RocksIterator::value);
+      value = known;
+      valueBytesSeen += known.length;
+    }
     return known;
   }
 
@@ -115,6 +163,7 @@ final class RocksDbCursor implements Cursor {
         iterator -> {
           byte[] prefix = new byte[length];
           int valueBytes = iterator.value(prefix);
+          valueBytesSeen += valueBytes;
           return valueBytes < length ? Arrays.copyOf(prefix, valueBytes) : prefix;
         });
   }

@@ -59,7 +59,8 @@ final class RocksDbView implements StorageView {
       if (range.isEmpty()) {
         return new EmptyCursor();
       }
-      RocksDbCursor cursor = new RocksDbCursor(this, iterator(keyspace, range), direction);
+      RocksDbCursor cursor =
+          new RocksDbCursor(this, options -> iterator(keyspace, range, options), direction);
       cursors.add(cursor);
       return cursor;
     } finally {
@@ -68,8 +69,9 @@ final class RocksDbView implements StorageView {
   }
 
   // RocksDB gets the bounds, so that it does not step over deleted keys outside the range.
-  private RocksDbCursor.NativeScan iterator(Keyspace keyspace, KeyRange range) {
-    ReadOptions bounded = new ReadOptions().setSnapshot(snapshot);
+  private RocksDbCursor.NativeScan iterator(
+      Keyspace keyspace, KeyRange range, ReadOptions bounded) {
+    bounded.setSnapshot(snapshot);
     Slice from = new Slice(range.from());
     bounded.setIterateLowerBound(from);
     Slice to = range.to().map(Slice::new).orElse(null);

@@ -1,6 +1,7 @@
 package io.metastore.bench;
 
 import io.metastore.bench.http2.ServerAddress;
+import io.metastore.bench.load.HistoryShape;
 import io.metastore.bench.load.ListKind;
 import java.time.Duration;
 import picocli.CommandLine;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Command;
       TxnCommand.class,
       WatchCommand.class,
       WatchLatencyCommand.class,
+      WatchHistoryCommand.class,
       LeaseKeepAliveCommand.class,
       CompactCommand.class,
       VerifyCommand.class,
@@ -47,7 +49,8 @@ public final class BenchCommand extends CommandWithHelp {
         .registerConverter(double.class, rate)
         .registerConverter(Duration.class, new OptionValues.Time())
         .registerConverter(ServerAddress.class, new OptionValues.Address())
-        .registerConverter(ListKind.class, new OptionValues.Kind())
+        .registerConverter(ListKind.class, new OptionValues.Choice<>(ListKind.values()))
+        .registerConverter(HistoryShape.class, new OptionValues.Choice<>(HistoryShape.values()))
         .setParameterExceptionHandler(
             (invalid, args) -> {
               CommandLine command = invalid.getCommandLine();

@@ -1,12 +1,10 @@
 package io.metastore.bench;
 
 import io.metastore.bench.http2.ServerAddress;
-import io.metastore.bench.load.ListKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -78,16 +76,22 @@ final class OptionValues {
     }
   }
 
-  /** Converter of the name of a kind of list. */
-  static final class Kind implements ITypeConverter<ListKind> {
+  /** Converter of one of some values, each named by its {@code toString}. */
+  static final class Choice<T> implements ITypeConverter<T> {
+    private final List<T> values;
+
+    Choice(T[] values) {
+      this.values = List.of(values);
+    }
+
     @Override
-    public ListKind convert(String text) {
-      List<String> names = Stream.of(ListKind.values()).map(ListKind::toString).toList();
+    public T convert(String text) {
+      List<String> names = values.stream().map(Object::toString).toList();
       if (!names.contains(text)) {
         throw new TypeConversionException(
             "'" + text + "' must be one of " + String.join(", ", names));
       }
-      return ListKind.values()[names.indexOf(text)];
+      return values.get(names.indexOf(text));
     }
   }
 }

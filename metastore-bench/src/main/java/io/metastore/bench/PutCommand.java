@@ -28,6 +28,23 @@ final class PutCommand extends CheckedCommand {
               + " reads the file. Use it with --sequential-keys.")
   private @Nullable Path recordAcked;
 
+  @Option(
+      names = "--delete-after",
+      paramLabel = "<n>",
+      description =
+          "Delete each key this many puts after its put (never). Puts and deletes then take turns,"
+              + " and both count as requests.")
+  private @Nullable Long deleteAfter;
+
+  @Override
+  public void check(OptionChecks checks) {
+    if (deleteAfter != null) {
+      checks.between("--delete-after", deleteAfter, 1, Integer.MAX_VALUE);
+      checks.allow(
+          recordAcked == null, "--delete-after", deleteAfter, "must not be given with --record-acked");
+    }
+  }
+
   @Override
   int run() throws InterruptedException {
     return BenchRun.with(load.run(), command(), this::run);
@@ -37,6 +54,11 @@ final class PutCommand extends CheckedCommand {
     Map<String, Object> settings = new LinkedHashMap<>();
     load.describe(settings);
     keys.describe(settings);
+    if (deleteAfter != null) {
+      settings.put("deleteAfter", deleteAfter);
+      Workload churn = Workload.putsAndDeletes(keys.keys(), keys.valueSize(), deleteAfter);
+      return run.report("put", settings, run.measure("put", churn, load));
+    }
     Measurements outcome;
     try (AckLog acked = recordAcked == null ? AckLog.none() : AckLog.appendingTo(recordAcked)) {
       outcome = run.measure("put", Workload.puts(keys.keys(), keys.valueSize(), acked), load);

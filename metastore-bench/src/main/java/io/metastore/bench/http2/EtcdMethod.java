@@ -4,6 +4,7 @@ package io.metastore.bench.http2;
 public enum EtcdMethod {
   PUT("KV/Put"),
   RANGE("KV/Range"),
+  DELETE_RANGE("KV/DeleteRange"),
   TXN("KV/Txn"),
   COMPACT("KV/Compact"),
   WATCH("Watch/Watch"),

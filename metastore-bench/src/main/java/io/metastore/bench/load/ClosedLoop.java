@@ -140,7 +140,7 @@ public final class ClosedLoop {
     private void send() {
       number = workload.next();
       inFlight.incrementAndGet();
-      requester.send(workload.method(), workload.request(number), this);
+      requester.send(workload.method(number), workload.request(number), this);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.metastore.bench.load;
 
 import io.metastore.bench.http2.Connection;
 import io.metastore.bench.http2.EtcdMethod;
+import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.task.TaskScope;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,6 +11,8 @@ import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntFunction;
+import java.util.function.IntToLongFunction;
 import java.util.function.LongSupplier;
 import org.HdrHistogram.AbstractHistogram;
 import org.HdrHistogram.AtomicHistogram;
@@ -32,6 +35,7 @@ public final class WatchFleet {
   private final AtomicHistogram delays =
       new AtomicHistogram(DELAY_UNIT_NANOS, DELAY_MAX_NANOS, DELAY_DIGITS);
   private final LongAdder delivered = new LongAdder();
+  private final LongAdder withoutPrevious = new LongAdder();
   private final AtomicInteger created = new AtomicInteger();
   private final ErrorCounts errors = new ErrorCounts();
   private volatile long lastNanos = System.nanoTime();
@@ -42,6 +46,14 @@ public final class WatchFleet {
 
   /** Requests all watches. Stream i is on connection i modulo their number. */
   public static WatchFleet open(WatchPlan plan, List<? extends Connection> connections) {
+    return open(plan, connections, watcher -> WatchCreateRequest.newBuilder());
+  }
+
+  /** Requests all watches, each with the options that a function returns for its watcher. */
+  static WatchFleet open(
+      WatchPlan plan,
+      List<? extends Connection> connections,
+      IntFunction<WatchCreateRequest.Builder> options) {
     WatchFleet fleet = new WatchFleet(plan);
     for (int stream = 0; stream < plan.streams(); stream++) {
       int watchers = plan.watchersOn(stream);
@@ -51,7 +63,7 @@ public final class WatchFleet {
           connections.get(stream % connections.size()).open(EtcdMethod.WATCH, reader);
       List<byte[]> creates = new ArrayList<>(watchers);
       for (int i = 0; i < watchers; i++) {
-        creates.add(plan.create(stream, i));
+        creates.add(plan.create(stream, i, options));
       }
       requests.send(creates);
     }
@@ -67,9 +79,18 @@ public final class WatchFleet {
     delays.recordValue(Math.clamp(nanos, 0, DELAY_MAX_NANOS));
   }
 
-  void delivered(int events, long atNanos) {
-    delivered.add(events);
+  void delivered(WatchMessage message, long atNanos) {
+    withoutPrevious.add(message.withoutPrevious());
     lastNanos = atNanos;
+    // Last, because the main thread reads the other figures when this one is complete.
+    delivered.add(message.events());
+  }
+
+  /** Counts the events of overwritten keys that had no {@code prev_kv} as errors. */
+  void checkPrevious() {
+    if (withoutPrevious.sum() > 0) {
+      errors.add("event without prev_kv", withoutPrevious.sum());
+    }
   }
 
   void failed(String text) {
@@ -108,9 +129,14 @@ public final class WatchFleet {
 
   /** Counts missing and surplus events as errors. No event may arrive meanwhile. */
   public void checkCounts(WatchedPuts puts) {
+    checkCounts(watcher -> puts.acknowledged(plan.blockOf(watcher)));
+  }
+
+  /** Does the same, with the number of events that each watcher that is not idle must have. */
+  void checkCounts(IntToLongFunction events) {
     for (int watcher = 0; watcher < plan.all(); watcher++) {
       boolean idle = watcher >= plan.watchers();
-      long expected = idle ? 0 : puts.acknowledged(plan.blockOf(watcher));
+      long expected = idle ? 0 : events.applyAsLong(watcher);
       long got = readers.get(watcher % plan.streams()).count(watcher / plan.streams());
       if (got < expected) {
         errors.add(MISSED, expected - got);

@@ -18,6 +18,8 @@ final class WatchMessage {
   private boolean canceled;
   private String reason = "";
   private int events;
+  private int withoutPrevious;
+  private long version;
   private long[] revisions = new long[16];
   private long[] sent = new long[16];
 
@@ -33,6 +35,7 @@ final class WatchMessage {
     canceled = false;
     reason = "";
     events = 0;
+    withoutPrevious = 0;
     CodedInputStream in = CodedInputStream.newInstance(buffer, offset, length);
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       switch (WireFormat.getTagFieldNumber(tag)) {
@@ -48,12 +51,18 @@ final class WatchMessage {
 
   private void event(CodedInputStream in, byte[] buffer, int offset) throws IOException {
     int outer = in.pushLimit(in.readRawVarint32());
+    boolean previous = false;
+    version = 0;
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       if (WireFormat.getTagFieldNumber(tag) == Event.KV_FIELD_NUMBER) {
         keyValue(in, buffer, offset);
       } else {
+        previous |= WireFormat.getTagFieldNumber(tag) == Event.PREV_KV_FIELD_NUMBER;
         in.skipField(tag);
       }
+    }
+    if (version > 1 && !previous) {
+      withoutPrevious++;
     }
     in.popLimit(outer);
   }
@@ -68,6 +77,7 @@ final class WatchMessage {
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       switch (WireFormat.getTagFieldNumber(tag)) {
         case KeyValue.MOD_REVISION_FIELD_NUMBER -> revisions[events] = in.readInt64();
+        case KeyValue.VERSION_FIELD_NUMBER -> version = in.readInt64();
         case KeyValue.VALUE_FIELD_NUMBER -> {
           int size = in.readRawVarint32();
           stamped = size >= Long.BYTES;
@@ -106,6 +116,11 @@ final class WatchMessage {
   /** Returns the number of events in the message. */
   int events() {
     return events;
+  }
+
+  /** Returns the number of events that overwrite a key and lack its previous record. */
+  int withoutPrevious() {
+    return withoutPrevious;
   }
 
   long revision(int event) {

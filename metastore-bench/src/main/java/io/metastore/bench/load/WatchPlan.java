@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchRequest;
+import java.util.function.IntFunction;
 
 /**
  * Assignment of watchers to keys and streams. The watched keys are divided into blocks of
@@ -62,9 +63,9 @@ public record WatchPlan(int watchers, int idle, int streams, int watchedKeys, in
   }
 
   /** Returns the request for a stream's i-th watch. Its id is {@code i + 1}, as 0 means any id. */
-  byte[] create(int stream, int i) {
+  byte[] create(int stream, int i, IntFunction<WatchCreateRequest.Builder> options) {
     int watcher = stream + i * streams;
-    WatchCreateRequest.Builder create = WatchCreateRequest.newBuilder().setWatchId(i + 1L);
+    WatchCreateRequest.Builder create = options.apply(watcher).setWatchId(i + 1L);
     if (watcher >= watchers) {
       KeySequence keys = new KeySequence(IDLE_PREFIX, IDLE_KEY_BYTES, IDLE_SPACE, true, 0);
       create.setKey(UnsafeByteOperations.unsafeWrap(keys.numbered(watcher - watchers)));

@@ -63,7 +63,7 @@ final class WatchReader implements Connection.Receiver {
       fleet.delay(now - message.sentNanos(event));
     }
     counts[i] += message.events();
-    fleet.delivered(message.events(), now);
+    fleet.delivered(message, now);
   }
 
   @Override

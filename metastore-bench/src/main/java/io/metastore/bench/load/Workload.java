@@ -28,6 +28,11 @@ public abstract class Workload {
     return new PutWorkload(keys, valueSize, acked);
   }
 
+  /** Returns puts that take turns with deletes of the key that was put {@code lag} puts before. */
+  public static Workload putsAndDeletes(KeySequence keys, int valueSize, long lag) {
+    return new ChurnWorkload(keys, valueSize, lag);
+  }
+
   /** Returns gets of single keys. An answer without the key counts as an error. */
   public static Workload gets(KeySequence keys, boolean serializable) {
     return new RangeWorkload(keys, serializable);
@@ -43,7 +48,8 @@ public abstract class Workload {
     return new VerifyWorkload(keys, valueSize, out);
   }
 
-  final EtcdMethod method() {
+  /** Returns the method of the request with a number. */
+  EtcdMethod method(long number) {
     return method;
   }
 

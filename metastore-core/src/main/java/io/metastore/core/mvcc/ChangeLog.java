@@ -4,33 +4,57 @@ import io.metastore.api.storage.Cursor;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.ScanDirection;
-import io.metastore.api.storage.StorageView;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reader of the history in its order. The LOG keyspace contains the keys that each revision
- * changed; VERSIONS and CURRENT contain their records.
+ * changed; VERSIONS and CURRENT contain their records. The record of an event is read when it is
+ * needed, so the caller must hold the view for as long as it uses the events.
  *
- * <p>Runs on any thread. With some engines a scan is a long native call.
+ * <p>A reader and its events belong to one thread. With some engines a scan is a long native call.
  */
-public final class ChangeLog {
+public final class ChangeLog implements AutoCloseable {
   /**
    * Section of the history.
    *
-   * @param events the events in order, complete up to {@code through}. Their values are read when
-   *     they are needed, so the caller must hold the view until then
+   * @param events the events in order, complete up to {@code through}
    * @param through the last main revision in this section
    */
   public record Stretch(List<KeyEvent> events, long through) {}
 
-  private ChangeLog() {}
+  private final ReadState state;
+  private final long from;
+  private final Cursor pages;
+  private Iterator<LogEntry> page = Collections.emptyIterator();
+
+  // True if the last record was in VERSIONS. The next record is looked for in the same keyspace
+  // first: changes that are close in time were mostly either all overwritten, or not at all.
+  private boolean overwritten;
+
+  private ChangeLog(ReadState state, long from) {
+    this.state = state;
+    this.from = from;
+    KeyRange ahead = KeyRange.from(new Revision(from, 0).encoded());
+    this.pages = state.view().scan(Keyspace.LOG, ahead, ScanDirection.FORWARD);
+  }
 
   /**
-   * Reads the history from a revision on.
+   * Opens the history from a revision on.
    *
-   * @param state held by the caller for as long as the events are used
+   * @param from first main revision, not below the compaction mark
+   */
+  public static ChangeLog open(ReadState state, long from) {
+    return new ChangeLog(state, from);
+  }
+
+  /**
+   * Reads a section of the history.
+   *
    * @param from first main revision, not below the compaction mark
    * @param revisionsMax largest number of main revisions to read
    */
@@ -38,59 +62,85 @@ public final class ChangeLog {
     List<KeyEvent> events = new ArrayList<>();
     int revisions = 0;
     long last = from - 1;
-    long to = state.revisionToRead();
-    KeyRange ahead = KeyRange.from(new Revision(from, 0).encoded());
-    try (Cursor pages = state.view().scan(Keyspace.LOG, ahead, ScanDirection.FORWARD)) {
-      while (pages.next()) {
-        for (LogEntry entry : LogPage.decode(pages.value())) {
-          Revision revision = entry.revision();
-          if (revision.main() > to) {
-            return new Stretch(events, to);
+    try (ChangeLog log = open(state, from)) {
+      for (KeyEvent event = log.next(); event != null; event = log.next()) {
+        if (event.revision().main() != last) {
+          if (revisions == revisionsMax) {
+            return new Stretch(events, last);
           }
-          if (revision.main() < from) {
-            continue;
-          }
-          if (revision.main() != last) {
-            if (revisions == revisionsMax) {
-              return new Stretch(events, last);
-            }
-            revisions++;
-            last = revision.main();
-          }
-          events.add(new Logged(state, entry.key(), revision, !entry.delete()));
+          revisions++;
+          last = event.revision().main();
         }
+        events.add(event);
       }
     }
-    return new Stretch(events, to);
+    return new Stretch(events, state.revisionToRead());
   }
 
-  /**
-   * Event from the LOG keyspace. The records before and after the change are read when they are
-   * needed.
-   */
-  private static final class Logged extends KeyEvent {
-    private final ReadState state;
+  /** Returns the next event; null after the last one of the view's revision. */
+  public @Nullable KeyEvent next() {
+    while (page.hasNext() || nextPage()) {
+      LogEntry entry = page.next();
+      if (entry.revision().main() > state.revisionToRead()) {
+        return null;
+      }
+      if (entry.revision().main() >= from) {
+        return new Logged(entry);
+      }
+    }
+    return null;
+  }
 
-    Logged(ReadState state, byte[] key, Revision revision, boolean put) {
-      super(key, revision, put);
-      this.state = state;
+  private boolean nextPage() {
+    page = pages.next() ? LogPage.decode(pages.value()).iterator() : Collections.emptyIterator();
+    return page.hasNext();
+  }
+
+  /** Ends the scan. The events remain usable. */
+  @Override
+  public void close() {
+    pages.close();
+  }
+
+  /** Event from the LOG keyspace. */
+  private final class Logged extends KeyEvent {
+    private final Optional<Revision> replaced;
+
+    Logged(LogEntry entry) {
+      super(entry.key(), entry.revision(), !entry.delete());
+      this.replaced = entry.replaced();
     }
 
     @Override
     KeyRecord record() {
-      StorageView view = state.view();
-      return view.get(Keyspace.CURRENT, key())
-          .map(KeyRecord::decode)
-          .filter(newest -> newest.modRevision().equals(revision()))
-          .or(
-              () ->
-                  view.get(Keyspace.VERSIONS, VersionKey.encode(key(), revision()))
-                      .map(KeyRecord::decode))
-          .orElseThrow(
-              () ->
-                  new IllegalStateException(
-                      "the record of the put at %s in LOG is missing; compacted at %d"
-                          .formatted(revision(), state.compactedRevision())));
+      Optional<KeyRecord> record = lookUp();
+      if (record.isEmpty()) {
+        overwritten = !overwritten;
+        record = lookUp();
+      }
+      return record.orElseThrow(
+          () ->
+              new IllegalStateException(
+                  "the record of the put at %s in LOG is missing; compacted at %d"
+                      .formatted(revision(), state.compactedRevision())));
+    }
+
+    private Optional<KeyRecord> lookUp() {
+      return overwritten
+          ? version(revision())
+          : state
+              .view()
+              .get(Keyspace.CURRENT, key())
+              .map(KeyRecord::decode)
+              .filter(newest -> newest.modRevision().equals(revision()));
+    }
+
+    private Optional<KeyRecord> version(Revision revision) {
+      return state
+          .view()
+          .get(Keyspace.VERSIONS, VersionKey.encode(key(), revision))
+          .filter(encoded -> !KeyRecord.isTombstone(encoded))
+          .map(KeyRecord::decode);
     }
 
     @Override
@@ -98,9 +148,14 @@ public final class ChangeLog {
       // Only a record that a client could read: not one below the compaction mark, even if it still
       // exists.
       long before = revision().main() - 1;
-      return before < state.compactedRevision()
-          ? Optional.empty()
-          : HistoryScan.find(state.view(), key(), before);
+      if (before < state.compactedRevision()) {
+        return Optional.empty();
+      }
+      // The replaced version is the wanted one, unless this revision changed the key before.
+      return replaced
+          .filter(version -> version.main() <= before)
+          .flatMap(this::version)
+          .or(() -> HistoryScan.find(state.view(), key(), before));
     }
   }
 }

@@ -17,20 +17,25 @@ import java.util.concurrent.TimeUnit;
  * Catch-up thread: reads the history for watchers that lag behind, in rounds. A round takes the
  * watchers at the front of the queue and sorts them by their next revision. It reads one section of
  * history for all watchers that need it. Each watcher gets one section per round and then goes to
- * the end of the queue, so a watcher far behind does not delay the others.
+ * the end of the queue, so a watcher far behind does not delay the others. A section ends when a
+ * response is full, so watchers that want few of the changes get long sections and few responses.
  *
  * <pre>
+ *   all watch all keys
  *   in the queue     w1 at 5     w2 at 900    w3 at 40 000   w4 at 7
  *   first section    5 … 1004:   w1, w4 from 7 on, w2 from 900 on
- *   second section   40 000 … 41 000: w3
+ *   second section   40 000 … 40 999: w3
  * </pre>
  */
 final class CatchUp {
-  /** Largest number of revisions in a section, and so in a response, as in etcd. */
-  private static final int STRETCH_MAX = 1000;
+  /** Largest number of revisions in a response, as in etcd. */
+  private static final int RESPONSE_REVISIONS_MAX = 1000;
 
-  /** Size of the events at which a section ends, after a complete revision. */
-  private static final long STRETCH_BYTES_MAX = 4L << 20;
+  /** Size of the events at which a section ends: two sections fit into a stream's buffer. */
+  private static final long STRETCH_BYTES_MAX = 2L << 20;
+
+  /** Number of changes at which a section ends, however few of them are wanted. */
+  private static final int STRETCH_CHANGES_MAX = 1 << 15;
 
   private static final int ROUND_MAX = 1024;
 
@@ -102,38 +107,43 @@ final class CatchUp {
     }
   }
 
+  /** Reads one section for the first watchers of a sorted list. Returns their number. */
   private int stretch(PublishedView view, List<LaggingWatcher> behind) {
-    ChangeLog.Stretch read = ChangeLog.read(view, behind.getFirst().at, STRETCH_MAX);
     SubscriberIndex index = new SubscriberIndex();
-    int helped = 0;
-    while (helped < behind.size() && behind.get(helped).at <= read.through()) {
-      index.add(behind.get(helped));
-      helped++;
-    }
     Matching matching = new Matching(index);
-    long through = read.through();
-    long at = behind.getFirst().at;
-    for (KeyEvent event : read.events()) {
-      long revision = event.revision().main();
-      // A section ends between two revisions, because a revision must not be divided.
-      if (revision > at && matching.bytes() >= STRETCH_BYTES_MAX) {
-        through = at;
-        break;
+    long through = view.revisionToRead();
+    long at = behind.getFirst().at - 1;
+    int revisions = 0;
+    int joined = 0;
+    try (ChangeLog log = ChangeLog.open(view, at + 1)) {
+      for (KeyEvent event = log.next(); event != null; event = log.next()) {
+        // A section ends between two revisions, because a revision must not be divided.
+        if (event.revision().main() > at) {
+          if (isFull(matching, revisions)) {
+            through = at;
+            break;
+          }
+          revisions++;
+          at = event.revision().main();
+          while (joined < behind.size() && behind.get(joined).at <= at) {
+            index.add(behind.get(joined++));
+          }
+        }
+        matching.add(event);
       }
-      at = revision;
-      matching.add(event);
     }
     int served = 0;
-    while (served < helped && behind.get(served).at <= through) {
-      offer(view, behind.get(served), through, matching);
-      served++;
-    }
-    // The section was cut before these watchers. The next one serves them, with an index of its
-    // own.
-    for (int i = served; i < helped; i++) {
-      behind.set(i, behind.get(i).copy());
+    while (served < behind.size() && behind.get(served).at <= through) {
+      offer(view, behind.get(served++), through, matching);
     }
     return served;
+  }
+
+  private static boolean isFull(Matching matching, int revisions) {
+    // A watcher has no more revisions than events, and no more than were read.
+    return Math.min(revisions, matching.eventsMax()) >= RESPONSE_REVISIONS_MAX
+        || matching.bytes() >= STRETCH_BYTES_MAX
+        || matching.examined() >= STRETCH_CHANGES_MAX;
   }
 
   private void offer(PublishedView view, LaggingWatcher behind, long through, Matching matching) {
@@ -172,14 +182,9 @@ final class CatchUp {
       this.at = at;
     }
 
-    /** Returns a copy that is in no index and has no events. */
-    LaggingWatcher copy() {
-      return new LaggingWatcher(watch, at);
-    }
-
     @Override
     boolean wants(KeyEvent event) {
-      return event.revision().main() >= at && watch.passes(event);
+      return watch.passes(event);
     }
 
     @Override

@@ -19,6 +19,8 @@ final class Matching {
   private final List<Subscriber> touched = new ArrayList<>();
   private long bytes;
   private long taken;
+  private long examined;
+  private int eventsMax;
 
   Matching(SubscriberIndex index) {
     this.index = index;
@@ -27,6 +29,7 @@ final class Matching {
   /** Passes an event to all subscribers that want it. Must be called in the order of revisions. */
   void add(KeyEvent event) {
     long before = taken;
+    examined++;
     index.match(
         event.key(),
         subscriber -> {
@@ -35,7 +38,9 @@ final class Matching {
             if (taken++ == before) {
               bytes += message.getSerializedSize();
             }
-            if (subscriber.take(message)) {
+            int events = subscriber.take(message);
+            eventsMax = Math.max(eventsMax, events);
+            if (events == 1) {
               touched.add(subscriber);
             }
           }
@@ -45,6 +50,16 @@ final class Matching {
   /** Returns the size of the events that at least one subscriber wanted, in bytes. */
   long bytes() {
     return bytes;
+  }
+
+  /** Returns the number of events that were added, wanted or not. */
+  long examined() {
+    return examined;
+  }
+
+  /** Returns the largest number of events that one subscriber received. */
+  int eventsMax() {
+    return eventsMax;
   }
 
   /** Returns the subscribers that received events. */

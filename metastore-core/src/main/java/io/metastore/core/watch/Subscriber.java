@@ -62,20 +62,20 @@ abstract class Subscriber {
   /**
    * Adds an event of the current batch.
    *
-   * @return true for the first event of the batch
+   * @return the number of its events in the batch
    */
-  final boolean take(Event event) {
+  final int take(Event event) {
     List<Event> earlier = taken;
     if (earlier == null) {
       taken = List.of(event);
-      return true;
+      return 1;
     }
     if (earlier.size() == 1) {
       earlier = new ArrayList<>(earlier);
       taken = earlier;
     }
     earlier.add(event);
-    return false;
+    return earlier.size();
   }
 
   /** Returns the events of the current batch and removes them. */

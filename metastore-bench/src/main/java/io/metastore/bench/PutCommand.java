@@ -41,7 +41,10 @@ final class PutCommand extends CheckedCommand {
     if (deleteAfter != null) {
       checks.between("--delete-after", deleteAfter, 1, Integer.MAX_VALUE);
       checks.allow(
-          recordAcked == null, "--delete-after", deleteAfter, "must not be given with --record-acked");
+          recordAcked == null,
+          "--delete-after",
+          deleteAfter,
+          "must not be given with --record-acked");
     }
   }
 

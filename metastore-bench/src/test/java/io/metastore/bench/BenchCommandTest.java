@@ -52,6 +52,11 @@ final class BenchCommandTest {
           list --puts-during some   | --puts-during  | 'some' | must be one of pages, count, first, keys
           list --put-time 0s        | --put-time     | '0'    | must be longer than 0s
           list --put-rate 0         | --put-rate     | '0'    | above 0 and at most
+          put --delete-after 0      | --delete-after | '0'    | must be from 1 to
+          put --delete-after 1 --record-acked x | --delete-after | '1' | must not be given with --record-acked
+          watch-history --revisions 0 | --revisions  | '0'    | must be from 1 to
+          watch-history --watchers 5 | --streams     | '20'   | must be from 1 to 5
+          watch-history --shapes x  | --shapes       | 'x'    | must be one of own, own-prev
           compact --around 0s       | --around       | '0'    | must be longer than 0s
           verify --acked /nowhere/x | --acked        | '/nowhere/x' | must be a file that can be read
           range --frobnicate        | --frobnicate   | Unknown | option
@@ -77,6 +82,7 @@ final class BenchCommandTest {
         "verify --help",
         "list --help",
         "txn --help",
+        "watch-history --help",
         "watch --help",
         "watch-latency --help",
         "lease-keepalive --help",

@@ -9,6 +9,8 @@ import io.grpc.stub.StreamObserver;
 import io.metastore.bench.http2.EtcdMethod;
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.CompactionResponse;
+import io.metastore.core.message.DeleteRangeRequest;
+import io.metastore.core.message.DeleteRangeResponse;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.PutResponse;
@@ -97,6 +99,11 @@ final class FakeKv implements AutoCloseable {
             RangeResponse.getDefaultInstance(),
             this::range)
         .unary(
+            EtcdMethod.DELETE_RANGE,
+            DeleteRangeRequest.getDefaultInstance(),
+            DeleteRangeResponse.getDefaultInstance(),
+            this::delete)
+        .unary(
             EtcdMethod.TXN,
             TxnRequest.getDefaultInstance(),
             TxnResponse.getDefaultInstance(),
@@ -131,6 +138,11 @@ final class FakeKv implements AutoCloseable {
     KeyValue record = watches.put(request.getKey(), request.getValue(), revision);
     lists.put(record);
     return record.getModRevision();
+  }
+
+  private void delete(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> out) {
+    stored.remove(request.getKey());
+    answer(Status.OK, DeleteRangeResponse.getDefaultInstance(), out);
   }
 
   /** Executes the success branch, if the transaction has one comparison and puts no key twice. */

@@ -10,7 +10,9 @@ import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -19,6 +21,8 @@ final class FakeWatches {
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, as is the use of the streams.
   private final List<Watch> watches = new ArrayList<>();
+  private final List<Event> history = new ArrayList<>();
+  private final Map<ByteString, KeyValue> newest = new HashMap<>();
   private int sent;
 
   /** Number of the event, from 1 on over all watches, that is lost; 0 for none. */
@@ -29,6 +33,9 @@ final class FakeWatches {
 
   /** True to cancel each new watch at once. */
   volatile boolean canceling;
+
+  /** True to ignore {@code prev_kv}. */
+  volatile boolean forgetful;
 
   private record Watch(WatchCreateRequest request, StreamObserver<WatchResponse> out) {
     boolean covers(ByteString key) {
@@ -64,15 +71,20 @@ final class FakeWatches {
   KeyValue put(ByteString key, ByteString value, AtomicLong revision) {
     lock.lock();
     try {
+      KeyValue previous = newest.get(key);
       KeyValue kv =
           KeyValue.newBuilder()
               .setKey(key)
               .setValue(value)
               .setModRevision(revision.incrementAndGet())
+              .setVersion(previous == null ? 1 : previous.getVersion() + 1)
               .build();
+      newest.put(key, kv);
+      Event.Builder event = Event.newBuilder().setKv(kv);
+      history.add((previous == null ? event : event.setPrevKv(previous)).build());
       for (Watch watch : watches) {
         if (watch.covers(key)) {
-          event(watch, kv);
+          event(watch, history.getLast());
         }
       }
       return kv;
@@ -81,11 +93,12 @@ final class FakeWatches {
     }
   }
 
-  private void event(Watch watch, KeyValue kv) {
+  private void event(Watch watch, Event event) {
+    boolean previous = watch.request().getPrevKv() && !forgetful;
     WatchResponse response =
         WatchResponse.newBuilder()
             .setWatchId(watch.request().getWatchId())
-            .addEvents(Event.newBuilder().setKv(kv))
+            .addEvents(previous ? event : event.toBuilder().clearPrevKv().build())
             .build();
     sent++;
     if (sent != lost) {
@@ -133,7 +146,14 @@ final class FakeWatches {
     if (canceling) {
       out.onNext(response.setCreated(false).setCanceled(true).setCancelReason("so told").build());
     } else {
-      watches.add(new Watch(request, out));
+      Watch watch = new Watch(request, out);
+      watches.add(watch);
+      long start = request.getStartRevision();
+      for (Event event : start == 0 ? List.<Event>of() : history) {
+        if (event.getKv().getModRevision() >= start && watch.covers(event.getKv().getKey())) {
+          event(watch, event);
+        }
+      }
     }
   }
 }

@@ -3,7 +3,9 @@ package io.metastore.bench;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Status;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,6 +51,19 @@ final class OperationsTest {
       assertTrue(
           bench.out().contains("3  transaction did not take the branch of its comparison"),
           bench.out());
+    }
+  }
+
+  @Test
+  void onlyTheLastKeysRemainWithDeletes() throws Exception {
+    try (FakeKv server = new FakeKv()) {
+      Bench bench =
+          Bench.run(server, "put --sequential-keys --delete-after 2 --total 22".split(" "));
+      assertEquals(0, bench.exitCode(), bench.out());
+      assertEquals(12, server.puts.get());
+      assertEquals(
+          List.of("bench/0000000010", "bench/0000000011"),
+          server.stored.keySet().stream().map(ByteString::toStringUtf8).sorted().toList());
     }
   }
 

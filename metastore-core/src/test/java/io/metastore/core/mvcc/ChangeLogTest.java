@@ -2,7 +2,13 @@ package io.metastore.core.mvcc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.metastore.api.storage.Cursor;
+import io.metastore.api.storage.KeyRange;
+import io.metastore.api.storage.Keyspace;
+import io.metastore.api.storage.ScanDirection;
+import io.metastore.api.storage.StorageView;
 import io.metastore.core.StoreUnderTest;
+import io.metastore.core.message.Event;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.TxnRequest;
@@ -10,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -89,5 +96,50 @@ final class ChangeLogTest {
         }
       }
     }
+  }
+
+  @Test
+  void aRecordTakesOneLookupAndSoDoesThePreviousOne() {
+    long from = head + 1;
+    putTogether("e", 100);
+    putTogether("e", 100);
+    try (PublishedView view = store.view()) {
+      CountingView counting = new CountingView(view.view());
+      ReadState state = new PublishedView(view.state(), counting);
+      for (KeyEvent event : ChangeLog.read(state, from, 1000).events()) {
+        long revision = event.revision().main();
+        Event message = event.message(true);
+        assertEquals(revision, message.getKv().getModRevision());
+        assertEquals(
+            revision < from + 100 ? 0 : revision - 100, message.getPrevKv().getModRevision());
+      }
+      // The scan of LOG, 200 records, 100 previous ones, and two changes of the keyspace.
+      assertEquals(1 + 200 + 100 + 2, counting.reads);
+    }
+  }
+
+  /** View that counts its gets and scans, and leaves closing to the owner of the real one. */
+  private static final class CountingView implements StorageView {
+    private final StorageView real;
+    private int reads;
+
+    CountingView(StorageView real) {
+      this.real = real;
+    }
+
+    @Override
+    public Optional<byte[]> get(Keyspace keyspace, byte[] key) {
+      reads++;
+      return real.get(keyspace, key);
+    }
+
+    @Override
+    public Cursor scan(Keyspace keyspace, KeyRange range, ScanDirection direction) {
+      reads++;
+      return real.scan(keyspace, range, direction);
+    }
+
+    @Override
+    public void close() {}
   }
 }

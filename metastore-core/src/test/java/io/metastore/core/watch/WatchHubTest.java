@@ -19,6 +19,7 @@ import io.metastore.core.mvcc.PublishedView;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -500,6 +501,29 @@ final class WatchHubTest {
     assertEquals(2501, first.getHeader().getRevision());
     assertEquals(1000, client.next().getEventsCount());
     assertEquals(500, client.next().getEventsCount());
+  }
+
+  @Test
+  @DisplayName("50: revisions that a watch does not want do not count towards a response")
+  void sparseHistoryComesInFullResponses() {
+    for (int i = 0; i < 1500; i++) {
+      store.apply(putting("a", ""), putting("b", ""), putting("c", ""));
+    }
+    client.create(key("b").setStartRevision(2));
+    assertEquals(1000, client.next().getEventsCount());
+    assertEquals(500, client.next().getEventsCount());
+  }
+
+  @Test
+  void historyContinuesAfterASectionWithoutWantedChanges() {
+    Proposal[] others = new Proposal[1000];
+    Arrays.fill(others, putting("a", ""));
+    for (int i = 0; i < 70; i++) {
+      store.apply(others);
+    }
+    long wanted = store.put("b", "");
+    client.create(key("b").setStartRevision(2));
+    assertEquals(List.of("put b@" + wanted), texts(client.events(1)));
   }
 
   @Test

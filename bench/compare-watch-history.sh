@@ -7,9 +7,9 @@
 # Settings from the environment, besides those of bench/servers.sh:
 #   SERVERS         in this order (etcd rocksdb memory)
 #   REVISIONS       by which the watches start back (100000)
-#   WRITERS         numbers of clients that make a history; with 1 each put is stored on its own (200 1)
+#   WRITERS         numbers of clients that make a history; with 1 each put is stored on its own (200)
 #   WATCHERS        (200)
-#   SHAPES          of `metastore bench watch-history` (all of them)
+#   SHAPES          of `metastore bench watch-history` (all but `all`, which takes etcd five minutes)
 #   RANGE_KEYS      keys for each watcher (50)
 #   STREAMS, CONNS  of the watchers (20, 4)
 #   VALUE_SIZE      bytes (256)
@@ -20,9 +20,9 @@ set -euo pipefail
 . "$(dirname "$0")/servers.sh"
 SERVERS=${SERVERS:-etcd rocksdb memory}
 REVISIONS=${REVISIONS:-100000}
-WRITERS=${WRITERS:-200 1}
+WRITERS=${WRITERS:-200}
 WATCHERS=${WATCHERS:-200}
-SHAPES=${SHAPES:-own,own-prev,own-spread,shared,shared-prev,shared-spread,all}
+SHAPES=${SHAPES:-own,own-prev,own-spread,shared,shared-prev,shared-spread}
 RANGE_KEYS=${RANGE_KEYS:-50}
 STREAMS=${STREAMS:-20}
 CONNS=${CONNS:-4}

@@ -28,16 +28,16 @@ final class Matching {
 
   /** Passes an event to all subscribers that want it. Must be called in the order of revisions. */
   void add(KeyEvent event) {
-    long before = taken;
+    long before = bytes;
     examined++;
     index.match(
         event.key(),
         subscriber -> {
           if (subscriber.wants(event)) {
             Event message = event.message(subscriber.wantsPrevious());
-            if (taken++ == before) {
-              bytes += message.getSerializedSize();
-            }
+            taken++;
+            // The larger message counts: the one with the previous record shares the new one.
+            bytes = Math.max(bytes, before + message.getSerializedSize());
             int events = subscriber.take(message);
             eventsMax = Math.max(eventsMax, events);
             if (events == 1) {

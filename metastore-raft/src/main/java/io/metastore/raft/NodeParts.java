@@ -218,7 +218,7 @@ final class NodeParts {
         proposer,
         new ApplyListeners(
             List.of(
-                (view, changes) -> compactor.published(view.state()),
+                (view, changes) -> compactor.published(view.state(), views.operations().changes()),
                 countIndexer::published,
                 watches,
                 auth),

@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Background removal of the data that compactions made unreadable. It works in {@linkplain
  * PurgeStep bounded steps}: each is computed on a published view and committed by the apply thread.
- * A pause after each step leaves the machine to the writers. After a restart the removal continues
- * after the last committed step.
+ * {@link PurgePace} leaves the machine to the writers, but keeps the removal ahead of them. After a
+ * restart the removal continues after the last committed step.
  *
  * <p>Thread-safe. One thread runs the steps.
  */
@@ -63,11 +63,6 @@ public final class Compactor {
 
   private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
 
-  /**
-   * Number of log entries in a step: a write waits about a millisecond for the commit of one step.
-   */
-  public static final int STEP_ENTRIES_MAX = 500;
-
   /** Largest ratio of the pause after a step to the time of the step, while there are writes. */
   private static final int PAUSE_FACTOR =
       Math.max(1, Integer.getInteger("metastore.compaction.rest", 60));
@@ -80,12 +75,15 @@ public final class Compactor {
   private final Predicate<ReadState> allowed;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition marked = lock.newCondition();
+  private final Condition stepDue = lock.newCondition();
   // Guarded by lock, as are all fields below.
   private final TreeMap<Long, List<CompletableFuture<Void>>> waiting = new TreeMap<>();
   private long mark;
   private long done;
   // The newest published revision.
   private long written;
+  // The count of changes that came with it.
+  private long changes;
   private final PurgePace pace;
   // Number of times that a snapshot replaced the store.
   private long replacements;
@@ -129,10 +127,22 @@ public final class Compactor {
     scope.forkPlatform("compact", () -> run(applier, removal));
   }
 
-  /** Called on the apply thread for every published state. */
-  public void published(StoreState state) {
+  /**
+   * Called on the apply thread for every published state.
+   *
+   * @param changesSoFar number of changes of keys since this compactor was created
+   */
+  public void published(StoreState state, long changesSoFar) {
     lock.lock();
     try {
+      if (mark > done) {
+        // The changes of a mirror are not counted, but each revision has at least one.
+        pace.wrote(Math.max(changesSoFar - changes, state.revision() - written));
+        if (pace.isStepDue()) {
+          stepDue.signal();
+        }
+      }
+      changes = changesSoFar;
       written = state.revision();
       if (state.compactedRevision() > mark) {
         if (mark > done) {
@@ -158,6 +168,8 @@ public final class Compactor {
     lock.lock();
     try {
       replacements++;
+      written = state.revision();
+      pace.caughtUp();
       mark = state.compactedRevision();
       // Removals from the old store do not count: the new one is examined from the start.
       done = StoreState.NEVER_COMPACTED;
@@ -256,7 +268,7 @@ public final class Compactor {
         }
         completed(progress.done());
       }
-      TaskScope.pause(pauseNanos(stepNanos));
+      pause(step.get().entries(), stepNanos);
     }
   }
 
@@ -269,10 +281,22 @@ public final class Compactor {
     }
   }
 
-  private long pauseNanos(long stepNanos) {
+  private void pause(int entries, long stepNanos) throws InterruptedException {
+    lock.lockInterruptibly();
+    try {
+      pace.removed(entries);
+      for (long left = pace.pauseNanos(stepNanos, written); left > 0 && !pace.isStepDue(); ) {
+        left = stepDue.awaitNanos(left);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private int stepEntries() {
     lock.lock();
     try {
-      return pace.pauseNanos(stepNanos, written);
+      return pace.stepEntries();
     } finally {
       lock.unlock();
     }
@@ -293,7 +317,7 @@ public final class Compactor {
   /** Computes a step on a view, and closes the view. */
   private Optional<PurgeStep> nextStep(PublishedView view) {
     try (view) {
-      Optional<PurgeStep> step = PurgeStep.next(view, STEP_ENTRIES_MAX);
+      Optional<PurgeStep> step = PurgeStep.next(view, stepEntries());
       if (step.isEmpty()) {
         // A snapshot may come from a member that has removed everything already.
         completed(PurgeProgress.read(view.view()).done());

@@ -56,6 +56,9 @@ import java.util.Optional;
  * @param entries number of LOG entries in the examined pages
  */
 public record PurgeStep(WriteBatch batch, PurgeProgress progress, int entries) {
+  /** Size of the batch after which no further page is examined. Only long keys reach it. */
+  private static final long BYTES_MAX = 16L << 20;
+
   /**
    * Computes the next step.
    *
@@ -82,7 +85,7 @@ public record PurgeStep(WriteBatch batch, PurgeProgress progress, int entries) {
       while (!done && pages.next()) {
         List<LogEntry> page = LogPage.decode(pages.value());
         Revision first = page.getFirst().revision();
-        done = first.main() > mark || entries >= entriesMax;
+        done = first.main() > mark || entries >= entriesMax || batch.bytes() >= BYTES_MAX;
         if (!done) {
           removeFrom(batch, pages.key(), page, mark);
           entries += page.size();

@@ -329,6 +329,7 @@ public final class MvccWriter implements ReadState {
   /** Ends a command. The revision increases if the command changed something. */
   public void endCommand() {
     if (sub > 0) {
+      counts.changed(sub);
       revision++;
       sub = 0;
     }

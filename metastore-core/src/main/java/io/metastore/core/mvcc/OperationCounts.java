@@ -16,6 +16,7 @@ public final class OperationCounts {
   private final LongAdder putBytes = new LongAdder();
   private final LongAdder deletes = new LongAdder();
   private final LongAdder txns = new LongAdder();
+  private final LongAdder changes = new LongAdder();
 
   /** Counts ranges that were read together. More than one range is a transaction. */
   public void read(int count) {
@@ -39,6 +40,11 @@ public final class OperationCounts {
 
   void delete() {
     deletes.increment();
+  }
+
+  /** Counts the changes of keys in one revision. */
+  void changed(int count) {
+    changes.add(count);
   }
 
   /** Counts a finished command with this number of operations. */
@@ -66,6 +72,11 @@ public final class OperationCounts {
   /** Returns the number of delete operations, whatever their number of keys. */
   public long deletes() {
     return deletes.sum();
+  }
+
+  /** Returns the number of changes: one for each put, and one for each deleted key. */
+  public long changes() {
+    return changes.sum();
   }
 
   /** Returns the number of commands with more than one operation. */

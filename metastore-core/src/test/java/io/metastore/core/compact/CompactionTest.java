@@ -28,12 +28,15 @@ import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.EtcdHash;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -212,7 +215,7 @@ final class CompactionTest {
           removals::add);
       store.done(compaction(4));
       CompletableFuture<Void> purged = compactor.whenPurged(4);
-      compactor.published(store.stateMachine().state());
+      compactor.published(store.stateMachine().state(), 0);
       purged.get(60, TimeUnit.SECONDS);
       assertEquals(List.of(true), removals, "it was made durable before, once");
       assertTrue(compactor.whenPurged(3).isDone());
@@ -225,6 +228,45 @@ final class CompactionTest {
       assertEquals(
           ErrorCode.STOPPED, assertInstanceOf(MetastoreException.class, stopped.getCause()).code());
     }
+  }
+
+  @Test
+  void writesEndThePauseOfAPurgeAndEnlargeItsSteps() throws Exception {
+    for (int i = 0; i < 5; i++) {
+      store.doneTogether(Collections.nCopies(1000, put("a", "").build()));
+    }
+    store.done(compaction(5001));
+    // Each step seems to take an hour, so no pause ends by time.
+    AtomicLong clock = new AtomicLong();
+    Compactor compactor =
+        new Compactor(store::view, () -> clock.addAndGet(TimeUnit.HOURS.toNanos(1)));
+    Semaphore steps = new Semaphore(0);
+    try (TaskScope scope = TaskScope.open("test")) {
+      compactor.start(
+          scope,
+          (batch, wanted) -> {
+            store.stateMachine().applyMaintenance(batch);
+            steps.release();
+            return CompletableFuture.completedFuture(true);
+          },
+          awaited -> {});
+      assertTrue(steps.tryAcquire(60, TimeUnit.SECONDS));
+      compactor.published(store.stateMachine().state(), 100_000);
+      compactor.whenPurged(5001).get(60, TimeUnit.SECONDS);
+      assertEquals(1, steps.availablePermits(), "further steps");
+    }
+  }
+
+  @Test
+  void eachDeletedKeyCountsAsAChange() {
+    store.done(put("a", ""));
+    store.done(put("b", ""));
+    store.done(
+        Proposal.newBuilder()
+            .setDeleteRange(
+                DeleteRangeRequest.newBuilder().setKey(bytes("a")).setRangeEnd(bytes("z"))));
+    store.done(delete("absent"));
+    assertEquals(4, store.stateMachine().operations().changes());
   }
 
   @Test

@@ -1,9 +1,12 @@
 package io.metastore.core.compact;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class PurgePaceTest {
   private static final int REST_MAX = 25;
@@ -20,6 +23,41 @@ final class PurgePaceTest {
     for (int i = 0; i < 100; i++) {
       restBesideWrites();
     }
+  }
+
+  // No pause ends by time, and the apply thread commits one step at most after each drain.
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3, 100, 400, 1000, 8000, 50_000})
+  void aPurgeIsFasterThanTheWrites(int changesPerDrain) {
+    long written = 0;
+    long removed = 0;
+    while (written < 10_000_000) {
+      pace.wrote(changesPerDrain);
+      written += changesPerDrain;
+      if (pace.isStepDue()) {
+        int entries = pace.stepEntries();
+        pace.removed(entries);
+        removed += entries;
+      }
+    }
+    assertEquals(1.225, (double) removed / written, 0.026);
+  }
+
+  @Test
+  void stepsAreSmallUnlessTheDebtIsLarge() {
+    pace.wrote(3000);
+    assertEquals(PurgePace.STEP_ENTRIES_MIN, pace.stepEntries());
+    pace.wrote(10_000_000);
+    assertEquals(PurgePace.STEP_ENTRIES_MAX, pace.stepEntries());
+    pace.caughtUp();
+    assertFalse(pace.isStepDue(), "the next purge inherits the debt");
+  }
+
+  @Test
+  void stepsWithoutWritesDoNotPayForLaterWrites() {
+    pace.removed(1_000_000);
+    pace.wrote(400);
+    assertTrue(pace.isStepDue());
   }
 
   @Test

@@ -34,7 +34,7 @@ final class SnapshotNotices {
     this.term = term;
   }
 
-  /** Returns the first entry of the leader's log, if the follower needs a snapshot. */
+  /** Returns the first entry of the leader's log, if a notice is due. It stays due until done. */
   Optional<TermIndex> due() {
     FollowerInfo follower = sender.getFollower();
     long next = follower.getNextIndex();
@@ -45,7 +45,10 @@ final class SnapshotNotices {
             && next == follower.getSnapshotIndex() + 1
             && next == sender.getRaftLog().getStartIndex();
     TermIndex first = continues ? null : sender.shouldNotifyToInstallSnapshot();
-    return Optional.ofNullable(first == null ? unfinished : first);
+    if (first != null) {
+      unfinished = first;
+    }
+    return Optional.ofNullable(unfinished);
   }
 
   /** Called after a failed request. The follower may have got it, and moved on. */
@@ -64,7 +67,6 @@ final class SnapshotNotices {
       throw new IOException("no notice of a snapshot", e);
     }
     sender.getFollower().updateLastRpcSendTime(false);
-    unfinished = firstInLog;
     byte[] answer = connection.ask(RequestKind.SNAPSHOT, request);
     sender.getFollower().updateLastRpcResponseTime();
     return InstallSnapshotReplyProto.parseFrom(answer);

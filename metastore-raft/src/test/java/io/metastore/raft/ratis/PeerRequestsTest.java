@@ -24,6 +24,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServer;
@@ -223,6 +224,19 @@ class PeerRequestsTest {
     append(first());
     follower.electable = false;
     assertThrows(ServerNotReadyException.class, this::takeOver);
+  }
+
+  @Test
+  void aLateTransferIsRefusedWhileTheMembersChange() throws Exception {
+    LogEntryProto.Builder joint = follower.configuration(1, 0, 1, 2, 3, 4).toBuilder();
+    joint
+        .getConfigurationEntryBuilder()
+        .addAllOldPeers(
+            follower.configuration(1, 0, 1, 2, 3).getConfigurationEntry().getPeersList());
+    append(entries(2, 1, joint.build()));
+    assertEquals(
+        "the members change",
+        assertThrows(ServerNotReadyException.class, this::takeOver).getMessage());
   }
 
   @Test

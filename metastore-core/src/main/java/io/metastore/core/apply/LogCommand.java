@@ -2,14 +2,11 @@ package io.metastore.core.apply;
 
 import com.google.protobuf.Message;
 import io.metastore.api.error.MetastoreException;
-import io.metastore.api.storage.StorageView;
 import io.metastore.core.auth.AuthCommands;
 import io.metastore.core.auth.AuthLedger;
-import io.metastore.core.auth.Permissions;
 import io.metastore.core.compact.Compaction;
 import io.metastore.core.member.Downgrades;
 import io.metastore.core.member.MemberCommands;
-import io.metastore.core.message.AlarmRequest.AlarmAction;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.message.ProposalOrBuilder;
 import io.metastore.core.message.PutRequest;
@@ -26,117 +23,92 @@ import java.util.function.ToLongFunction;
 
 /**
  * Table of the commands in the log. A row states the restrictions that refuse a command, the space
- * and the permission that it needs, and its effect. A new field of {@code Proposal.request} does
- * not compile until it has a row.
+ * that it needs, and its effect. A new field of {@code Proposal.request} does not compile until it
+ * has a row. A client needs the role root for it, unless {@code core.auth} asks for less.
  *
  * <p>Immutable. A change of a row changes what members make of the same log, so it needs a new
  * {@link io.metastore.core.member.ClusterVersion}.
  */
 public final class LogCommand {
-  /** Check of the caller, which throws a {@link MetastoreException} if a permission is missing. */
-  @FunctionalInterface
-  private interface Permission {
-    void check(Proposal proposal, Permissions permissions, StorageView view);
-  }
-
   /** Effect of a command. It throws a {@link MetastoreException} only before its first change. */
   @FunctionalInterface
   private interface Effect {
     Message.Builder apply(Proposal proposal, MvccWriter writer, AuthLedger ledger, long index);
   }
 
-  private static final Permission ANYONE = (p, may, view) -> {};
-  private static final Permission ADMIN = (p, may, view) -> may.requireAdmin();
-
   private static final LogCommand PUT =
       new LogCommand(
           Kind.CONTENTS,
           p -> Costs.of(p.getPut()),
-          (p, may, view) -> may.check(p.getPut(), view),
           (p, writer, ledger, index) -> put(writer, p.getPut()));
 
   private static final LogCommand DELETE_RANGE =
       new LogCommand(
           Kind.CONTENTS,
           p -> 0,
-          (p, may, view) -> may.check(p.getDeleteRange()),
           (p, writer, ledger, index) -> KeyCommands.deleteRange(writer, p.getDeleteRange()));
 
   private static final LogCommand TXN =
       new LogCommand(
           Kind.CONTENTS,
           p -> Costs.of(p.getTxn()),
-          (p, may, view) -> may.check(p.getTxn(), view),
           (p, writer, ledger, index) -> Txns.apply(writer, p.getTxn()));
 
   private static final LogCommand COMPACTION =
       new LogCommand(
           Kind.CONTENTS,
           p -> 0,
-          ADMIN,
           (p, writer, ledger, index) -> Compaction.apply(writer, p.getCompaction()));
 
   private static final LogCommand LEASE_GRANT =
       new LogCommand(
           Kind.CONTENTS,
           p -> Costs.LEASE_BYTES,
-          (p, may, view) -> may.requireUser(),
           (p, writer, ledger, index) -> LeaseCommands.grant(writer, p.getLeaseGrant()));
 
   private static final LogCommand LEASE_REVOKE =
       new LogCommand(
           Kind.CONTENTS,
           p -> 0,
-          (p, may, view) -> may.checkLeaseWrite(p.getLeaseRevoke().getID(), view),
           (p, writer, ledger, index) -> LeaseCommands.revoke(writer, p.getLeaseRevoke()));
 
   private static final LogCommand LEASE_CHECKPOINT =
       new LogCommand(
           Kind.CLUSTER,
           p -> 0,
-          ADMIN,
           (p, writer, ledger, index) -> LeaseCommands.checkpoint(writer, p.getLeaseCheckpoint()));
 
   private static final LogCommand ALARM =
       new LogCommand(
-          Kind.RECOVERY,
-          p -> 0,
-          LogCommand::checkAlarm,
-          (p, writer, ledger, index) -> Alarms.apply(writer, p.getAlarm()));
+          Kind.RECOVERY, p -> 0, (p, writer, ledger, index) -> Alarms.apply(writer, p.getAlarm()));
 
   private static final LogCommand MEMBER =
       new LogCommand(
           Kind.CLUSTER,
           p -> 0,
-          ADMIN,
           (p, writer, ledger, index) -> MemberCommands.apply(writer, p.getMember()));
 
   private static final LogCommand DOWNGRADE =
       new LogCommand(
           Kind.CLUSTER,
           p -> 0,
-          ADMIN,
           (p, writer, ledger, index) -> Downgrades.apply(writer, p.getDowngrade()));
 
   private static final LogCommand MIRROR =
       new LogCommand(
           Kind.CLUSTER,
           p -> Costs.of(p.getMirror()),
-          ADMIN,
           (p, writer, ledger, index) -> MirrorCommands.apply(writer, ledger, p.getMirror()));
 
-  private static final LogCommand AUTH =
-      new LogCommand(Kind.CONTENTS, p -> 0, ADMIN, LogCommand::auth);
+  private static final LogCommand AUTH = new LogCommand(Kind.CONTENTS, p -> 0, LogCommand::auth);
 
-  /** A client that requests a token has none yet; its password was checked. */
-  private static final LogCommand LOGIN =
-      new LogCommand(Kind.RECOVERY, p -> 0, ANYONE, LogCommand::auth);
+  /** An administrator must be able to log in, in order to disarm an alarm. */
+  private static final LogCommand LOGIN = new LogCommand(Kind.RECOVERY, p -> 0, LogCommand::auth);
 
   private static final LogCommand UNKNOWN =
       new LogCommand(
           Kind.CLUSTER,
           p -> 0,
-          ANYONE,
           (p, writer, ledger, index) -> {
             throw new IllegalStateException(
                 "log entry " + index + " holds a command that this release does not know");
@@ -144,14 +116,11 @@ public final class LogCommand {
 
   private final Kind kind;
   private final ToLongFunction<ProposalOrBuilder> cost;
-  private final Permission permission;
   private final Effect effect;
 
-  private LogCommand(
-      Kind kind, ToLongFunction<ProposalOrBuilder> cost, Permission permission, Effect effect) {
+  private LogCommand(Kind kind, ToLongFunction<ProposalOrBuilder> cost, Effect effect) {
     this.kind = kind;
     this.cost = cost;
-    this.permission = permission;
     this.effect = effect;
   }
 
@@ -189,9 +158,7 @@ public final class LogCommand {
     if (writer.alarms() != 0) {
       Admission.check(writer.alarms(), command.kind, cost(proposal));
     }
-    if (ledger.isChecked(proposal)) {
-      command.permission.check(proposal, ledger.permissions(proposal), writer.view());
-    }
+    ledger.check(proposal);
     return command.effect.apply(proposal, writer, ledger, index);
   }
 
@@ -207,13 +174,5 @@ public final class LogCommand {
   private static Message.Builder auth(
       Proposal proposal, MvccWriter writer, AuthLedger ledger, long index) {
     return AuthCommands.apply(ledger, proposal.getAuth(), index, writer.revision());
-  }
-
-  private static void checkAlarm(Proposal proposal, Permissions permissions, StorageView view) {
-    if (proposal.getAlarm().getAction() == AlarmAction.GET) {
-      permissions.requireUser();
-    } else {
-      permissions.requireAdmin();
-    }
   }
 }

@@ -1,5 +1,6 @@
 package io.metastore.core.auth;
 
+import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.core.message.AuthSwitch;
 import io.metastore.core.message.Proposal;
@@ -39,14 +40,15 @@ public final class AuthLedger {
     return tokenChanges;
   }
 
-  /** Returns true if a proposal's caller needs permissions: a client, with authentication on. */
-  public boolean isChecked(Proposal proposal) {
-    return state.enabled() && proposal.getFromClient();
-  }
-
-  /** Returns the permissions of a proposal's caller at the proposal's place in the log. */
-  public Permissions permissions(Proposal proposal) {
-    return Permissions.of(state, Identity.of(proposal));
+  /**
+   * Checks the permissions of a proposal's caller, by the state at the proposal's place in the log.
+   *
+   * @throws MetastoreException if a permission is missing
+   */
+  public void check(Proposal proposal) {
+    if (state.enabled() && proposal.getFromClient()) {
+      ProposalCheck.check(Permissions.of(state, Identity.of(proposal)), proposal, view);
+    }
   }
 
   void put(User user) {

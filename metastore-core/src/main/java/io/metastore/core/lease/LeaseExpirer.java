@@ -183,7 +183,8 @@ public final class LeaseExpirer implements LeaseListener {
 
   /**
    * Returns a future that completes when the next leadership begins or ends. A caller that obtains
-   * it before checking the state misses no change.
+   * it before checking the state misses no change. While this member does not lead, the future
+   * completes at each check: it would otherwise keep the dependents of all retries for ever.
    */
   CompletableFuture<Void> nextChange() {
     return change.get();
@@ -214,7 +215,9 @@ public final class LeaseExpirer implements LeaseListener {
       beginLeadership(status.term());
     }
     Leadership current = currentLeadership;
-    if (current != null && !mirror) {
+    if (current == null) {
+      signalChange();
+    } else if (!mirror) {
       checkpoint(current);
       expire(current);
     }

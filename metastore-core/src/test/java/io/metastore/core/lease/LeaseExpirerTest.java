@@ -327,4 +327,20 @@ final class LeaseExpirerTest {
     rig.check();
     assertEquals(ErrorCode.NOT_LEADER, LeaseRig.refusal(rig.startKeepAlive(1)));
   }
+
+  @Test
+  void retriesWithoutALeaderDoNotPileUp() throws Exception {
+    rig.grant(1, 5);
+    rig.consensus.loseLeader();
+    rig.check();
+    CompletableFuture<Void> change = rig.nextChange();
+    CompletableFuture<LeaseKeepAliveResponse> waiting = rig.startKeepAlive(1);
+    assertTrue(change.getNumberOfDependents() > 0);
+    rig.check();
+    assertTrue(change.isDone(), "it keeps a dependent for each retry");
+    assertFalse(waiting.isDone());
+    rig.consensus.lead();
+    rig.check();
+    assertEquals(5, LeaseRig.soon(waiting).getTTL());
+  }
 }

@@ -128,6 +128,10 @@ final class LeaseRig implements AutoCloseable {
     expirer.check();
   }
 
+  CompletableFuture<Void> nextChange() {
+    return expirer.nextChange();
+  }
+
   void hold(boolean hold) {
     expirer.hold(hold);
   }

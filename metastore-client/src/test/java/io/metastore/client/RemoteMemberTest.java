@@ -15,6 +15,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.metastore.api.ConnectOptions;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +50,7 @@ final class RemoteMemberTest {
                 })
             .build();
     Server server =
-        NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(silent)
             .build()
             .start();

@@ -43,7 +43,9 @@ final class InstalledTransports {
   private static PeerTransportProvider named(String name) throws StartException {
     Set<String> installed = new TreeSet<>(Set.of(BUILT_IN));
     try {
-      for (PeerTransportProvider provider : ServiceLoader.load(PeerTransportProvider.class, PeerTransportProvider.class.getClassLoader())) {
+      for (PeerTransportProvider provider :
+          ServiceLoader.load(
+              PeerTransportProvider.class, PeerTransportProvider.class.getClassLoader())) {
         if (provider.name().equals(name)) {
           return provider;
         }

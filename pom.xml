@@ -20,6 +20,7 @@
     <module>build/tidy</module>
     <module>third-party/picocli</module>
     <module>third-party/ratis</module>
+    <module>third-party/ratis-grpc</module>
     <module>third-party/rocksdbjni</module>
     <module>metastore-api</module>
     <module>metastore-testkit</module>
@@ -172,6 +173,11 @@
       <dependency>
         <groupId>org.apache.ratis</groupId>
         <artifactId>ratis-server</artifactId>
+        <version>${ratis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-grpc</artifactId>
         <version>${ratis.version}</version>
       </dependency>
       <dependency>

@@ -2,6 +2,7 @@ package io.metastore.core.tls;
 
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.UnknownHostException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
@@ -155,10 +156,21 @@ final class PeerCheck extends X509ExtendedTrustManager {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
-    if (rules.sourceChecked()) {
-      throw new IllegalStateException("an engine does not know where its client is");
-    }
     checkClient(chain, shown -> jdk.checkClientTrusted(shown, authType, engine));
+    if (rules.sourceChecked()) {
+      checkSource(chain[0], source(engine));
+    }
+  }
+
+  private static InetAddress source(SSLEngine engine) throws CertificateException {
+    if (engine.getPeerHost() == null) {
+      throw new IllegalStateException("this engine does not know where its client is");
+    }
+    try {
+      return InetAddress.getByName(engine.getPeerHost());
+    } catch (UnknownHostException e) {
+      throw new CertificateException("the client has no IP address: " + engine.getPeerHost(), e);
+    }
   }
 
   @Override

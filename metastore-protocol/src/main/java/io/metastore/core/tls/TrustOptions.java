@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param allowedHosts host names and IP addresses, for one of which the certificate must be valid;
  *     empty for any
  * @param sourceChecked true to accept the certificate of a client only from a host that it is valid
- *     for, unless it names none. Only for sockets, because an engine does not know the address
+ *     for, unless it names none. An engine must be created with the client's IP address
  * @param serversOnly true to accept only clients that are servers themselves, by a certificate that
  *     permits both uses
  */

@@ -30,6 +30,7 @@
     <module>metastore-backup</module>
     <module>metastore-core</module>
     <module>metastore-raft</module>
+    <module>metastore-transport-grpc</module>
     <module>metastore-bench</module>
     <module>metastore-client</module>
     <module>metastore-tools</module>

@@ -44,6 +44,14 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
+      <!-- For the distribution. Optional, so that a program with an embedded client port does not get it. -->
+      <groupId>io.metastore</groupId>
+      <artifactId>metastore-transport-grpc</artifactId>
+      <version>${project.version}</version>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-core</artifactId>
     </dependency>

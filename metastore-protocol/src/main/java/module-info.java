@@ -19,7 +19,8 @@ module io.metastore.protocol {
       io.metastore.client,
       io.metastore.core,
       io.metastore.raft,
-      io.metastore.tools;
+      io.metastore.tools,
+      io.metastore.transport.grpc;
   exports io.metastore.core.text to
       io.metastore.app,
       io.metastore.backup,
@@ -30,7 +31,8 @@ module io.metastore.protocol {
       io.metastore.bench,
       io.metastore.client,
       io.metastore.junit,
-      io.metastore.raft;
+      io.metastore.raft,
+      io.metastore.transport.grpc;
   exports io.metastore.core.typed to
       io.metastore.client,
       io.metastore.raft;

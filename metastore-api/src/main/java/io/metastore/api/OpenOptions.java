@@ -132,6 +132,8 @@ public record OpenOptions(
    * @param tls certificate of this member, for the other members and for clients; empty for
    *     connections in the clear. The peer URLs begin with {@code https} or {@code http}
    *     accordingly
+   * @param peerTransport name of the transport between the members; see {@link
+   *     Member#withPeerTransport}
    */
   public record Member(
       String name,
@@ -140,7 +142,8 @@ public record OpenOptions(
       Map<String, List<URI>> initialCluster,
       String clusterToken,
       Elections elections,
-      Optional<Tls> tls)
+      Optional<Tls> tls,
+      String peerTransport)
       implements FormerMember {
     private static final String ALONE = "embedded";
     private static final URI ALONE_URL = URI.create("http://127.0.0.1:2380");
@@ -154,6 +157,19 @@ public record OpenOptions(
       Objects.requireNonNull(clusterToken, "clusterToken");
       Objects.requireNonNull(elections, "elections");
       Objects.requireNonNull(tls, "tls");
+      Objects.requireNonNull(peerTransport, "peerTransport");
+    }
+
+    /** Creates a member with the built-in transport. */
+    public Member(
+        String name,
+        URI peerUrl,
+        InetSocketAddress peerListen,
+        Map<String, List<URI>> initialCluster,
+        String clusterToken,
+        Elections elections,
+        Optional<Tls> tls) {
+      this(name, peerUrl, peerListen, initialCluster, clusterToken, elections, tls, "builtin");
     }
 
     /**
@@ -228,7 +244,8 @@ public record OpenOptions(
           initialCluster,
           clusterToken,
           new Elections(heartbeatInterval, electionTimeout),
-          tls);
+          tls,
+          peerTransport);
     }
 
     /** Returns this member with TLS. */
@@ -240,7 +257,20 @@ public record OpenOptions(
           initialCluster,
           clusterToken,
           elections,
-          Optional.of(certificates));
+          Optional.of(certificates),
+          peerTransport);
+    }
+
+    /**
+     * Returns this member with another transport to the other members, like {@code
+     * --peer-transport}. All members of a cluster need the same one.
+     *
+     * @param transport {@code builtin}, the default, or {@code grpc}, which needs {@code
+     *     metastore-transport-grpc}. {@link Metastore#open} refuses one that is not installed
+     */
+    public Member withPeerTransport(String transport) {
+      return new Member(
+          name, peerUrl, peerListen, initialCluster, clusterToken, elections, tls, transport);
     }
   }
 

@@ -62,8 +62,8 @@ record Rule(
   /** Test support prints seeds, and talks to the processes it starts. */
   private static final String TESTKIT = "io.metastore.testkit";
 
-  /** The package that imports Ratis, with the one below it. */
-  private static final String RATIS_ADAPTER = "io.metastore.raft.ratis";
+  /** The packages that import Ratis: the adapter, the one below it, and Ratis' transport. */
+  private static final String RATIS_ADAPTER = "io.metastore.(raft.ratis.*|transport.grpc)";
 
   /** What stands in for a class of Ratis' server takes the locks that the server takes. */
   private static final String RATIS_SERVER = "org.apache.ratis.server.impl";
@@ -153,7 +153,7 @@ record Rule(
               "consensus is behind one adapter: declare what you need of it as an interface",
               source ->
                   source.packageName().startsWith("io.metastore")
-                      && !source.packageName().startsWith(RATIS_ADAPTER),
+                      && !source.packageName().matches(RATIS_ADAPTER),
               source ->
                   lines(source, Pattern.compile("^import (static )?org\\.apache\\.ratis\\."))),
           new Rule(

@@ -9,7 +9,7 @@ import io.metastore.raft.options.RaftLogOptions;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Settings of the Raft log: its place, and how safe it is. */
+/** Settings of the Raft log: its place, its transport, and how safe it is. */
 final class RaftLogSettings {
   static final Setting<Path> WAL_DIR =
       new Setting<>(
@@ -40,6 +40,16 @@ final class RaftLogSettings {
           "Let a member answer linearizable reads for up to 20 ms without asking the others. Unsafe"
               + " where a machine can be frozen together with its clocks.");
 
+  static final Setting<String> PEER_TRANSPORT =
+      new Setting<>(
+          "peer-transport",
+          CLUSTER,
+          "name",
+          RaftLogOptions.DEFAULT.peerTransport(),
+          Parsers.text(),
+          "Transport between the members: builtin, or grpc for that of Apache Ratis. All members"
+              + " need the same.");
+
   // It does not turn on read leases, because they rely on the clocks in another way.
   static final Setting<Boolean> READ_LEADER_LEASE =
       new Setting<>(
@@ -51,7 +61,7 @@ final class RaftLogSettings {
           "Deprecated, without effect; see --read-leases.");
 
   static final List<Setting<?>> ALL =
-      List.of(WAL_DIR, UNSAFE_NO_FSYNC, READ_LEASES, READ_LEADER_LEASE);
+      List.of(WAL_DIR, UNSAFE_NO_FSYNC, READ_LEASES, PEER_TRANSPORT, READ_LEADER_LEASE);
 
   /** Warning about a log that is not synced, for the start of the server. */
   static final String UNSAFE =

@@ -196,7 +196,8 @@ public record ServerConfig(
             ? Optional.of(Resolution.absolute(found.get(RaftLogSettings.WAL_DIR)))
             : Optional.empty(),
         !found.get(RaftLogSettings.UNSAFE_NO_FSYNC),
-        found.get(RaftLogSettings.READ_LEASES));
+        found.get(RaftLogSettings.READ_LEASES),
+        found.get(RaftLogSettings.PEER_TRANSPORT));
   }
 
   private static TuningOptions tuning(Resolution found, Duration election) throws ConfigException {

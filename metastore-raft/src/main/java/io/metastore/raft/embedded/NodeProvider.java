@@ -149,7 +149,7 @@ public final class NodeProvider implements EmbeddedProvider {
     SystemText.check(directory);
     OpenOptions.Member member = options.member();
     String token = member.clusterToken();
-    if (member.equals(OpenOptions.Member.alone())) {
+    if (member.equals(OpenOptions.Member.alone().withPeerTransport(member.peerTransport()))) {
       try {
         token = ClusterToken.of(directory, token);
       } catch (IOException e) {
@@ -158,7 +158,8 @@ public final class NodeProvider implements EmbeddedProvider {
     }
     MemberOptions withPeers =
         MemberOptions.of(
-            member.name(), directory, member.peerListen(), List.of(member.peerUrl()), endpoints);
+                member.name(), directory, member.peerListen(), List.of(member.peerUrl()), endpoints)
+            .withPeerTransport(member.peerTransport());
     return new NodeOptions(
         member.peerListen().getPort() == 0
             ? withPeers.withoutPeers()

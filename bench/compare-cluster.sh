@@ -19,7 +19,7 @@
 #   KEY_SPACE         different keys, all of them present before measuring (100000)
 #
 # LOADS='put:100:12 get:1000:102' DURATION=3s WARMUP=3s SETTLE=3 IDLE=5 ROUNDS=1 KEY_SPACE=10000 tries
-# it in less than a minute.
+# it in less than a minute. SERVERS='rocksdb grpc' compares the two transports between members.
 set -euo pipefail
 MEMBERS=3
 # shellcheck source=bench/servers.sh

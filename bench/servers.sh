@@ -16,6 +16,8 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 SERVER_etcd=${SERVER_etcd:-etcd}
 SERVER_rocksdb=${SERVER_rocksdb:-$root/bin/metastore serve}
 SERVER_memory=${SERVER_memory:-$root/bin/metastore serve --storage memory}
+# The same as rocksdb, with Ratis' gRPC transport between the members.
+SERVER_grpc=${SERVER_grpc:-$SERVER_rocksdb --peer-transport grpc}
 BENCH=${BENCH:-$root/bin/metastore bench}
 WORK=${WORK:-$(mktemp -d "${TMPDIR:-/tmp}/$(basename "$0" .sh).XXXXXX")}
 PORT=${PORT:-23790}

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Test of a cluster with random faults, for each storage engine. */
+/** Test of a cluster with random faults, for each storage engine and each transport. */
 abstract class ClusterFaults {
   /** Texts, separated by commas, one of which the names of the selected faults have. */
   private static final List<String> ONLY =
@@ -33,6 +33,7 @@ abstract class ClusterFaults {
 
   private final String engine;
   private final boolean tls;
+  private final String transport;
   private boolean failed;
 
   /**
@@ -40,8 +41,10 @@ abstract class ClusterFaults {
    *
    * @param tls true if the members use TLS, unless the property {@code metastore.it.tls} says
    *     otherwise
+   * @param transport transport between the members, unless {@code metastore.it.transport} names one
    */
-  ClusterFaults(String engine, boolean tls) {
+  ClusterFaults(String engine, boolean tls, String transport) {
+    this.transport = System.getProperty("metastore.it.transport", transport);
     this.engine = engine;
     this.tls = Boolean.parseBoolean(System.getProperty("metastore.it.tls", String.valueOf(tls)));
   }
@@ -49,7 +52,12 @@ abstract class ClusterFaults {
   @TestFactory
   Stream<DynamicTest> noFaultLosesDoublesOrReordersAWrite() throws Exception {
     Random random = Seed.random(getClass().getSimpleName());
-    String[] flags = {"--storage=" + engine, "--heartbeat-interval=50", "--election-timeout=500"};
+    String[] flags = {
+      "--storage=" + engine,
+      "--peer-transport=" + transport,
+      "--heartbeat-interval=50",
+      "--election-timeout=500"
+    };
     List<FaultRun.Trouble> faults = COUNT == 0 ? ofBuild(random) : allInTurn(random);
     ProcessCluster cluster =
         tls
@@ -67,8 +75,13 @@ abstract class ClusterFaults {
     assumeTrue(impossible.isEmpty(), () -> impossible.orElse(""));
     assumeFalse(failed, "the cluster has not come out of an earlier fault");
     failed = true;
-    run.run(engine + " " + fault, fault);
+    run.run(engine + " " + transport + " " + fault, fault);
     failed = false;
+  }
+
+  /** Returns the faults of a rotation. */
+  List<FaultRun.Trouble> of(long rotation) {
+    return FaultKinds.of(rotation, engine.equals("rocksdb"));
   }
 
   private List<FaultRun.Trouble> ofBuild(Random random) throws InterruptedException {
@@ -84,9 +97,9 @@ abstract class ClusterFaults {
       return faults.subList(0, FAMILIES_MET);
     }
     long number = rotation.get().number();
-    faults.addAll(FaultKinds.of(number, engine.equals("rocksdb")));
+    faults.addAll(of(number));
     Collections.shuffle(faults, random);
-    List<FaultRun.Trouble> selected = faults.subList(0, FAMILIES_MET);
+    List<FaultRun.Trouble> selected = faults.subList(0, Math.min(FAMILIES_MET, faults.size()));
     System.out.printf(
         "%s: rotation %d (%s) selects %s, repeat with CI=true and -D%s=%d%n",
         getClass().getSimpleName(),

@@ -1,6 +1,7 @@
 package io.metastore.app.cluster;
 
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** All kinds of faults, in families of similar ones. Stateless. */
 final class FaultKinds {
@@ -56,6 +57,15 @@ final class FaultKinds {
             family ->
                 family.get(
                     Math.floorMod(rotation + (opposite ? family.size() / 2 : 0), family.size())))
+        .toList();
+  }
+
+  /** Returns one fault of every second family. Two consecutive rotations have all families. */
+  static List<FaultRun.Trouble> halfOf(long rotation) {
+    List<FaultRun.Trouble> all = of(Math.floorDiv(rotation, 2), false);
+    return IntStream.range(0, all.size())
+        .filter(family -> family % 2 == Math.floorMod(rotation, 2))
+        .mapToObj(all::get)
         .toList();
   }
 }

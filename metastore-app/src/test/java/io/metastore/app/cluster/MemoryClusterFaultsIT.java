@@ -5,6 +5,6 @@ import org.junit.jupiter.api.Order;
 @Order(0)
 final class MemoryClusterFaultsIT extends ClusterFaults {
   MemoryClusterFaultsIT() {
-    super("memory", true);
+    super("memory", true, "builtin");
   }
 }

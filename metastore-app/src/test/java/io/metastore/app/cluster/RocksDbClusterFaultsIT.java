@@ -5,6 +5,6 @@ import org.junit.jupiter.api.Order;
 @Order(0)
 final class RocksDbClusterFaultsIT extends ClusterFaults {
   RocksDbClusterFaultsIT() {
-    super("rocksdb", false);
+    super("rocksdb", false, "builtin");
   }
 }

@@ -80,6 +80,15 @@ final class RotationTest {
   }
 
   @Test
+  void twiceAsManyCommitsCoverAllKindsForGrpc() {
+    Set<FaultRun.Trouble> met = new HashSet<>();
+    for (long rotation = 101; rotation <= 126; rotation++) {
+      met.addAll(FaultKinds.halfOf(rotation));
+    }
+    assertEquals(allKinds(), met);
+  }
+
+  @Test
   void aCommitHasTheSameRotationOnEveryDay() throws Exception {
     Path repository = repository();
     commit(repository);

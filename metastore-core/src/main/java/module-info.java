@@ -41,6 +41,9 @@ module io.metastore.core {
   exports io.metastore.core.quota to
       io.metastore.app,
       io.metastore.raft;
+  exports io.metastore.core.reply to
+      io.metastore.app,
+      io.metastore.raft;
   exports io.metastore.core.txn to
       io.metastore.app;
   exports io.metastore.core.watch;

@@ -1,7 +1,6 @@
 package io.metastore.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -14,7 +13,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.grpc.stub.WatchGrpc;
-import io.metastore.core.message.DeleteRangeRequest;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.WatchResponse;
@@ -40,8 +38,6 @@ final class ExhaustionIT {
   /** First bytes of an HTTP/2 connection: the preface and empty settings. */
   private static final byte[] HTTP_2 =
       "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0".getBytes(StandardCharsets.US_ASCII);
-
-  private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
   private final String value = "x".repeat(VALUE_BYTES);
 
@@ -122,39 +118,6 @@ final class ExhaustionIT {
         .usePlaintext()
         .maxInboundMessageSize(Integer.MAX_VALUE)
         .build();
-  }
-
-  @Test
-  void replyLargerThanTheMemoryIsRefused() throws Exception {
-    try (ServerProcess server = startWithLittleMemory();
-        TestClient client = TestClient.of(server)) {
-      putMany(client, value, 80);
-      ManagedChannel channel = channel(server);
-      try {
-        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
-        RangeRequest.Builder all = RangeRequest.newBuilder().setKey(ALL).setRangeEnd(ALL);
-        assertTooLarge(() -> kv.range(all.build()));
-        assertEquals(3, kv.range(all.setLimit(3).build()).getKvsCount());
-        assertTooLarge(
-            () ->
-                kv.deleteRange(
-                    DeleteRangeRequest.newBuilder()
-                        .setKey(ALL)
-                        .setRangeEnd(ALL)
-                        .setPrevKv(true)
-                        .build()));
-        assertEquals(0, kv.range(all.build()).getCount(), "what was asked for is done");
-      } finally {
-        channel.shutdownNow();
-      }
-      assertTrue(server.isAlive());
-    }
-  }
-
-  private static void assertTooLarge(org.junit.jupiter.api.function.Executable call) {
-    Status status = assertThrows(StatusRuntimeException.class, call).getStatus();
-    assertEquals(Status.Code.RESOURCE_EXHAUSTED, status.getCode(), status::toString);
-    assertTrue(String.valueOf(status.getDescription()).contains("reply is too large"));
   }
 
   /** Counter of calls that failed with "too many requests". */

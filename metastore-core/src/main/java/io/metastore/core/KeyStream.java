@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
  * Result of a range request, delivered in pieces. Each piece is read when it is requested, at the
  * revision of the first piece.
  *
- * <p>Not thread-safe, but one thread may hand it to another. It needs no close, because it holds no
- * resources between two pieces.
+ * <p>Not thread-safe, but one thread may hand it to another. A stream in the order of the keys
+ * holds no resources between two pieces, and needs no close.
  */
 @FunctionalInterface
 public interface KeyStream {
@@ -20,4 +20,10 @@ public interface KeyStream {
    *     revision was compacted meanwhile
    */
   CompletableFuture<RangeStreamResponse> next();
+
+  /**
+   * Frees what a sorted stream holds until its last piece. Any thread may call this at any time. A
+   * sorted stream that is neither read nor closed ends after 30 s.
+   */
+  default void close() {}
 }

@@ -35,6 +35,7 @@ import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
+import io.metastore.core.reply.OpenResponse;
 import io.metastore.core.watch.ServedWatchStream;
 import io.metastore.core.watch.WatchReceiver;
 import java.io.OutputStream;
@@ -59,8 +60,32 @@ public interface MetadataStore {
    */
   MetadataStore as(Identity caller);
 
-  /** Reads keys. Linearizable unless the request is serializable. */
+  /**
+   * Reads keys. Linearizable unless the request is serializable. A response above an eighth of the
+   * member's memory is refused, here and for deletes and transactions, which are then not executed.
+   */
   CompletableFuture<RangeResponse> range(RangeRequest request, Duration timeout);
+
+  /**
+   * Reads keys like {@link #range}, for a response of up to 2 GiB. A large response waits for its
+   * turn. The caller must close the response, or cancel the future.
+   */
+  default CompletableFuture<OpenResponse<RangeResponse>> openRange(
+      RangeRequest request, Duration timeout) {
+    return range(request, timeout).thenApply(OpenResponse::of);
+  }
+
+  /** Deletes keys like {@link #deleteRange}, with a response like that of {@link #openRange}. */
+  default CompletableFuture<OpenResponse<DeleteRangeResponse>> openDeleteRange(
+      DeleteRangeRequest request, Duration timeout) {
+    return deleteRange(request, timeout).thenApply(OpenResponse::of);
+  }
+
+  /** Runs a transaction like {@link #txn}, with a response like that of {@link #openRange}. */
+  default CompletableFuture<OpenResponse<TxnResponse>> openTxn(
+      TxnRequest request, Duration timeout) {
+    return txn(request, timeout).thenApply(OpenResponse::of);
+  }
 
   /**
    * Writes one key. After {@link io.metastore.api.error.ErrorCode#TIMEOUT} the outcome is unknown:

@@ -19,7 +19,9 @@ import io.metastore.core.message.StatusResponse;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.mvcc.ReplyRoom;
 import io.metastore.core.mvcc.range.RangeChunks;
+import io.metastore.core.mvcc.range.RangeCollector;
 import io.metastore.core.mvcc.range.RangeReader;
 import io.metastore.core.quota.Admission;
 import io.metastore.core.quota.Alarms;
@@ -28,6 +30,7 @@ import io.metastore.core.txn.Txns;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -58,42 +61,79 @@ final class ReadPath {
     this.replyBytesMax = replyBytesMax;
   }
 
-  /** Reads keys. The request must have been checked. */
+  /** Reads keys into one message. The request must have been checked. */
   CompletableFuture<RangeResponse> range(RangeRequest request) {
+    return range(request, whole());
+  }
+
+  /** Reads keys with a collector. The request must have been checked. */
+  CompletableFuture<RangeResponse> range(RangeRequest request, RangeCollector ranges) {
     if (views.isDistrusted()) {
       return distrusted(); // its read barrier would wait
     }
     if (request.getSerializable()) {
       return RangeReader.isSingleKey(request)
-          ? completed(() -> read(request))
-          : runOnScanThread(() -> read(request));
+          ? completed(() -> read(request, ranges))
+          : runOnScanThread(() -> read(request, ranges));
     }
     CompletableFuture<Void> barrier = consensus.readBarrier().await();
     return RangeReader.isSingleKey(request)
-        ? barrier.thenApply(passed -> read(request))
-        : barrier.thenCompose(passed -> runOnScanThread(() -> read(request)));
+        ? barrier.thenApply(passed -> read(request, ranges))
+        : barrier.thenCompose(passed -> runOnScanThread(() -> read(request, ranges)));
   }
 
-  /** Runs a transaction that only reads. The request must have been checked. */
+  /** Runs a transaction that only reads, into one message. The request must have been checked. */
   CompletableFuture<TxnResponse> txn(TxnRequest request) {
+    return txn(request, whole());
+  }
+
+  /** Runs a transaction that only reads, with a collector. The request must have been checked. */
+  CompletableFuture<TxnResponse> txn(TxnRequest request, RangeCollector ranges) {
     if (views.isDistrusted()) {
       return distrusted();
     }
     return Txns.isSerializable(request)
-        ? runOnScanThread(() -> read(request))
+        ? runOnScanThread(() -> read(request, ranges))
         : consensus
             .readBarrier()
             .await()
-            .thenCompose(passed -> runOnScanThread(() -> read(request)));
+            .thenCompose(passed -> runOnScanThread(() -> read(request, ranges)));
+  }
+
+  /** Returns a collector that refuses a reply above the limit. */
+  private RangeCollector whole() {
+    ReplyRoom room = new ReplyRoom(replyBytesMax);
+    return (state, request) -> {
+      RangeResponse.Builder response = RangeReader.range(state, request, room);
+      room.check();
+      return response;
+    };
+  }
+
+  /**
+   * Runs a linearizable read for a write, if the caller has the permissions for the write. Alarms
+   * are not checked: those at the write's place in the log decide.
+   */
+  <R> CompletableFuture<R> beforeWrite(TxnRequest write, Function<PublishedView, R> read) {
+    Supplier<R> checked =
+        () -> {
+          try (PublishedView view = views.acquire()) {
+            if (caller.isChecked()) {
+              caller.permissions().check(write, view.view());
+            }
+            return read.apply(view);
+          }
+        };
+    return consensus.readBarrier().await().thenCompose(passed -> runOnScanThread(checked));
   }
 
   private static <R> CompletableFuture<R> distrusted() {
     return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.CORRUPT));
   }
 
-  /** Reads keys in pieces. The request must have been checked. */
+  /** Reads keys in their order, in pieces. The request must have been checked. */
   KeyStream rangeStream(RangeRequest request) {
-    RangeChunks chunks = new RangeChunks(request, replyBytesMax);
+    RangeChunks chunks = new RangeChunks(request);
     return () ->
         request.getSerializable() || chunks.started()
             ? runOnScanThread(() -> next(request, chunks))
@@ -159,23 +199,23 @@ final class ReadPath {
         });
   }
 
-  private RangeResponse read(RangeRequest request) {
+  private RangeResponse read(RangeRequest request, RangeCollector ranges) {
     try (PublishedView view = acquireForRead()) {
       if (caller.isChecked()) {
         caller.permissions().check(request);
       }
       views.operations().read(1);
-      RangeResponse.Builder response = RangeReader.range(view, request, replyBytesMax);
+      RangeResponse.Builder response = ranges.range(view, request);
       return response.setHeader(complete(response.getHeader())).build();
     }
   }
 
-  private TxnResponse read(TxnRequest request) {
+  private TxnResponse read(TxnRequest request, RangeCollector ranges) {
     try (PublishedView view = acquireForRead()) {
       if (caller.isChecked()) {
         caller.permissions().check(request, view.view());
       }
-      TxnResponse.Builder response = Txns.read(view, request, replyBytesMax);
+      TxnResponse.Builder response = Txns.read(view, request, ranges);
       views.operations().read(Txns.countRanges(response));
       return response.setHeader(complete(response.getHeader())).build();
     }

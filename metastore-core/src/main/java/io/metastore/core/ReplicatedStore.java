@@ -1,7 +1,6 @@
 package io.metastore.core;
 
 import io.metastore.api.error.ErrorCode;
-import io.metastore.api.error.MetastoreException;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryShare;
 import io.metastore.api.storage.StorageSizes;
@@ -49,7 +48,8 @@ import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
 import io.metastore.core.quota.Alarms;
 import io.metastore.core.quota.Quota;
-import io.metastore.core.txn.Txns;
+import io.metastore.core.reply.LargeReplies;
+import io.metastore.core.reply.OpenResponse;
 import io.metastore.core.watch.ServedWatchStream;
 import io.metastore.core.watch.WatchHub;
 import io.metastore.core.watch.WatchReceiver;
@@ -71,14 +71,28 @@ public final class ReplicatedStore implements MetadataStore {
   private final Identity identity;
   private final WritePath writes;
   private final ReadPath reads;
+  private final LargeReplies replies;
+  private final KeyFacade keys;
   private final LeaseFacade leases;
 
-  /** Creates the façade for callers inside this process. */
+  /**
+   * Creates the façade for callers inside this process. Large replies are read on the executor for
+   * scans, and have no time limit.
+   */
   public ReplicatedStore(Parts parts) {
-    this(parts, Identity.TRUSTED);
+    this(parts, new LargeReplies(parts.scans(), LargeReplies.Limits.of(MemoryBudget.ofHeap())));
   }
 
-  private ReplicatedStore(Parts parts, Identity identity) {
+  /**
+   * Creates the façade for callers inside this process.
+   *
+   * @param replies the caller keeps ownership
+   */
+  public ReplicatedStore(Parts parts, LargeReplies replies) {
+    this(parts, replies, Identity.TRUSTED);
+  }
+
+  private ReplicatedStore(Parts parts, LargeReplies replies, Identity identity) {
     Caller caller = new Caller(identity, parts.views());
     this.parts = parts;
     this.identity = identity;
@@ -95,6 +109,8 @@ public final class ReplicatedStore implements MetadataStore {
             parts.scans(),
             caller,
             parts.settings().replyBytesMax());
+    this.replies = replies;
+    this.keys = new KeyFacade(reads, writes, replies, parts.settings());
     this.leases =
         new LeaseFacade(
             parts.consensus(),
@@ -139,7 +155,7 @@ public final class ReplicatedStore implements MetadataStore {
    * @param requestBytesMax largest proposal in bytes
    * @param txnOpsMax largest number of conditions, or of operations in a branch, of a transaction
    * @param serverVersion the version in the response to {@code Status}
-   * @param replyBytesMax size of the keys and values in the largest reply to a read
+   * @param replyBytesMax size of the keys and values in the largest reply that is one message
    */
   public record Settings(
       long leaseTtlSecondsMin,
@@ -161,7 +177,7 @@ public final class ReplicatedStore implements MetadataStore {
 
   @Override
   public ReplicatedStore as(Identity identity) {
-    return new ReplicatedStore(parts, identity);
+    return new ReplicatedStore(parts, replies, identity);
   }
 
   /** Returns the path into the log, for the façades beside this one. */
@@ -171,12 +187,25 @@ public final class ReplicatedStore implements MetadataStore {
 
   @Override
   public CompletableFuture<RangeResponse> range(RangeRequest request, Duration timeout) {
-    try {
-      Requests.check(request);
-    } catch (MetastoreException e) {
-      return CompletableFuture.failedFuture(e);
-    }
-    return reads.range(request);
+    return keys.range(request);
+  }
+
+  @Override
+  public CompletableFuture<OpenResponse<RangeResponse>> openRange(
+      RangeRequest request, Duration timeout) {
+    return keys.openRange(request);
+  }
+
+  @Override
+  public CompletableFuture<OpenResponse<DeleteRangeResponse>> openDeleteRange(
+      DeleteRangeRequest request, Duration timeout) {
+    return keys.openDeleteRange(request, timeout);
+  }
+
+  @Override
+  public CompletableFuture<OpenResponse<TxnResponse>> openTxn(
+      TxnRequest request, Duration timeout) {
+    return keys.openTxn(request, timeout);
   }
 
   @Override
@@ -192,30 +221,12 @@ public final class ReplicatedStore implements MetadataStore {
   @Override
   public CompletableFuture<DeleteRangeResponse> deleteRange(
       DeleteRangeRequest request, Duration timeout) {
-    return writes.propose(
-        () -> Requests.check(request),
-        Proposal.newBuilder().setDeleteRange(request),
-        timeout,
-        DeleteRangeResponse.Builder.class,
-        response -> response.setHeader(writes.complete(response.getHeader())).build());
+    return keys.deleteRange(request, timeout);
   }
 
   @Override
   public CompletableFuture<TxnResponse> txn(TxnRequest request, Duration timeout) {
-    if (!Txns.isReadOnly(request)) {
-      return writes.propose(
-          () -> TxnRequests.check(request, parts.settings().txnOpsMax()),
-          Proposal.newBuilder().setTxn(request),
-          timeout,
-          TxnResponse.Builder.class,
-          response -> response.setHeader(writes.complete(response.getHeader())).build());
-    }
-    try {
-      TxnRequests.check(request, parts.settings().txnOpsMax());
-    } catch (MetastoreException e) {
-      return CompletableFuture.failedFuture(e);
-    }
-    return reads.txn(request);
+    return keys.txn(request, timeout);
   }
 
   @Override
@@ -310,12 +321,7 @@ public final class ReplicatedStore implements MetadataStore {
 
   @Override
   public KeyStream rangeStream(RangeRequest request) {
-    try {
-      Requests.checkStream(request);
-    } catch (MetastoreException e) {
-      return () -> CompletableFuture.failedFuture(e);
-    }
-    return reads.rangeStream(request);
+    return keys.rangeStream(request);
   }
 
   @Override

@@ -11,12 +11,15 @@ import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.mvcc.range.RangeCollector;
 import io.metastore.core.quota.Alarms;
 import io.metastore.core.quota.DiskAlarm;
 import io.metastore.core.quota.Quota;
+import io.metastore.core.reply.ExpectedReplies;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Path of a command from the façade into the log, and of its outcome back.
@@ -34,6 +37,7 @@ final class WritePath {
   private final Quota quota;
   private final int requestBytesMax;
   private final Caller caller;
+  private final @Nullable RangeCollector collector;
 
   /**
    * Creates the path.
@@ -42,10 +46,35 @@ final class WritePath {
    * @param caller the caller of the commands
    */
   WritePath(Consensus consensus, Quota quota, int requestBytesMax, Caller caller) {
+    this(consensus, quota, requestBytesMax, caller, null);
+  }
+
+  private WritePath(
+      Consensus consensus,
+      Quota quota,
+      int requestBytesMax,
+      Caller caller,
+      @Nullable RangeCollector collector) {
+    this.collector = collector;
     this.consensus = consensus;
     this.quota = quota;
     this.requestBytesMax = requestBytesMax;
     this.caller = caller;
+  }
+
+  /** Returns the path for one command, whose records the apply thread passes to a collector. */
+  WritePath collectingWith(RangeCollector ranges) {
+    return new WritePath(consensus, quota, requestBytesMax, caller, ranges);
+  }
+
+  /** Returns true if {@link #propose} would refuse a command with this check at once. */
+  boolean isRefused(Runnable check) {
+    try {
+      check.run();
+      return caller.views().isDistrusted();
+    } catch (MetastoreException e) {
+      return true;
+    }
   }
 
   /**
@@ -90,7 +119,7 @@ final class WritePath {
 
   private static MetastoreException refusal(ErrorCode code) {
     return code == ErrorCode.REPLY_TOO_LARGE
-        // The size of the reply is known only after the command was executed.
+        // Without a collector, the size of the reply is known only after the command was executed.
         ? new UnknownOutcomeException(code, code.text() + "; the request was executed")
         : MetastoreException.of(code);
   }
@@ -101,7 +130,7 @@ final class WritePath {
     if (proposal.getSerializedSize() > requestBytesMax) {
       return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.REQUEST_TOO_LARGE));
     }
-    CompletableFuture<Reply> reply = consensus.log().propose(proposal, timeout);
+    CompletableFuture<Reply> reply = append(proposal, timeout);
     return isBoundToRevision(proposal) && attempt < ATTEMPTS_MAX
         ? reply.thenCompose(
             first ->
@@ -109,6 +138,18 @@ final class WritePath {
                     ? propose(proposer, builder, timeout, attempt + 1)
                     : CompletableFuture.completedFuture(first))
         : reply;
+  }
+
+  private CompletableFuture<Reply> append(Proposal proposal, Duration timeout) {
+    if (collector == null) {
+      return consensus.log().propose(proposal, timeout);
+    }
+    ExpectedReplies expected = caller.views().expectedReplies();
+    expected.add(proposal, collector);
+    return consensus
+        .log()
+        .propose(proposal, timeout)
+        .whenComplete((reply, failure) -> expected.remove(proposal));
   }
 
   /**

@@ -36,6 +36,7 @@ import io.metastore.core.message.Permission;
 import io.metastore.core.mvcc.OperationCounts;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreState;
+import io.metastore.core.reply.ExpectedReplies;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -208,6 +209,11 @@ final class AuthBehaviourTest {
           @Override
           public AuthState auth() {
             return published.auth();
+          }
+
+          @Override
+          public ExpectedReplies expectedReplies() {
+            return published.expectedReplies();
           }
 
           @Override

@@ -25,6 +25,7 @@ import io.metastore.core.message.Permission;
 import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.WatchCreateRequest;
+import io.metastore.core.reply.LargeReplies;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -97,6 +98,23 @@ final class PermissionBehaviourTest {
     assertEquals(DONE, deleting("b", "d", false));
     assertEquals(DENIED, deleting("a", "d", false));
     assertEquals(DONE, rig.putting("alice", "x"));
+  }
+
+  @Test
+  void theSizeOfAReplyIsHiddenFromThoseWhoMayNotReadIt() {
+    assertEquals(DONE, rig.putting("alice", "b"));
+    assertEquals(DONE, rig.putting("alice", "c"));
+    LargeReplies tiny = new LargeReplies(Runnable::run, new LargeReplies.Limits(0, 0, 1));
+    MetadataStore store = rig.rig.withLargeRequests(tiny, 1).as(Identity.of("alice"));
+    DeleteRangeRequest.Builder delete =
+        DeleteRangeRequest.newBuilder().setKey(bytes("b")).setPrevKv(true);
+    assertEquals(
+        Optional.of(ErrorCode.REPLY_TOO_LARGE),
+        rig.refusal(store.openDeleteRange(delete.setRangeEnd(bytes("c")).build(), TIMEOUT)));
+    assertEquals(
+        DENIED,
+        rig.refusal(store.openDeleteRange(delete.setRangeEnd(bytes("d")).build(), TIMEOUT)));
+    assertEquals(DENIED, rig.refusal(store.openRange(range("b", "d"), TIMEOUT)));
   }
 
   private Optional<ErrorCode> deleting(String key, String rangeEnd, boolean prevKv) {

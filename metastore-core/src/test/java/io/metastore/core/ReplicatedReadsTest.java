@@ -227,10 +227,13 @@ final class ReplicatedReadsTest {
             Ops.txn(reads(true)).addFailure(Ops.put("a", "")),
             Ops.txn(Ops.nested(Ops.txn(Ops.put("a", "")))))) {
       consensus.timeouts.clear();
-      assertTrue(txn(txn).get().getSucceeded());
+      CompletableFuture<TxnResponse> response = txn(txn);
+      // A range without a limit is measured first.
+      consensus.barriers.forEach(barrier -> barrier.complete(null));
+      rig.scan();
+      assertTrue(response.get().getSucceeded());
       assertEquals(List.of(TIMEOUT), consensus.timeouts);
     }
-    assertTrue(consensus.barriers.isEmpty());
   }
 
   @Test

@@ -27,6 +27,7 @@ import io.metastore.core.message.Proposal;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.quota.Quota;
+import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.watch.WatchHub;
 import io.metastore.core.watch.WatchHubOptions;
 import java.io.IOException;
@@ -136,20 +137,38 @@ final class StoreRig implements AutoCloseable {
     return over(scans::add, 1);
   }
 
+  /** Returns a façade for large requests and replies that scans on the calling thread. */
+  ReplicatedStore withLargeRequests(LargeReplies replies, long replyBytesMax) {
+    return new ReplicatedStore(
+        parts(
+            Runnable::run,
+            Quota.UNLIMITED,
+            new ReplicatedStore.Settings(2, 1 << 20, 128, "3.6.5", replyBytesMax)),
+        replies);
+  }
+
   private ReplicatedStore over(Executor executor, long quotaBytes) {
     return new ReplicatedStore(
-        new ReplicatedStore.Parts(
-            published,
-            consensus.ports(),
-            watches(),
-            leases(),
+        parts(
             executor,
-            new ReplicatedStore.Maintenance(
-                () -> new StorageSizes(500, 200),
-                new Compactor(published::acquire, System::nanoTime),
-                new Quota(quotaBytes, () -> 500, System::nanoTime),
-                Engines.snapshots(published::acquire)),
+            quotaBytes,
             new ReplicatedStore.Settings(2, REQUEST_BYTES_MAX, 128, "3.6.5")));
+  }
+
+  private ReplicatedStore.Parts parts(
+      Executor executor, long quotaBytes, ReplicatedStore.Settings settings) {
+    return new ReplicatedStore.Parts(
+        published,
+        consensus.ports(),
+        watches(),
+        leases(),
+        executor,
+        new ReplicatedStore.Maintenance(
+            () -> new StorageSizes(500, 200),
+            new Compactor(published::acquire, System::nanoTime),
+            new Quota(quotaBytes, () -> 500, System::nanoTime),
+            Engines.snapshots(published::acquire)),
+        settings);
   }
 
   /** Returns a hub without watchers. */

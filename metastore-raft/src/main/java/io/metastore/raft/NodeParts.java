@@ -27,7 +27,6 @@ import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.quota.Quota;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
-import io.metastore.core.task.ThreadPool;
 import io.metastore.core.watch.WatchHub;
 import io.metastore.core.watch.WatchHubOptions;
 import io.metastore.raft.apply.ApplyLoop;
@@ -62,7 +61,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,8 +74,6 @@ final class NodeParts {
   static final Duration DRAIN_MAX = Duration.ofMillis(1500);
 
   private static final Duration LEASE_CHECKPOINT_INTERVAL = Duration.ofMinutes(5);
-  private static final int READERS_MAX = 1 << 16;
-  private static final int SCAN_THREADS = 2;
 
   /** Limits the time by which a token can outlive its TTL on a member that lags. */
   private static final int BARRIERS_PER_TOKEN_TTL = 60;
@@ -110,7 +106,7 @@ final class NodeParts {
   final LeaseExpirer leaseExpirer;
   final Membership membership;
   final Quota quota;
-  final ExecutorService scans;
+  final Readers readers;
   final SnapshotSender snapshots;
   final StoreSnapshots storeSnapshots;
   final ReplicatedStore store;
@@ -164,7 +160,7 @@ final class NodeParts {
             options.member().name() + "/questions", ratis.localPeer(), timer, ratis.silenceMax());
     peers = new PeerClient(questions, ratis::address);
     proposer = newProposer();
-    barrier = new ReadBarrier(log, timer, READERS_MAX, requestTimeout(), options.metrics());
+    barrier = new ReadBarrier(log, timer, Readers.WAITING_MAX, requestTimeout(), options.metrics());
     consensus = new Consensus(proposer, barrier, log::status);
     ownBarrier = new ReadBarrier(log, timer, 1, requestTimeout(), NodeMetrics.NONE);
     currency = newCurrency();
@@ -180,8 +176,7 @@ final class NodeParts {
 
     // The API for clients.
     quota = newQuota();
-    // Platform threads, because a scan is a long native call.
-    scans = new ThreadPool(options.member().name() + "/scan", SCAN_THREADS, READERS_MAX);
+    readers = new Readers(options.member().name(), memory);
     snapshots = newSnapshotSender();
     storeSnapshots =
         new StoreSnapshots(engine, directory.folders().snapshots(), StoreSnapshots.IDLE_MAX);
@@ -315,6 +310,7 @@ final class NodeParts {
     backlogs.add(log.backlog());
     backlogs.add(ratis.backlog());
     backlogs.add(applyLoop.backlog());
+    backlogs.addAll(readers.replies.backlogs());
     backlogs.add(snapshots.backlog());
     backlogs.add(storeSnapshots.backlog());
     return backlogs;
@@ -379,13 +375,14 @@ final class NodeParts {
             consensus,
             watches,
             new LeaseRenewer(consensus, leaseExpirer, peers, timer, options.metrics()),
-            scans,
+            readers.scans,
             new ReplicatedStore.Maintenance(engine::sizes, compactor, quota, snapshots),
             new ReplicatedStore.Settings(
                 LeaseExpirer.ttlSecondsMin(options.tuning().electionTimeout()),
                 options.tuning().limits().requestBytesMax(),
                 options.tuning().limits().txnOpsMax(),
                 options.serverVersion(),
-                memory.bytes(MemoryShare.REPLY))));
+                memory.bytes(MemoryShare.REPLY))),
+        readers.replies);
   }
 }

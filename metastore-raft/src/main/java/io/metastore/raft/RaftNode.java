@@ -11,6 +11,7 @@ import io.metastore.core.lease.LeaseRenewer;
 import io.metastore.core.member.ClusterStore;
 import io.metastore.core.member.Upgrades;
 import io.metastore.core.mvcc.StoreState;
+import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.MemberIds;
@@ -96,7 +97,7 @@ final class RaftNode implements Node, TestHooks {
     closing.add("snapshot", installer::discard);
     closing.add("flush", parts.flusher::flushAtClose);
     closing.add("snapshots", parts.storeSnapshots::close);
-    closing.add("scans", parts.scans::close);
+    closing.add("scans", parts.readers::close);
     closing.add("snapshots for clients", parts.snapshots::close);
     closing.add("tasks", scope::close);
     closing.add("log", this::closeLog);
@@ -158,6 +159,7 @@ final class RaftNode implements Node, TestHooks {
     parts.proposer.start(scope, parts.timer);
     scope.fork("log-mark", directory.logMark()::writeLoop);
     parts.log.start(scope);
+    scope.forkEvery("replies", LargeReplies.TICK, parts.readers.replies::tick);
     scope.fork("currency", parts.currency::run);
     scope.fork("startup", parts.startup::run);
     parts.membership.start(scope);

@@ -12,15 +12,19 @@ public enum MemoryShare {
   CALLS(Area.HEAP, 4),
   /** Cache of the most recently written records. */
   RECORD_CACHE(Area.HEAP, 16, 64L << 20, 1),
-  /** One reply while it is built. The apply thread and two scan threads build replies. */
+  /** One reply that is built as a whole, on the apply thread or one of two scan threads. */
   REPLY(Area.HEAP, 8, Long.MAX_VALUE, 3),
+  /** Records of lists that are in memory until their clients have received them. */
+  LIST_RECORDS(Area.HEAP, 8),
   /** Sort buffer of one snapshot in etcd's format. A member sends four snapshots at a time. */
   SNAPSHOT_SORT(Area.HEAP, 16, 32L << 20, 4),
   /** Large gRPC requests that have arrived in part. */
   REQUESTS(Area.NETWORK, 4),
   /** Large HTTP/1.1 bodies that have arrived in part. */
   HTTP_BODIES(Area.NETWORK, 8),
-  /** Large replies that clients have not received. */
+  /** Buffers of the large lists that are being sent. */
+  LIST_TURNS(Area.NETWORK, 8),
+  /** Other large replies that clients have not received. */
   UNSENT_REPLIES(Area.NETWORK, 4),
   /** Responses of streams that clients have not received. */
   UNTAKEN_RESPONSES(Area.NETWORK, 8),

@@ -7,11 +7,15 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.metastore.app.grpc.ResponseWriter;
+import io.metastore.app.http.Backpressure;
 import io.metastore.app.http.HttpExchange;
 import io.metastore.app.http.HttpListener;
 import io.metastore.app.http.HttpReply;
 import io.metastore.app.http.HttpStream;
 import io.metastore.app.port.Disconnection;
+import io.metastore.core.reply.OpenResponse;
+import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>As in gRPC, the service is called on the event loop, one method at a time, and sends its
  * responses from any thread, one at a time. A call with one response answers with a JSON object and
- * the HTTP status of the call. Every other call begins its response with the first message and
- * sends one line for each.
+ * the HTTP status of the call; a large object is sent in chunks. Every other call begins its
+ * response with the first message and sends one line for each.
  *
  * <p>The attributes of the call have the client's address, but no TLS session. So a client
  * certificate does not identify a user here, as in etcd: a proxy's certificate would speak for
@@ -162,12 +166,20 @@ final class GatewayCall<Q extends Message, R extends Message> extends ServerCall
       response = message;
       return;
     }
+    begin().write(JsonWriter.result(message));
+  }
+
+  private void sendLarge(OpenResponse<?> large, Backpressure client) throws IOException {
+    begin().write(out -> JsonWriter.message(large, out), client);
+  }
+
+  private HttpStream begin() {
     HttpStream begun = stream;
     if (begun == null) {
       begun = exchange.stream(Errors.HTTP_OK, HttpReply.JSON);
       stream = begun;
     }
-    begun.write(JsonWriter.result(message));
+    return begun;
   }
 
   @Override
@@ -204,6 +216,7 @@ final class GatewayCall<Q extends Message, R extends Message> extends ServerCall
     return Attributes.newBuilder()
         .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, exchange.call().client().address())
         .set(Disconnection.KEY, exchange::abort)
+        .set(ResponseWriter.KEY, this::sendLarge)
         .build();
   }
 

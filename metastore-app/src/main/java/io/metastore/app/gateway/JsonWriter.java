@@ -6,11 +6,15 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.metastore.core.message.KeyValue;
+import io.metastore.core.reply.OpenResponse;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encoder of messages as JSON in etcd's form: field names as in the proto file, 64-bit numbers as
@@ -34,6 +38,13 @@ public final class JsonWriter {
     return encode(message, true);
   }
 
+  /** Writes a response of any size as a JSON object. Blocks while it reads the records. */
+  static void message(OpenResponse<?> response, OutputStream out) throws IOException {
+    try (JsonGenerator json = FACTORY.createGenerator(out)) {
+      write(json, response.outline(), response);
+    }
+  }
+
   private static byte[] encode(Message message, boolean line) {
     ByteArrayOutputStream bytes =
         new ByteArrayOutputStream(2 * message.getSerializedSize() + OVERHEAD_BYTES);
@@ -42,7 +53,7 @@ public final class JsonWriter {
         json.writeStartObject();
         json.writeFieldName("result");
       }
-      write(json, message);
+      write(json, message, null);
       if (line) {
         json.writeEndObject();
         json.writeRaw('\n');
@@ -53,24 +64,35 @@ public final class JsonWriter {
     return bytes.toByteArray();
   }
 
-  private static void write(JsonGenerator json, Message message) throws IOException {
+  /**
+   * Writes a message.
+   *
+   * @param open has the records that placeholders in the message stand for; null if there are none
+   */
+  private static void write(JsonGenerator json, Message message, @Nullable OpenResponse<?> open)
+      throws IOException {
     json.writeStartObject();
     for (Map.Entry<FieldDescriptor, Object> field : message.getAllFields().entrySet()) {
       json.writeFieldName(field.getKey().getName());
       if (field.getKey().isRepeated()) {
         json.writeStartArray();
         for (Object item : (List<?>) field.getValue()) {
-          write(json, field.getKey(), item);
+          if (open != null && item instanceof KeyValue kv) {
+            open.forEach(kv, record -> write(json, record, null));
+          } else {
+            write(json, field.getKey(), item, open);
+          }
         }
         json.writeEndArray();
       } else {
-        write(json, field.getKey(), field.getValue());
+        write(json, field.getKey(), field.getValue(), open);
       }
     }
     json.writeEndObject();
   }
 
-  private static void write(JsonGenerator json, FieldDescriptor field, Object value)
+  private static void write(
+      JsonGenerator json, FieldDescriptor field, Object value, @Nullable OpenResponse<?> open)
       throws IOException {
     switch (field.getType()) {
       case INT64 -> json.writeString(Long.toString((Long) value));
@@ -88,7 +110,7 @@ public final class JsonWriter {
           json.writeString(constant.getName());
         }
       }
-      case MESSAGE -> write(json, (Message) value);
+      case MESSAGE -> write(json, (Message) value, open);
       default -> throw new IllegalStateException("no JSON form for " + field.getFullName());
     }
   }

@@ -113,7 +113,7 @@ public final class EtcdServices implements AutoCloseable {
             learner,
             leaderKnown,
             ReceiveLimit.of(limits.requestBytesMax()),
-            new UnsentReplies(memory.bytes(MemoryShare.UNSENT_REPLIES)),
+            new Deliveries(memory.bytes(MemoryShare.UNSENT_REPLIES)),
             limits.requestTimeout(),
             metrics);
     leaders = new LeaderMonitor(leaderKnown, limits.electionTimeout());
@@ -148,7 +148,7 @@ public final class EtcdServices implements AutoCloseable {
   /** Returns the sizes of what waits for clients. */
   public List<Backlog> backlogs() {
     return List.of(
-        open.backlog(), incoming.backlog(), methods.unsent().backlog(), untaken.backlog());
+        open.backlog(), incoming.backlog(), methods.deliveries().backlog(), untaken.backlog());
   }
 
   /** Returns the services, to be registered with the port. */
@@ -186,20 +186,22 @@ public final class EtcdServices implements AutoCloseable {
   @Override
   public void close() {
     leaders.close();
+    methods.deliveries().close();
   }
 
   private ServerServiceDefinition kv() {
     ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(KVGrpc.SERVICE_NAME);
-    methods.addStored(service, KVGrpc.getRangeMethod(), MetadataStore::range);
+    methods.addListing(service, KVGrpc.getRangeMethod(), MetadataStore::openRange);
     methods.addStored(service, KVGrpc.getPutMethod(), MetadataStore::put);
-    methods.addStored(service, KVGrpc.getDeleteRangeMethod(), MetadataStore::deleteRange);
-    methods.addStored(service, KVGrpc.getTxnMethod(), MetadataStore::txn);
+    methods.addListing(service, KVGrpc.getDeleteRangeMethod(), MetadataStore::openDeleteRange);
+    methods.addListing(service, KVGrpc.getTxnMethod(), MetadataStore::openTxn);
     methods.addStored(service, KVGrpc.getCompactMethod(), MetadataStore::compact);
     service.addMethod(
         RequestMarshaller.reading(KVGrpc.getRangeStreamMethod()),
         new ServerStreamMethod<>(
             methods.served(KVGrpc.getRangeStreamMethod()),
-            (caller, request) -> methods.callers().store(caller).rangeStream(request)::next,
+            (caller, request) ->
+                new KeyStreamSource(methods.callers().store(caller).rangeStream(request)),
             message -> message.getRangeResponse().hasHeader(),
             leaders));
     return service.build();

@@ -1,10 +1,12 @@
 package io.metastore.app.grpc;
 
+import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.metastore.app.metrics.CallMetrics;
 import io.metastore.core.MetadataStore;
+import io.metastore.core.reply.OpenResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -16,7 +18,7 @@ import java.util.function.BooleanSupplier;
  * @param learner true while this member is a learner
  * @param leaderKnown true while the cluster has a leader
  * @param limit largest request
- * @param unsent limit for the replies of all unary methods together
+ * @param deliveries sends the responses of all unary methods
  * @param requestTimeout longest time for the response to a request, unless its client sets a
  *     shorter one
  * @param metrics counters of all methods
@@ -26,7 +28,7 @@ record Methods(
     BooleanSupplier learner,
     BooleanSupplier leaderKnown,
     ReceiveLimit limit,
-    UnsentReplies unsent,
+    Deliveries deliveries,
     Duration requestTimeout,
     CallMetrics metrics) {
 
@@ -40,13 +42,19 @@ record Methods(
   /** Returns a factory of methods that need no authentication. */
   Methods unauthenticated() {
     return new Methods(
-        callers.unauthenticated(), learner, leaderKnown, limit, unsent, requestTimeout, metrics);
+        callers.unauthenticated(),
+        learner,
+        leaderKnown,
+        limit,
+        deliveries,
+        requestTimeout,
+        metrics);
   }
 
   /** Returns a factory of methods that answer while the store is not current. */
   Methods admittedAtOnce() {
     return new Methods(
-        callers.admittedAtOnce(), learner, leaderKnown, limit, unsent, requestTimeout, metrics);
+        callers.admittedAtOnce(), learner, leaderKnown, limit, deliveries, requestTimeout, metrics);
   }
 
   /** Returns the common part of a method. To be called once for each method. */
@@ -69,12 +77,28 @@ record Methods(
     add(service, method, UnaryMethod.Action.stored(callers, action));
   }
 
+  /** Adds a unary method that the store executes, and whose response may be large. */
+  <Q extends MessageLite, R extends Message> void addListing(
+      ServerServiceDefinition.Builder service,
+      MethodDescriptor<Q, R> method,
+      StoreAction<Q, OpenResponse<R>> action) {
+    ServedMethod served = served(method);
+    service.addMethod(
+        FramedResponse.writing(RequestMarshaller.reading(method)),
+        new UnaryMethod<Q, R, OpenResponse<R>>(
+            served,
+            UnaryMethod.Action.stored(callers, action),
+            call -> deliveries.ofList(served, call)));
+  }
+
   /** Adds a unary method. */
   <Q extends MessageLite, R extends MessageLite> void add(
       ServerServiceDefinition.Builder service,
       MethodDescriptor<Q, R> method,
       UnaryMethod.Action<Q, R> action) {
+    ServedMethod served = served(method);
     service.addMethod(
-        RequestMarshaller.reading(method), new UnaryMethod<>(served(method), action, unsent));
+        RequestMarshaller.reading(method),
+        new UnaryMethod<Q, R, R>(served, action, call -> deliveries.ofMessage(served, call)));
   }
 }

@@ -12,16 +12,17 @@ import io.metastore.core.auth.Identity;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Unary method, on grpc-java's call interface instead of the generated stubs. The stubs would hide
  * the metadata, and would add an observer and a context to each call, which costs measurable time
  * at hundreds of thousands of calls per second.
+ *
+ * @param <T> result of the action, of which the delivery makes the response
  */
-final class UnaryMethod<Q extends MessageLite, R extends MessageLite>
-    implements ServerCallHandler<Q, R> {
+final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandler<Q, R> {
   /** Work of a method on one request. */
   @FunctionalInterface
   interface Action<Q, R> {
@@ -68,17 +69,34 @@ final class UnaryMethod<Q extends MessageLite, R extends MessageLite>
     }
   }
 
-  /** Value of {@code unsentBytes} after the end of the call. */
-  private static final int ENDED = -1;
+  /** Way of one call's result to its client. Any thread may call the methods. */
+  interface Delivery<T> {
+    /** Returns the action to start for this call. */
+    default <Q> Action<Q, T> observe(Action<Q, T> action) {
+      return action;
+    }
+
+    /** Sends the response and closes the call, unless the client has left. Called at most once. */
+    void send(T result);
+
+    /** Reports that the client can take more. */
+    default void ready() {}
+
+    /** Reports that the client has the response, or has left; possibly before {@link #send}. */
+    void ended();
+  }
 
   private final ServedMethod method;
-  private final Action<Q, R> action;
-  private final UnsentReplies unsent;
+  private final Action<Q, T> action;
+  private final Function<ServerCall<Q, R>, Delivery<T>> deliveries;
 
-  UnaryMethod(ServedMethod method, Action<Q, R> action, UnsentReplies unsent) {
+  UnaryMethod(
+      ServedMethod method,
+      Action<Q, T> action,
+      Function<ServerCall<Q, R>, Delivery<T>> deliveries) {
     this.method = method;
     this.action = action;
-    this.unsent = unsent;
+    this.deliveries = deliveries;
   }
 
   @Override
@@ -104,12 +122,12 @@ final class UnaryMethod<Q extends MessageLite, R extends MessageLite>
     private @Nullable Q request;
     private @Nullable CompletableFuture<Void> admission;
     private boolean ended;
-    // Size of a large reply that the client has not received yet, or ENDED.
-    private final AtomicInteger unsentBytes = new AtomicInteger();
+    private final Delivery<T> delivery;
 
     Call(ServerCall<Q, R> call, Metadata headers) {
       this.call = call;
       this.headers = headers;
+      this.delivery = deliveries.apply(call);
     }
 
     @Override
@@ -142,41 +160,25 @@ final class UnaryMethod<Q extends MessageLite, R extends MessageLite>
       Deadline deadline = Context.current().getDeadline();
       admission = method.admit(deadline);
       var unused =
-          action
+          delivery
+              .observe(action)
               .execute(method, admission, message, call, headers, deadline)
               .whenComplete(this::reply);
     }
 
     @Override
+    public void onReady() {
+      delivery.ready();
+    }
+
+    @Override
     public void onComplete() {
-      forgetReply();
-    }
-
-    private void forgetReply() {
-      int bytes = unsentBytes.getAndSet(ENDED);
-      if (bytes > 0) {
-        unsent.remove(bytes);
-      }
-    }
-
-    /** Counts a large reply before it is sent. Returns false if it would exceed the limit. */
-    private boolean admitReply(int bytes) {
-      if (bytes < UnsentReplies.COUNTED_BYTES_MIN) {
-        return true;
-      }
-      if (!unsent.add(bytes)) {
-        return false;
-      }
-      if (!unsentBytes.compareAndSet(0, bytes)) {
-        // The call has ended in the meantime.
-        unsent.remove(bytes);
-      }
-      return true;
+      delivery.ended();
     }
 
     @Override
     public void onCancel() {
-      forgetReply();
+      delivery.ended();
       if (admission != null) {
         admission.cancel(false); // frees a request that still waits
       }
@@ -186,24 +188,14 @@ final class UnaryMethod<Q extends MessageLite, R extends MessageLite>
       }
     }
 
-    private void reply(@Nullable R response, @Nullable Throwable failure) {
-      if (call.isCancelled()) {
+    private void reply(@Nullable T result, @Nullable Throwable failure) {
+      if (result != null) {
+        delivery.send(result);
+      } else if (call.isCancelled()) {
         method.cancelled(); // onCancel does not count a call that was already executing
-        return;
-      }
-      if (response == null) {
+      } else {
         method.close(call, Statuses.of(failure, method.name()));
-        return;
       }
-      int size = response.getSerializedSize();
-      if (!admitReply(size)) {
-        method.close(call, Statuses.of(ErrorCode.REQUEST_TOO_MANY_REQUESTS));
-        return;
-      }
-      method.counters().sent(size);
-      call.sendHeaders(new Metadata());
-      call.sendMessage(response);
-      method.close(call, Status.OK);
     }
 
     private void end(Status status) {

@@ -16,6 +16,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import java.time.Instant;
@@ -168,7 +169,7 @@ public final class HttpExchange {
     return new HttpStream(
         this,
         ctx,
-        part -> new DefaultHttpContent(Unpooled.wrappedBuffer(part)),
+        (part, first, last) -> new DefaultHttpContent(Unpooled.wrappedBuffer(part)),
         () -> LastHttpContent.EMPTY_LAST_CONTENT);
   }
 
@@ -192,7 +193,10 @@ public final class HttpExchange {
     return new HttpStream(
         this,
         ctx.pipeline().context(opened),
-        part -> new TextWebSocketFrame(Unpooled.wrappedBuffer(part)),
+        (part, first, last) ->
+            first
+                ? new TextWebSocketFrame(last, 0, Unpooled.wrappedBuffer(part))
+                : new ContinuationWebSocketFrame(last, 0, Unpooled.wrappedBuffer(part)),
         () -> new CloseWebSocketFrame(WebSocketCloseStatus.NORMAL_CLOSURE));
   }
 

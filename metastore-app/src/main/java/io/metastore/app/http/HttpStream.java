@@ -1,8 +1,10 @@
 package io.metastore.app.http;
 
 import io.netty.channel.ChannelHandlerContext;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -15,9 +17,25 @@ public final class HttpStream {
   /** More unsent bytes than this are a reason to wait. */
   private static final int UNSENT_BYTES_MAX = 64 << 10;
 
+  /** Size of the fragments of a large part. */
+  private static final int FRAGMENT_BYTES = 64 << 10;
+
+  /** Encoder of a part, or of one of its fragments, as what the connection sends. */
+  @FunctionalInterface
+  interface Framing {
+    Object frame(byte[] bytes, boolean first, boolean last);
+  }
+
+  /** Content of a large part. */
+  @FunctionalInterface
+  public interface Content {
+    /** Writes the content. */
+    void writeTo(OutputStream out) throws IOException;
+  }
+
   private final HttpExchange exchange;
   private final ChannelHandlerContext ctx;
-  private final Function<byte[], Object> framing;
+  private final Framing framing;
   private final Supplier<Object> last;
   private final AtomicLong unsentBytes = new AtomicLong();
 
@@ -28,10 +46,7 @@ public final class HttpStream {
    * @param last creates what the connection sends after all parts
    */
   HttpStream(
-      HttpExchange exchange,
-      ChannelHandlerContext ctx,
-      Function<byte[], Object> framing,
-      Supplier<Object> last) {
+      HttpExchange exchange, ChannelHandlerContext ctx, Framing framing, Supplier<Object> last) {
     this.exchange = exchange;
     this.ctx = ctx;
     this.framing = framing;
@@ -48,13 +63,72 @@ public final class HttpStream {
 
   /** Sends a part. The stream owns the array. */
   public void write(byte[] part) {
+    write(part, true, true);
+  }
+
+  /**
+   * Sends a part of any size in fragments, as fast as the client receives them. Blocks. If it
+   * fails, it breaks off the response.
+   *
+   * @param client waits until this stream is ready
+   */
+  public void write(Content content, Backpressure client) throws IOException {
+    Fragments fragments = new Fragments(client);
+    try {
+      content.writeTo(fragments);
+      fragments.send(true);
+    } catch (IOException | RuntimeException e) {
+      abort();
+      throw e;
+    }
+  }
+
+  /** Stream of one part. Neither a flush nor a close sends anything. */
+  private final class Fragments extends OutputStream {
+    private final Backpressure client;
+    private final byte[] buffer = new byte[FRAGMENT_BYTES];
+    private int size;
+    private boolean first = true;
+
+    Fragments(Backpressure client) {
+      this.client = client;
+    }
+
+    @Override
+    public void write(int one) throws IOException {
+      write(new byte[] {(byte) one}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] from, int offset, int length) throws IOException {
+      for (int done = 0; done < length; ) {
+        if (size == buffer.length) {
+          send(false);
+        }
+        int copied = Math.min(length - done, buffer.length - size);
+        System.arraycopy(from, offset + done, buffer, size, copied);
+        size += copied;
+        done += copied;
+      }
+    }
+
+    void send(boolean last) throws IOException {
+      client.await();
+      HttpStream.this.write(Arrays.copyOf(buffer, size), first, last);
+      first = false;
+      size = 0;
+    }
+  }
+
+  private void write(byte[] part, boolean isFirst, boolean isLast) {
     unsentBytes.addAndGet(part.length);
     // Also on the event loop: a part must not overtake one that another thread wrote before.
     ctx.executor()
         .execute(
             () -> {
               if (!exchange.hasEnded()) {
-                ctx.writeAndFlush(framing.apply(part)).addListener(sent -> sent(part.length));
+                ctx.writeAndFlush(framing.frame(part, isFirst, isLast))
+                    .addListener(sent -> sent(part.length));
               }
             });
   }

@@ -143,6 +143,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
               .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, ctx.channel().localAddress())
               .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, ctx.channel().remoteAddress())
               .set(Disconnection.KEY, () -> disconnect(ctx.channel()))
+              .set(WriteQueueFlush.KEY, WriteQueueFlush.of(grpc))
               .set(GrpcAttributes.ATTR_SECURITY_LEVEL, SecurityLevel.NONE);
       if (security != null) {
         SSLSession session = ctx.pipeline().get(SslHandler.class).engine().getSession();

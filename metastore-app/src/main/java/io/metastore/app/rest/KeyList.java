@@ -61,18 +61,14 @@ final class KeyList implements ServiceCall.Receiver<RangeStreamResponse> {
               .thenApply(
                   response -> KeyResource.number(response.getCount(), revision(range, response))));
     } else if (range.getLimit() > 0) {
-      request.reply(
-          request
-              .call(KVGrpc.getRangeMethod(), range)
-              .thenApply(
-                  response ->
-                      new KeyList(request, text, revision(range, response)).page(range, response)));
+      KeyPage.start(request, range, text);
     } else {
       stream(request, range, text);
     }
   }
 
-  private static long revision(RangeRequest range, RangeResponse response) {
+  /** Returns the revision that a response shows. */
+  static long revision(RangeRequest range, RangeResponse response) {
     return range.getRevision() > 0 ? range.getRevision() : response.getHeader().getRevision();
   }
 
@@ -99,22 +95,6 @@ final class KeyList implements ServiceCall.Receiver<RangeStreamResponse> {
                       .sendLast(range.toBuilder().setRevision(revision).build());
                   return list.refusal;
                 }));
-  }
-
-  private HttpReply page(RangeRequest range, RangeResponse response) {
-    if (response.getMore()) {
-      ByteString last = response.getKvs(response.getKvsCount() - 1).getKey();
-      String next =
-          "/kv/%s?prefix%s&limit=%d&revision=%s&after=%s"
-              .formatted(
-                  RequestedKeys.encode(request.name()),
-                  range.getKeysOnly() ? "&keys" : "",
-                  range.getLimit(),
-                  headers.get(KeyResource.REVISION),
-                  RequestedKeys.encode(last));
-      headers.put("link", "<" + next + ">; rel=\"next\"");
-    }
-    return new HttpReply(200, text.type(), text.part(response.getKvsList(), true), headers);
   }
 
   @Override

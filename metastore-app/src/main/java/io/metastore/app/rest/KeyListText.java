@@ -1,7 +1,11 @@
 package io.metastore.app.rest;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.app.http.HttpReply;
 import io.metastore.core.message.KeyValue;
+import io.metastore.core.reply.OpenResponse;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -35,6 +39,25 @@ final class KeyListText {
     return json ? array(keys, last) : lines(keys);
   }
 
+  /** Writes the whole text of a response of any size. Blocks while it reads the keys. */
+  void write(OpenResponse<?> response, List<KeyValue> outline, OutputStream out)
+      throws IOException {
+    if (json) {
+      ResponseJson.write(
+          out,
+          array -> {
+            for (KeyValue item : outline) {
+              response.forEach(item, kv -> element(array, kv));
+            }
+            end(array);
+          });
+      return;
+    }
+    for (KeyValue item : outline) {
+      response.forEach(item, kv -> out.write(lines(List.of(kv))));
+    }
+  }
+
   private static byte[] lines(List<KeyValue> keys) {
     StringBuilder lines = new StringBuilder();
     keys.forEach(kv -> lines.append(RequestedKeys.encode(kv.getKey())).append('\n'));
@@ -45,15 +68,23 @@ final class KeyListText {
     return ResponseJson.encode(
         json -> {
           for (KeyValue kv : keys) {
-            json.writeRaw(separator);
-            separator = ",\n";
-            json.writeStartObject();
-            ResponseJson.key(json, kv, !keysOnly);
-            json.writeEndObject();
+            element(json, kv);
           }
           if (last) {
-            json.writeRaw(separator.equals("[") ? "[]\n" : "]\n");
+            end(json);
           }
         });
+  }
+
+  private void element(JsonGenerator array, KeyValue kv) throws IOException {
+    array.writeRaw(separator);
+    separator = ",\n";
+    array.writeStartObject();
+    ResponseJson.key(array, kv, !keysOnly);
+    array.writeEndObject();
+  }
+
+  private void end(JsonGenerator array) throws IOException {
+    array.writeRaw(separator.equals("[") ? "[]\n" : "]\n");
   }
 }

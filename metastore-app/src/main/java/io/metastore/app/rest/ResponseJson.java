@@ -7,6 +7,7 @@ import io.metastore.app.http.HttpReply;
 import io.metastore.core.message.KeyValue;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
@@ -31,12 +32,19 @@ final class ResponseJson {
   /** Returns a document. */
   static byte[] encode(Content content) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (JsonGenerator json = FACTORY.createGenerator(bytes)) {
-      content.write(json);
+    try {
+      write(bytes, content);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write JSON to a byte array", e);
     }
     return bytes.toByteArray();
+  }
+
+  /** Writes a document to a stream, and closes the stream. */
+  static void write(OutputStream out, Content content) throws IOException {
+    try (JsonGenerator json = FACTORY.createGenerator(out)) {
+      content.write(json);
+    }
   }
 
   /** Returns a response with a document that ends in a line feed, for terminals. */

@@ -6,6 +6,10 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
+import io.metastore.app.grpc.ResponseWriter;
+import io.metastore.app.http.Backpressure;
+import io.metastore.core.reply.OpenResponse;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
@@ -21,6 +25,12 @@ final class ServiceCall<Q, R> extends ServerCall<Q, R> {
   interface Receiver<R> {
     /** Takes a response. */
     void message(R message);
+
+    /** Takes a response that is not in memory, on a thread that may block. */
+    @SuppressWarnings("unchecked") // it is the response of this call
+    default void large(OpenResponse<?> response, Backpressure client) throws IOException {
+      message((R) response.whole().join());
+    }
 
     /** Called after the last response. */
     void closed(Status status);
@@ -56,7 +66,7 @@ final class ServiceCall<Q, R> extends ServerCall<Q, R> {
       Executor loop,
       Receiver<R> receiver) {
     this.method = method;
-    this.attributes = attributes;
+    this.attributes = attributes.toBuilder().set(ResponseWriter.KEY, receiver::large).build();
     this.loop = loop;
     this.receiver = receiver;
   }

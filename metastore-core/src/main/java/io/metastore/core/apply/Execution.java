@@ -7,6 +7,8 @@ import io.metastore.core.auth.AuthLedger;
 import io.metastore.core.consensus.Reply;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.mvcc.MvccWriter;
+import io.metastore.core.mvcc.range.RangeCollector;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Execution of one proposal: the whole effect of its {@link LogCommand}, in one revision, or
@@ -20,13 +22,22 @@ public final class Execution {
    *
    * @param index log index of the proposal's entry
    * @param ledger checks the caller's permissions, and receives changes of users and roles
+   * @param collector collects the records of the reply. Without one they are collected into the
+   *     writer's room, and a reply that exceeds the room is dropped
    * @throws IllegalStateException if this release does not know the command; the node must then
    *     stop
    */
-  public static Reply execute(long index, Proposal proposal, MvccWriter writer, AuthLedger ledger) {
+  public static Reply execute(
+      long index,
+      Proposal proposal,
+      MvccWriter writer,
+      AuthLedger ledger,
+      @Nullable RangeCollector collector) {
     requireKnown(index, proposal);
     try {
-      Message.Builder response = LogCommand.run(index, proposal, writer, ledger);
+      RangeCollector ranges =
+          collector == null ? RangeCollector.into(writer.replyRoom()) : collector;
+      Message.Builder response = LogCommand.run(index, proposal, writer, ledger, ranges);
       boolean fits = !writer.replyRoom().isExceeded();
       writer.endCommand();
       return fits ? new Reply.Done(response) : new Reply.Refused(ErrorCode.REPLY_TOO_LARGE);

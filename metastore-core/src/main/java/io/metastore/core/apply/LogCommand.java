@@ -14,6 +14,7 @@ import io.metastore.core.mirror.MirrorCommands;
 import io.metastore.core.mvcc.KeyCommands;
 import io.metastore.core.mvcc.LeaseCommands;
 import io.metastore.core.mvcc.MvccWriter;
+import io.metastore.core.mvcc.range.RangeCollector;
 import io.metastore.core.quota.Admission;
 import io.metastore.core.quota.Admission.Kind;
 import io.metastore.core.quota.Alarms;
@@ -33,83 +34,97 @@ public final class LogCommand {
   /** Effect of a command. It throws a {@link MetastoreException} only before its first change. */
   @FunctionalInterface
   private interface Effect {
-    Message.Builder apply(Proposal proposal, MvccWriter writer, AuthLedger ledger, long index);
+    Message.Builder apply(
+        Proposal proposal, MvccWriter writer, AuthLedger ledger, long index, RangeCollector ranges);
   }
 
   private static final LogCommand PUT =
       new LogCommand(
           Kind.CONTENTS,
           p -> Costs.of(p.getPut()),
-          (p, writer, ledger, index) -> put(writer, p.getPut()));
+          (p, writer, ledger, index, ranges) -> put(writer, p.getPut()));
 
   private static final LogCommand DELETE_RANGE =
       new LogCommand(
           Kind.CONTENTS,
           p -> 0,
-          (p, writer, ledger, index) -> KeyCommands.deleteRange(writer, p.getDeleteRange()));
+          (p, writer, ledger, index, ranges) ->
+              Txns.deleteRange(writer, p.getDeleteRange(), ranges));
 
   private static final LogCommand TXN =
       new LogCommand(
           Kind.CONTENTS,
           p -> Costs.of(p.getTxn()),
-          (p, writer, ledger, index) -> Txns.apply(writer, p.getTxn()));
+          (p, writer, ledger, index, ranges) -> Txns.apply(writer, p.getTxn(), ranges));
 
   private static final LogCommand COMPACTION =
       new LogCommand(
           Kind.CONTENTS,
           p -> 0,
-          (p, writer, ledger, index) -> Compaction.apply(writer, p.getCompaction()));
+          (p, writer, ledger, index, ranges) -> Compaction.apply(writer, p.getCompaction()));
 
   private static final LogCommand LEASE_GRANT =
       new LogCommand(
           Kind.CONTENTS,
           p -> Costs.LEASE_BYTES,
-          (p, writer, ledger, index) -> LeaseCommands.grant(writer, p.getLeaseGrant()));
+          (p, writer, ledger, index, ranges) -> LeaseCommands.grant(writer, p.getLeaseGrant()));
 
   private static final LogCommand LEASE_REVOKE =
       new LogCommand(
           Kind.CONTENTS,
           p -> 0,
-          (p, writer, ledger, index) -> LeaseCommands.revoke(writer, p.getLeaseRevoke()));
+          (p, writer, ledger, index, ranges) -> LeaseCommands.revoke(writer, p.getLeaseRevoke()));
 
   private static final LogCommand LEASE_CHECKPOINT =
       new LogCommand(
           Kind.CLUSTER,
           p -> 0,
-          (p, writer, ledger, index) -> LeaseCommands.checkpoint(writer, p.getLeaseCheckpoint()));
+          (p, writer, ledger, index, ranges) ->
+              LeaseCommands.checkpoint(writer, p.getLeaseCheckpoint()));
 
   private static final LogCommand ALARM =
       new LogCommand(
-          Kind.RECOVERY, p -> 0, (p, writer, ledger, index) -> Alarms.apply(writer, p.getAlarm()));
+          Kind.RECOVERY,
+          p -> 0,
+          (p, writer, ledger, index, ranges) -> Alarms.apply(writer, p.getAlarm()));
 
   private static final LogCommand MEMBER =
       new LogCommand(
           Kind.CLUSTER,
           p -> 0,
-          (p, writer, ledger, index) -> MemberCommands.apply(writer, p.getMember()));
+          (p, writer, ledger, index, ranges) -> MemberCommands.apply(writer, p.getMember()));
 
   private static final LogCommand DOWNGRADE =
       new LogCommand(
           Kind.CLUSTER,
           p -> 0,
-          (p, writer, ledger, index) -> Downgrades.apply(writer, p.getDowngrade()));
+          (p, writer, ledger, index, ranges) -> Downgrades.apply(writer, p.getDowngrade()));
 
   private static final LogCommand MIRROR =
       new LogCommand(
           Kind.CLUSTER,
           p -> Costs.of(p.getMirror()),
-          (p, writer, ledger, index) -> MirrorCommands.apply(writer, ledger, p.getMirror()));
+          (p, writer, ledger, index, ranges) ->
+              MirrorCommands.apply(writer, ledger, p.getMirror()));
 
-  private static final LogCommand AUTH = new LogCommand(Kind.CONTENTS, p -> 0, LogCommand::auth);
+  private static final LogCommand AUTH =
+      new LogCommand(
+          Kind.CONTENTS,
+          p -> 0,
+          (p, writer, ledger, index, ranges) -> auth(p, writer, ledger, index));
 
   /** An administrator must be able to log in, in order to disarm an alarm. */
-  private static final LogCommand LOGIN = new LogCommand(Kind.RECOVERY, p -> 0, LogCommand::auth);
+  private static final LogCommand LOGIN =
+      new LogCommand(
+          Kind.RECOVERY,
+          p -> 0,
+          (p, writer, ledger, index, ranges) -> auth(p, writer, ledger, index));
 
   private static final LogCommand UNKNOWN =
       new LogCommand(
           Kind.CLUSTER,
           p -> 0,
-          (p, writer, ledger, index) -> {
+          (p, writer, ledger, index, ranges) -> {
             throw new IllegalStateException(
                 "log entry " + index + " holds a command that this release does not know");
           });
@@ -153,13 +168,14 @@ public final class LogCommand {
    *
    * @throws MetastoreException if the command is refused; nothing was changed
    */
-  static Message.Builder run(long index, Proposal proposal, MvccWriter writer, AuthLedger ledger) {
+  static Message.Builder run(
+      long index, Proposal proposal, MvccWriter writer, AuthLedger ledger, RangeCollector ranges) {
     LogCommand command = of(proposal);
     if (writer.alarms() != 0) {
       Admission.check(writer.alarms(), command.kind, cost(proposal));
     }
     ledger.check(proposal);
-    return command.effect.apply(proposal, writer, ledger, index);
+    return command.effect.apply(proposal, writer, ledger, index, ranges);
   }
 
   private static Message.Builder put(MvccWriter writer, PutRequest request) {

@@ -10,6 +10,7 @@ import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.SpillRecovery;
 import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.core.mvcc.StoreState;
+import io.metastore.core.reply.ExpectedReplies;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -20,6 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class PublishedStore implements PublishedViews, AutoCloseable {
   private final OperationCounts operations = new OperationCounts();
+  private final ExpectedReplies expectedReplies = new ExpectedReplies();
   private final AtomicBoolean closed = new AtomicBoolean();
   private volatile PublishedView published;
   // Written before the view that belongs to it. A reader that acquires a view first therefore sees
@@ -59,6 +61,11 @@ public final class PublishedStore implements PublishedViews, AutoCloseable {
   @Override
   public AuthState auth() {
     return auth;
+  }
+
+  @Override
+  public ExpectedReplies expectedReplies() {
+    return expectedReplies;
   }
 
   @Override

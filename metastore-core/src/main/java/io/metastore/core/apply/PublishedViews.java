@@ -4,6 +4,7 @@ import io.metastore.core.auth.AuthState;
 import io.metastore.core.mvcc.OperationCounts;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreState;
+import io.metastore.core.reply.ExpectedReplies;
 
 /** Read side of the store: everything that was published. Thread-safe. */
 public interface PublishedViews {
@@ -30,6 +31,9 @@ public interface PublishedViews {
   default boolean isDistrusted() {
     return false;
   }
+
+  /** Returns the collectors for the replies to this member's proposals. */
+  ExpectedReplies expectedReplies();
 
   /** Returns the counters of operations on keys. Readers add their reads. */
   OperationCounts operations();

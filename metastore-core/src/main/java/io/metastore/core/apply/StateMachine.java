@@ -21,6 +21,8 @@ import io.metastore.core.mvcc.SpillLimit;
 import io.metastore.core.mvcc.SpillRecovery;
 import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.core.mvcc.StoreState;
+import io.metastore.core.mvcc.range.RangeCollector;
+import io.metastore.core.reply.ExpectedReplies;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -139,6 +141,11 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
   @Override
   public AuthState auth() {
     return store.auth();
+  }
+
+  @Override
+  public ExpectedReplies expectedReplies() {
+    return store.expectedReplies();
   }
 
   @Override
@@ -280,9 +287,10 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
         break;
       }
       membersChanged |= proposal.hasMember();
+      RangeCollector collector = own.isPresent() ? expectedReplies().find(proposal) : null;
       replies.add(
           isOfItsTerm(commit, proposal)
-              ? Execution.execute(commit.index(), proposal, writer, ledger)
+              ? Execution.execute(commit.index(), proposal, writer, ledger, collector)
               : new Reply.Refused(ErrorCode.NOT_LEADER));
     }
     if (own.isPresent()) {

@@ -18,7 +18,8 @@ public sealed interface Reply {
 
   /**
    * Refusal of a proposal, which changed nothing. {@link ErrorCode#REPLY_TOO_LARGE} is the
-   * exception: the proposal was executed, and only its response is missing.
+   * exception: the proposal was executed, and its response, for which no caller had left a
+   * collector, is missing.
    */
   record Refused(ErrorCode code) implements Reply {}
 }

@@ -9,7 +9,6 @@ import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.ResponseHeader;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 
 /**
  * Commands on keys: put and delete, with their responses. The headers of the responses have only
@@ -62,34 +61,23 @@ public final class KeyCommands {
         : KeyRanges.of(request.getKey(), request.getRangeEnd()).contains(key.toByteArray());
   }
 
-  /** Applies a delete. Deleting nothing is a success and does not change the revision. */
+  /**
+   * Applies a delete, and returns its response without {@code prev_kvs}. Deleting nothing is a
+   * success and does not change the revision.
+   */
   public static DeleteRangeResponse.Builder deleteRange(
       MvccWriter writer, DeleteRangeRequest request) {
     writer.countDelete();
-    DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder();
-    boolean returnsPrevious = request.getPrevKv() && writer.isReplyExpected();
-    BiConsumer<byte[], KeyRecord> deleted =
-        (key, old) -> {
-          if (returnsPrevious && writer.replyRoom().take(key.length + old.value().size())) {
-            response.addPrevKvs(old.toKeyValue(MvccWriter.wrap(key)));
-          }
-        };
     long count =
         KeyRanges.isSingle(request.getRangeEnd())
-            ? deleteOne(writer, request.getKey().toByteArray(), deleted)
-            : RangeDelete.run(
-                writer, KeyRanges.of(request.getKey(), request.getRangeEnd()), deleted);
-    return response.setHeader(header(writer)).setDeleted(count);
+            ? deleteOne(writer, request.getKey().toByteArray())
+            : RangeDelete.run(writer, KeyRanges.of(request.getKey(), request.getRangeEnd()));
+    return DeleteRangeResponse.newBuilder().setHeader(header(writer)).setDeleted(count);
   }
 
-  private static long deleteOne(
-      MvccWriter writer, byte[] key, BiConsumer<byte[], KeyRecord> deleted) {
+  private static long deleteOne(MvccWriter writer, byte[] key) {
     Optional<KeyRecord> existing = writer.current(key);
-    existing.ifPresent(
-        record -> {
-          deleted.accept(key, record);
-          writer.delete(key, record);
-        });
+    existing.ifPresent(record -> writer.delete(key, record));
     return existing.isPresent() ? 1 : 0;
   }
 

@@ -163,6 +163,16 @@ public final class MvccWriter implements ReadState {
     return view.unlogged();
   }
 
+  /** Spills first, so that the view needs little memory. Call this with no cursor open. */
+  @Override
+  public PublishedView hold() {
+    if (view.hasChanges() && !foreign) {
+      view.spill(engine);
+    }
+    StoreState state = new StoreState(0, 0, revisionToRead(), compactedRevision, keys, alarms);
+    return new PublishedView(state, view.copyOver(engine));
+  }
+
   /** Moves the compaction mark. From now on no older revision can be read. */
   public void compactTo(long mark) {
     if (mark <= compactedRevision || mark > revision) {

@@ -64,6 +64,23 @@ public final class OverlayView implements StorageView {
     return view;
   }
 
+  /**
+   * Returns a copy, which any thread may read and which must be closed.
+   *
+   * @param engine has the contents of the base view
+   */
+  OverlayView copyOver(StorageEngine engine) {
+    OverlayView copy = of(engine);
+    written.forEach((keyspace, entries) -> copy.writtenTo(keyspace).putAll(entries));
+    copy.unlogged.addAll(unlogged);
+    return copy;
+  }
+
+  /** Returns true if anything was written since the last spill. */
+  boolean hasChanges() {
+    return operations > 0;
+  }
+
   /** Adds all further changes, except those of LOG, to digests, in their order. */
   public void digestInto(ChangeDigests receiver) {
     digests = receiver;

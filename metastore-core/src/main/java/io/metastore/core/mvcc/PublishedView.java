@@ -72,7 +72,15 @@ public final class PublishedView implements AutoCloseable, ReadState {
 
   @Override
   public List<LogEntry> unlogged() {
-    return List.of();
+    return storage instanceof OverlayView ofDrain ? ofDrain.unlogged() : List.of();
+  }
+
+  @Override
+  public PublishedView hold() {
+    if (!retain()) {
+      throw new IllegalStateException("the view at revision " + state.revision() + " is closed");
+    }
+    return this;
   }
 
   /**

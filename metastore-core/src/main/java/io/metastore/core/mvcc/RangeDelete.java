@@ -7,7 +7,6 @@ import io.metastore.api.storage.ScanDirection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 
 /**
  * Deletion of all live keys of a range, in their order and in pieces, because the range may contain
@@ -23,19 +22,14 @@ final class RangeDelete {
 
   private RangeDelete() {}
 
-  /**
-   * Deletes the keys, and returns their number.
-   *
-   * @param deleted called for each deleted key
-   */
-  static long run(MvccWriter writer, KeyRange range, BiConsumer<byte[], KeyRecord> deleted) {
+  /** Deletes the keys, and returns their number. */
+  static long run(MvccWriter writer, KeyRange range) {
     long count = 0;
     Optional<KeyRange> rest = Optional.of(range);
     while (rest.isPresent() && !rest.get().isEmpty()) {
       List<LiveKey> piece = new ArrayList<>();
       rest = readPiece(writer, rest.get(), piece);
       for (LiveKey live : piece) {
-        deleted.accept(live.key(), live.record());
         writer.delete(live.key(), live.record());
       }
       count += piece.size();

@@ -30,4 +30,7 @@ public interface ReadState {
 
   /** Returns the creations and deletions that the view has in CURRENT, but not yet in LOG. */
   List<LogEntry> unlogged();
+
+  /** Returns this state as a view that no later change affects. The caller must close it. */
+  PublishedView hold();
 }

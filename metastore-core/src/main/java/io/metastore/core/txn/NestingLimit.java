@@ -8,7 +8,7 @@ package io.metastore.core.txn;
  * member, or itself after a restart, could not read from the log, that member would stop for good.
  *
  * <pre>
- *   256 transactions  →  512 messages in a request  →  514 in a log entry, 520 allowed
+ *   256 transactions  →  512 messages in a request  →  516 in a log entry, 520 allowed
  * </pre>
  */
 public final class NestingLimit {
@@ -25,7 +25,8 @@ public final class NestingLimit {
   public static final int REQUEST_MESSAGES_MAX = 2 * TXNS_MAX;
 
   /**
-   * Largest depth of messages in a log entry, which wraps a request in a proposal; with some room.
+   * Largest depth of messages in a log entry, which wraps a request in a proposal, and may wrap it
+   * in one more transaction; with some room.
    */
   public static final int ENTRY_MESSAGES_MAX = REQUEST_MESSAGES_MAX + 8;
 

@@ -3,9 +3,10 @@ package io.metastore.core.txn;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.DeleteRangeRequest;
+import io.metastore.core.message.DeleteRangeResponse;
+import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.RangeRequest;
-import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.message.ResponseOp;
@@ -15,8 +16,7 @@ import io.metastore.core.message.TxnResponseOrBuilder;
 import io.metastore.core.mvcc.KeyCommands;
 import io.metastore.core.mvcc.MvccWriter;
 import io.metastore.core.mvcc.ReadState;
-import io.metastore.core.mvcc.ReplyRoom;
-import io.metastore.core.mvcc.range.RangeReader;
+import io.metastore.core.mvcc.range.RangeCollector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -48,27 +48,44 @@ public final class Txns {
    *
    * @throws MetastoreException if it is refused; nothing was changed
    */
-  public static TxnResponse.Builder apply(MvccWriter writer, TxnRequest request) {
+  public static TxnResponse.Builder apply(
+      MvccWriter writer, TxnRequest request, RangeCollector ranges) {
     TxnPath path = TxnPath.decide(writer, request);
     check(writer, path, new ArrayList<>());
-    TxnResponse.Builder response = run(path, (op, to) -> write(writer, op, to));
+    TxnResponse.Builder response = run(path, (op, to) -> write(writer, op, to, ranges));
     return response.setHeader(header(writer.revisionToRead()));
   }
 
   /**
    * Runs a {@linkplain #isReadOnly read-only} transaction.
    *
-   * @throws MetastoreException if it reads a revision that is not available, or the reply is too
-   *     large
+   * @throws MetastoreException if it reads a revision that is not available
    */
-  public static TxnResponse.Builder read(ReadState state, TxnRequest request, long replyBytesMax) {
+  public static TxnResponse.Builder read(
+      ReadState state, TxnRequest request, RangeCollector ranges) {
     TxnPath path = TxnPath.decide(state, request);
     check(state, path, new ArrayList<>());
-    ReplyRoom room = new ReplyRoom(replyBytesMax);
     TxnResponse.Builder response =
-        run(path, (op, to) -> to.setResponseRange(range(state, op.getRequestRange(), room)));
-    room.check();
+        run(path, (op, to) -> to.setResponseRange(ranges.range(state, op.getRequestRange())));
     return response.setHeader(header(state.revisionToRead()));
+  }
+
+  /** Applies a delete, alone or in a transaction, and collects its {@code prev_kvs}. */
+  public static DeleteRangeResponse.Builder deleteRange(
+      MvccWriter writer, DeleteRangeRequest request, RangeCollector ranges) {
+    List<KeyValue> previous =
+        request.getPrevKv() && writer.isReplyExpected()
+            ? ranges.previous(writer, deleted(request))
+            : List.of();
+    return KeyCommands.deleteRange(writer, request).addAllPrevKvs(previous);
+  }
+
+  /** Returns the request that reads the keys of a delete. */
+  public static RangeRequest deleted(DeleteRangeRequest request) {
+    return RangeRequest.newBuilder()
+        .setKey(request.getKey())
+        .setRangeEnd(request.getRangeEnd())
+        .build();
   }
 
   /**
@@ -155,24 +172,21 @@ public final class Txns {
     return response;
   }
 
-  private static void write(MvccWriter writer, RequestOp op, ResponseOp.Builder to) {
+  private static void write(
+      MvccWriter writer, RequestOp op, ResponseOp.Builder to, RangeCollector ranges) {
     switch (op.getRequestCase()) {
       case REQUEST_RANGE -> {
         writer.countRange();
         if (writer.isReplyExpected()) {
-          to.setResponseRange(range(writer, op.getRequestRange(), writer.replyRoom()));
+          to.setResponseRange(ranges.range(writer, op.getRequestRange()));
         }
       }
       case REQUEST_PUT -> to.setResponsePut(KeyCommands.put(writer, op.getRequestPut()));
       case REQUEST_DELETE_RANGE ->
-          to.setResponseDeleteRange(KeyCommands.deleteRange(writer, op.getRequestDeleteRange()));
+          to.setResponseDeleteRange(deleteRange(writer, op.getRequestDeleteRange(), ranges));
       case REQUEST_TXN, REQUEST_NOT_SET ->
           throw new IllegalStateException("an operation of a checked transaction is " + op);
     }
-  }
-
-  private static RangeResponse range(ReadState state, RangeRequest request, ReplyRoom room) {
-    return RangeReader.range(state, request, room).build();
   }
 
   private static ResponseHeader header(long revision) {

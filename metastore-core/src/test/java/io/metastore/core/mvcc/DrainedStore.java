@@ -81,7 +81,7 @@ public final class DrainedStore implements AutoCloseable {
     AuthLedger ledger = new AuthLedger(AuthTable.read(published.view()), writer.view());
     List<Reply> replies = new ArrayList<>();
     for (Proposal proposal : proposals) {
-      replies.add(Execution.execute(1, proposal, writer, ledger));
+      replies.add(Execution.execute(1, proposal, writer, ledger, null));
     }
     StoreState state = writer.finish(published.state().appliedIndex() + 1, TERM);
     engine.commit(batch);

@@ -21,6 +21,7 @@ import io.metastore.core.message.TxnRequest;
 import io.metastore.core.mvcc.OperationCounts;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreState;
+import io.metastore.core.reply.ExpectedReplies;
 import io.metastore.core.task.TaskScope;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -125,6 +126,11 @@ final class WatchedStore implements PublishedViews, AutoCloseable {
   @Override
   public AuthState auth() {
     return published.auth();
+  }
+
+  @Override
+  public ExpectedReplies expectedReplies() {
+    return published.expectedReplies();
   }
 
   @Override

@@ -22,8 +22,7 @@ import io.metastore.core.mvcc.RecordPart;
  *
  * <p>The first chunks are small, so that the first keys arrive soon. Later ones double or halve
  * their number of keys to approach {@link #CHUNK_BYTES}. Only the last chunk has header, count and
- * more. All chunks merged are equal to the response to Range. A sort target other than the key
- * needs all keys at once, so that response is one chunk.
+ * more. All chunks merged are equal to the response to Range.
  *
  * <p>Not thread-safe, but one thread may hand it to another.
  */
@@ -34,7 +33,6 @@ public final class RangeChunks {
   static final int FIRST_KEYS = 10;
 
   private final RangeRequest request;
-  private final long replyBytesMax;
   private KeyRange rest;
   private long chunkKeys = FIRST_KEYS;
   private long sent;
@@ -46,11 +44,10 @@ public final class RangeChunks {
   /**
    * Creates a stream.
    *
-   * @param request must have no sort order other than that of the keys, and no filter by revision
-   * @param replyBytesMax size of the largest sorted response
+   * @param request must have no sort target or order other than that of the keys, and no filter by
+   *     revision
    */
-  public RangeChunks(RangeRequest request, long replyBytesMax) {
-    this.replyBytesMax = replyBytesMax;
+  public RangeChunks(RangeRequest request) {
     this.request = request;
     this.rest = KeyRanges.covered(request.getKey(), request.getRangeEnd());
   }
@@ -68,13 +65,9 @@ public final class RangeChunks {
    *
    * @param state the newest published view, held by the caller during the call
    * @return the chunk. The last one has a header, with the revision only
-   * @throws MetastoreException if the revision does not exist yet, or is compacted by now, or if a
-   *     sorted response is too large
+   * @throws MetastoreException if the revision does not exist yet, or is compacted by now
    */
   public RangeResponse.Builder next(ReadState state) {
-    if (request.getSortTarget() != RangeRequest.SortTarget.KEY) {
-      return RangeReader.range(state, request, replyBytesMax);
-    }
     if (!started) {
       headerRevision = state.revisionToRead();
       revision = request.getRevision() <= 0 ? headerRevision : request.getRevision();

@@ -13,7 +13,6 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.StoreUnderTest;
 import io.metastore.core.message.RangeRequest;
-import io.metastore.core.message.RangeRequest.SortTarget;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.mvcc.PublishedView;
 import java.nio.file.Path;
@@ -24,8 +23,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 final class RangeChunksTest {
   private static final RangeRequest ALL =
@@ -70,7 +67,7 @@ final class RangeChunksTest {
   @Test
   @DisplayName("29: chunks start at 10 keys and double; merged they are the response to Range")
   void chunksMergeToTheAnswer() {
-    List<RangeResponse.Builder> chunks = read(new RangeChunks(ALL, Long.MAX_VALUE));
+    List<RangeResponse.Builder> chunks = read(new RangeChunks(ALL));
     assertEquals(
         List.of(10, 20, 40, 30), chunks.stream().map(RangeResponse.Builder::getKvsCount).toList());
     assertEquals(store.range(ALL), merged(chunks));
@@ -90,7 +87,7 @@ final class RangeChunksTest {
             RangeRequest.newBuilder().setKey(bytes("nope")))) {
       assertEquals(
           store.range(request.build()),
-          merged(read(new RangeChunks(request.build(), Long.MAX_VALUE))),
+          merged(read(new RangeChunks(request.build()))),
           "" + request);
     }
   }
@@ -99,7 +96,7 @@ final class RangeChunksTest {
   @DisplayName("29: all chunks read at the revision of the first")
   void theRevisionIsPinned() {
     RangeResponse before = store.range(ALL);
-    RangeChunks chunks = new RangeChunks(ALL, Long.MAX_VALUE);
+    RangeChunks chunks = new RangeChunks(ALL);
     assertFalse(chunks.started());
     List<RangeResponse.Builder> read = new ArrayList<>(List.of(next(chunks)));
     assertTrue(chunks.started());
@@ -112,7 +109,7 @@ final class RangeChunksTest {
   @Test
   @DisplayName("29: a compaction above the stream's revision ends the stream")
   void compactionEndsTheStream() {
-    RangeChunks chunks = new RangeChunks(ALL, Long.MAX_VALUE);
+    RangeChunks chunks = new RangeChunks(ALL);
     next(chunks);
     store.done(compaction(101));
     next(chunks);
@@ -124,8 +121,7 @@ final class RangeChunksTest {
         ErrorCode.FUTURE_REV,
         assertThrows(
                 MetastoreException.class,
-                () ->
-                    next(new RangeChunks(ALL.toBuilder().setRevision(103).build(), Long.MAX_VALUE)))
+                () -> next(new RangeChunks(ALL.toBuilder().setRevision(103).build())))
             .code());
   }
 
@@ -136,23 +132,10 @@ final class RangeChunksTest {
     for (int i = 0; i < 20; i++) {
       store.done(put("k%03d".formatted(i), large));
     }
-    List<RangeResponse.Builder> chunks = read(new RangeChunks(ALL, Long.MAX_VALUE));
+    List<RangeResponse.Builder> chunks = read(new RangeChunks(ALL));
     for (RangeResponse.Builder chunk : chunks) {
       assertTrue(chunk.build().getSerializedSize() < RangeChunks.CHUNK_BYTES + 401_000);
     }
     assertEquals(store.range(ALL), merged(chunks));
-  }
-
-  @ParameterizedTest
-  @EnumSource(names = {"VERSION", "CREATE", "MOD", "VALUE"})
-  @DisplayName("23: a sort target without an order sorts a stream as it sorts a range")
-  void aTargetWithoutOrderSortsTheStream(SortTarget target) {
-    store.done(delete("k000"));
-    store.done(put("k000", "w"));
-    store.done(put("k000", "x"));
-    RangeRequest sorted = ALL.toBuilder().setSortTarget(target).build();
-    RangeResponse streamed = merged(read(new RangeChunks(sorted, Long.MAX_VALUE)));
-    assertEquals(bytes("k000"), streamed.getKvs(99).getKey());
-    assertEquals(store.range(sorted), streamed);
   }
 }

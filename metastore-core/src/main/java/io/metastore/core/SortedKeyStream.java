@@ -1,0 +1,72 @@
+package io.metastore.core;
+
+import io.metastore.core.message.KeyValue;
+import io.metastore.core.message.RangeResponse;
+import io.metastore.core.message.RangeStreamResponse;
+import io.metastore.core.reply.OpenResponse;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stream of a range that is not in the order of its keys. Such a stream cannot continue from a key,
+ * so it holds an open response until its last piece.
+ *
+ * <p>One thread at a time reads it; any thread may close it.
+ */
+final class SortedKeyStream implements KeyStream {
+  private final Supplier<CompletableFuture<OpenResponse<RangeResponse>>> opener;
+  private volatile @Nullable CompletableFuture<OpenResponse<RangeResponse>> opened;
+  private volatile boolean closed;
+
+  SortedKeyStream(Supplier<CompletableFuture<OpenResponse<RangeResponse>>> opener) {
+    this.opener = opener;
+  }
+
+  @Override
+  public CompletableFuture<RangeStreamResponse> next() {
+    CompletableFuture<OpenResponse<RangeResponse>> response = opened;
+    if (response == null) {
+      response = opener.get();
+      opened = response;
+    }
+    if (closed) {
+      close();
+    }
+    return response
+        .thenCompose(SortedKeyStream::piece)
+        .whenComplete(
+            (piece, failure) -> {
+              if (failure != null || piece.hasHeader()) {
+                close();
+              }
+            })
+        .thenApply(piece -> RangeStreamResponse.newBuilder().setRangeResponse(piece).build());
+  }
+
+  /** Returns the next piece. The records of a sorted range are all in memory, or none of them. */
+  private static CompletableFuture<RangeResponse> piece(OpenResponse<RangeResponse> response) {
+    RangeResponse outline = response.outline();
+    List<KeyValue> kvs = outline.getKvsList();
+    if (kvs.isEmpty() || !OpenResponse.isPlaceholder(kvs.getFirst())) {
+      return CompletableFuture.completedFuture(outline);
+    }
+    return response
+        .next(kvs.getFirst())
+        .thenApply(
+            next ->
+                next.isEmpty()
+                    ? outline.toBuilder().clearKvs().build()
+                    : RangeResponse.newBuilder().addAllKvs(next).build());
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    CompletableFuture<OpenResponse<RangeResponse>> response = opened;
+    if (response != null && !response.cancel(false)) {
+      var unused = response.thenAccept(OpenResponse::close);
+    }
+  }
+}

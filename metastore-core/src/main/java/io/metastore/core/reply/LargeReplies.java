@@ -1,0 +1,302 @@
+package io.metastore.core.reply;
+
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
+import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryShare;
+import io.metastore.core.consensus.Backlog;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Memory, threads and time limits of a member's replies with records.
+ *
+ * <p>There are two kinds of memory. Records that stay in memory take theirs without waiting; if
+ * there is none, they are read later. A reply with records to be read later waits for a turn, which
+ * stands for the buffers of its transfer. Turns are given in the order of arrival.
+ *
+ * <p>Thread-safe; no method blocks.
+ */
+public final class LargeReplies implements AutoCloseable {
+  /** Interval at which the owner calls {@link #tick}. */
+  public static final Duration TICK = Duration.ofSeconds(1);
+
+  /** Size of the largest reply. A gRPC message and its prefix must be shorter than 2 GiB. */
+  static final int REPLY_BYTES_MAX = Integer.MAX_VALUE - (64 << 10);
+
+  /** Time for a reader to ask for the next piece, or to finish. */
+  static final int IDLE_TICKS_MAX = 30;
+
+  /** The same time while another reply waits for the reader's turn. */
+  static final int NEEDED_IDLE_TICKS_MAX = 5;
+
+  /** Time for a whole reply, whose view keeps old data on the disk. */
+  static final int TICKS_MAX = 15 * 60;
+
+  /** Purpose of memory for records. Each leaves a part of the memory to the purposes before it. */
+  enum Use {
+    SMALL_REPLY(4),
+    WHOLE_REPLY(3),
+    PART_OF_LARGE_REPLY(2);
+
+    private final int quarters;
+
+    Use(int quarters) {
+      this.quarters = quarters;
+    }
+  }
+
+  /**
+   * Limits in bytes.
+   *
+   * @param recordBytesMax memory of all records that stay in memory
+   * @param turnBytesMax memory of all turns
+   * @param replyBytesMax size of the largest reply
+   */
+  public record Limits(long recordBytesMax, long turnBytesMax, int replyBytesMax) {
+    /** Returns the limits of a member. */
+    public static Limits of(MemoryBudget memory) {
+      return new Limits(
+          memory.bytes(MemoryShare.LIST_RECORDS),
+          memory.bytes(MemoryShare.LIST_TURNS),
+          REPLY_BYTES_MAX);
+    }
+  }
+
+  private final Executor threads;
+  private final Limits limits;
+  private final AtomicLong recordBytes = new AtomicLong();
+  private final ReentrantLock lock = new ReentrantLock();
+  // Guarded by lock, like the fields below.
+  private final SequencedSet<Claim> waiting = new LinkedHashSet<>();
+  // Claims that have a turn, or whose replies are with their readers.
+  private final Set<Claim> holding = new HashSet<>();
+  private long turnBytes;
+  // Written under the lock.
+  private volatile boolean closed;
+
+  /**
+   * Creates the limits.
+   *
+   * @param threads reads the pieces of large replies; native calls may block its threads
+   */
+  public LargeReplies(Executor threads, Limits limits) {
+    this.threads = threads;
+    this.limits = limits;
+  }
+
+  /** Returns the collector for a new reply. The caller must close it, or its response. */
+  public ReplyCollector collector() {
+    return new ReplyCollector(this);
+  }
+
+  /** Returns the size of the largest reply. */
+  public int replyBytesMax() {
+    return limits.replyBytesMax();
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  Executor threads() {
+    return threads;
+  }
+
+  /** Returns the memory of records and of turns. */
+  public List<Backlog> backlogs() {
+    lock.lock();
+    try {
+      return List.of(
+          new Backlog("list_records", recordBytes.get(), limits.recordBytesMax()),
+          new Backlog("list_turns", turnBytes, limits.turnBytesMax()));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Drops the replies whose readers have had their time. */
+  public void tick() {
+    List<Claim> late = new ArrayList<>();
+    lock.lock();
+    try {
+      holding.forEach(Claim::tick);
+      holding.stream().filter(Claim::isLate).forEach(late::add);
+      long needed = waiting.size() - late.stream().filter(Claim::hasTurn).count();
+      holding.stream()
+          .filter(claim -> claim.hasTurn() && !claim.isLate())
+          .filter(claim -> claim.idleTicks >= NEEDED_IDLE_TICKS_MAX)
+          .sorted(Comparator.comparingInt(claim -> -claim.idleTicks))
+          .limit(Math.max(0, needed))
+          .forEach(late::add);
+    } finally {
+      lock.unlock();
+    }
+    late.forEach(claim -> claim.drop.run());
+  }
+
+  /** Drops all replies, and later ones. Their views are closed when their running reads end. */
+  @Override
+  public void close() {
+    List<Claim> all = new ArrayList<>();
+    lock.lock();
+    try {
+      closed = true;
+      all.addAll(waiting);
+      all.addAll(holding);
+    } finally {
+      lock.unlock();
+    }
+    all.forEach(claim -> claim.turn.completeExceptionally(stopped()));
+    all.forEach(claim -> claim.drop.run());
+  }
+
+  private static MetastoreException stopped() {
+    return MetastoreException.of(ErrorCode.STOPPED);
+  }
+
+  /** Gives turns to the first waiting replies. One reply always has room. */
+  private void giveTurns() {
+    List<Claim> given = new ArrayList<>();
+    lock.lock();
+    try {
+      while (!waiting.isEmpty()
+          && (turnBytes == 0 || turnBytes + waiting.getFirst().wanted <= limits.turnBytesMax())) {
+        Claim first = waiting.removeFirst();
+        first.given = first.wanted;
+        turnBytes += first.given;
+        holding.add(first);
+        given.add(first);
+      }
+    } finally {
+      lock.unlock();
+    }
+    given.forEach(claim -> claim.turn.complete(null));
+  }
+
+  /** Memory and time of one reply. One thread at a time calls it, except where a method says so. */
+  final class Claim {
+    private final Runnable drop;
+    private final CompletableFuture<Void> turn = new CompletableFuture<>();
+    private long reserved;
+    private boolean registered;
+    // False while the member works on the reply.
+    private volatile boolean withReader;
+    private volatile boolean progressed;
+    // Guarded by lock, like the fields below.
+    private long wanted;
+    private long given;
+    private int idleTicks;
+    private int ticks;
+
+    /**
+     * Creates a claim to nothing.
+     *
+     * @param drop ends the reply; called on any thread
+     */
+    Claim(Runnable drop) {
+      this.drop = drop;
+    }
+
+    /** Takes memory for records. Returns false if there is none for this purpose. */
+    boolean reserve(long bytes, Use use) {
+      if (recordBytes.addAndGet(bytes) > limits.recordBytesMax() / 4 * use.quarters) {
+        recordBytes.addAndGet(-bytes);
+        return false;
+      }
+      reserved += bytes;
+      return true;
+    }
+
+    void release(long bytes) {
+      recordBytes.addAndGet(-bytes);
+      reserved -= bytes;
+    }
+
+    /** Waits for a turn. The future fails if the claim or the member is closed first. */
+    CompletableFuture<Void> awaitTurn(long bytes) {
+      registered = true;
+      lock.lock();
+      try {
+        if (closed) {
+          return CompletableFuture.failedFuture(stopped());
+        }
+        wanted = bytes;
+        waiting.add(this);
+      } finally {
+        lock.unlock();
+      }
+      giveTurns();
+      return turn;
+    }
+
+    /** Starts the reader's time, if the reply holds memory. */
+    void handOver() {
+      withReader(true);
+      if (reserved > 0 && !registered) {
+        registered = true;
+        lock.lock();
+        try {
+          holding.add(this);
+        } finally {
+          lock.unlock();
+        }
+      }
+    }
+
+    /** Notes whether the reply waits for its reader or for the member. Any thread may call it. */
+    void withReader(boolean waitsForReader) {
+      withReader = waitsForReader;
+      progressed = true;
+    }
+
+    private void tick() {
+      idleTicks = withReader && !progressed ? idleTicks + 1 : 0;
+      progressed = false;
+      if (withReader) {
+        ticks++;
+      }
+    }
+
+    private boolean isLate() {
+      return idleTicks >= IDLE_TICKS_MAX || ticks > TICKS_MAX;
+    }
+
+    private boolean hasTurn() {
+      return given > 0;
+    }
+
+    /** Gives everything back. Closing twice is harmless. */
+    void close() {
+      release(reserved);
+      if (!registered) {
+        return;
+      }
+      registered = false;
+      boolean waited;
+      lock.lock();
+      try {
+        waited = waiting.remove(this);
+        holding.remove(this);
+        turnBytes -= given;
+        given = 0;
+      } finally {
+        lock.unlock();
+      }
+      if (waited) {
+        turn.completeExceptionally(MetastoreException.of(ErrorCode.CANCELED));
+      }
+      giveTurns();
+    }
+  }
+}

@@ -1,0 +1,287 @@
+package io.metastore.core.reply;
+
+import com.google.protobuf.Message;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
+import io.metastore.core.message.DeleteRangeResponse;
+import io.metastore.core.message.KeyValue;
+import io.metastore.core.message.RangeRequest;
+import io.metastore.core.message.RangeRequest.SortOrder;
+import io.metastore.core.message.RangeRequest.SortTarget;
+import io.metastore.core.message.RangeResponse;
+import io.metastore.core.message.ResponseHeader;
+import io.metastore.core.mvcc.ReadState;
+import io.metastore.core.mvcc.range.RangeCollector;
+import io.metastore.core.mvcc.range.RangeReader;
+import io.metastore.core.mvcc.range.RangeScan;
+import io.metastore.core.reply.LargeReplies.Use;
+import io.metastore.core.task.ThreadPool;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collector and owner of one reply's records: the first ones in memory, the others as deferred
+ * lists. Order of calls: the ranges, {@link #finish}, {@link #close}.
+ *
+ * <p>Thread-safe. {@link #close} never waits: if another thread is reading, that thread frees the
+ * resources when its read ends.
+ */
+public final class ReplyCollector implements RangeCollector, AutoCloseable {
+  /** Memory of the records in a reply's message. It also bounds the time on a scan thread. */
+  static final int INLINE_BYTES_MAX = 2 << 20;
+
+  /** Part of that memory that is not counted. The number of open calls limits it. */
+  private static final int FREE_BYTES = 4 << 10;
+
+  private static final int SMALL_BYTES_MAX = 64 << 10;
+
+  /** Memory of a transfer: two buffers of gRPC, and a piece with a large record. */
+  static final int TURN_BYTES = 4 << 20;
+
+  /** Memory that a sorted list needs in addition. */
+  private static final int SORT_BYTES = 16 << 20;
+
+  private final LargeReplies replies;
+  private final CompletableFuture<Void> dropped = new CompletableFuture<>();
+  private volatile boolean closed;
+  private final ReentrantLock lock = new ReentrantLock();
+  // Guarded by lock, like the fields below.
+  private final LargeReplies.Claim claim;
+  private final List<DeferredList> lists = new ArrayList<>();
+  private long inlineBytes;
+
+  ReplyCollector(LargeReplies replies) {
+    this.replies = replies;
+    this.claim = replies.new Claim(this::drop);
+  }
+
+  @Override
+  public RangeResponse.Builder range(ReadState state, RangeRequest request) {
+    return collect(state, request, RangeResponse.KVS_FIELD_NUMBER);
+  }
+
+  @Override
+  public List<KeyValue> previous(ReadState state, RangeRequest deleted) {
+    return collect(state, deleted, DeleteRangeResponse.PREV_KVS_FIELD_NUMBER).getKvsList();
+  }
+
+  private RangeResponse.Builder collect(ReadState state, RangeRequest request, int field) {
+    RangeResponse.Builder response =
+        RangeResponse.newBuilder()
+            .setHeader(ResponseHeader.newBuilder().setRevision(state.revisionToRead()));
+    lock.lock();
+    try {
+      // No exception: the command must go on, whether or not its caller has left.
+      RangeRequest rest = closed ? null : readInline(state, request, response);
+      if (rest != null) {
+        response.addKvs(Outlines.placeholder(lists.size()));
+        lists.add(new DeferredList(state.hold(), rest, field, claim));
+      }
+      return response;
+    } finally {
+      unlock();
+    }
+  }
+
+  /** Reads the records that stay in memory. Returns the request for the others; null if none. */
+  private @Nullable RangeRequest readInline(
+      ReadState state, RangeRequest request, RangeResponse.Builder response) {
+    if (isLongSort(state, request)) {
+      return request;
+    }
+    long before = inlineBytes;
+    KeyValue next;
+    try (RangeScan scan = RangeScan.open(state, request)) {
+      for (next = scan.next(); next != null && take(next); next = scan.next()) {
+        response.addKvs(next);
+      }
+      if (next == null) {
+        response.setCount(scan.count()).setMore(scan.more());
+        return null;
+      }
+    }
+    int read = response.getKvsCount();
+    if (read > 0 && canContinue(request) && claim.reserve(0, Use.PART_OF_LARGE_REPLY)) {
+      response.setCount(read);
+      long limit = request.getLimit() > 0 ? request.getLimit() - read : 0;
+      return request.toBuilder().setKey(next.getKey()).setLimit(limit).build();
+    }
+    response.clearKvs();
+    claim.release(counted(inlineBytes) - counted(before));
+    inlineBytes = before;
+    return request;
+  }
+
+  /** Takes the memory for a record in the message. Returns false if there is none. */
+  private boolean take(KeyValue kv) {
+    long after =
+        inlineBytes + kv.getKey().size() + kv.getValue().size() + ReplyLimit.OBJECT_OVERHEAD_BYTES;
+    Use use = after <= SMALL_BYTES_MAX ? Use.SMALL_REPLY : Use.WHOLE_REPLY;
+    if (after > INLINE_BYTES_MAX
+        || (after > FREE_BYTES && !claim.reserve(counted(after) - counted(inlineBytes), use))) {
+      return false;
+    }
+    inlineBytes = after;
+    return true;
+  }
+
+  private static long counted(long inline) {
+    return Math.max(0, inline - FREE_BYTES);
+  }
+
+  private static boolean sorts(RangeRequest request) {
+    return request.getSortTarget() != SortTarget.KEY
+        && !request.getCountOnly()
+        && !RangeReader.isSingleKey(request);
+  }
+
+  /** Returns true for a sort with too many records, which the first of them would cost in vain. */
+  private static boolean isLongSort(ReadState state, RangeRequest request) {
+    long recordsMax = INLINE_BYTES_MAX / ReplyLimit.OBJECT_OVERHEAD_BYTES;
+    if (!sorts(request) || filters(request)) {
+      return false;
+    }
+    if (request.getLimit() > 0 && request.getLimit() <= recordsMax) {
+      return false;
+    }
+    try (RangeScan count = RangeScan.open(state, request.toBuilder().setCountOnly(true).build())) {
+      return count.next() == null && count.count() > recordsMax;
+    }
+  }
+
+  /** Returns true if the rest of a range is the range from the next key on. */
+  private static boolean canContinue(RangeRequest request) {
+    return !sorts(request) && request.getSortOrder() != SortOrder.DESCEND && !filters(request);
+  }
+
+  private static boolean filters(RangeRequest request) {
+    return request.getMinModRevision() != 0
+        || request.getMaxModRevision() != 0
+        || request.getMinCreateRevision() != 0
+        || request.getMaxCreateRevision() != 0;
+  }
+
+  /**
+   * Ends the collection. If there are deferred lists, waits for a turn and measures them.
+   *
+   * @param outline the response with the ranges that this collector has returned
+   * @return the response, which owns this collector. Fails with {@code REPLY_TOO_LARGE} as soon as
+   *     the limit is passed; the caller then closes this collector
+   * @throws MetastoreException if this collector is closed
+   */
+  public <R extends Message> CompletableFuture<OpenResponse<R>> finish(
+      R outline, ReplyLimit limit) {
+    if (whileOpen(lists::isEmpty)) {
+      return CompletableFuture.completedFuture(whileOpen(() -> handOver(outline, limit)));
+    }
+    CompletableFuture<OpenResponse<R>> result = new CompletableFuture<>();
+    boolean sorted = whileOpen(() -> lists.stream().anyMatch(list -> sorts(list.request())));
+    continueAfter(
+        whileOpen(() -> claim.awaitTurn(TURN_BYTES + (sorted ? SORT_BYTES : 0))),
+        result,
+        given -> measure(outline, limit, result));
+    return result;
+  }
+
+  /** Measures one piece in each task, so that the replies with a turn share the threads. */
+  private <R extends Message> void measure(
+      R outline, ReplyLimit limit, CompletableFuture<OpenResponse<R>> result) {
+    continueAfter(
+        onThread(
+            () ->
+                measurePiece(limit)
+                    ? Optional.of(handOver(outline, limit))
+                    : Optional.<OpenResponse<R>>empty()),
+        result,
+        done -> done.ifPresentOrElse(result::complete, () -> measure(outline, limit, result)));
+  }
+
+  private static <T> void continueAfter(
+      CompletableFuture<T> step, CompletableFuture<?> result, Consumer<T> next) {
+    var unused =
+        step.thenAccept(next)
+            .exceptionally(
+                failure -> {
+                  result.completeExceptionally(failure);
+                  return null;
+                });
+  }
+
+  /** Returns true if all lists are measured. */
+  private boolean measurePiece(ReplyLimit limit) {
+    lists.stream().filter(list -> !list.isMeasured()).findFirst().ifPresent(DeferredList::measure);
+    limit.check(lists.stream().mapToLong(list -> limit.size(list.bytes(), list.records())).sum());
+    return lists.getLast().isMeasured();
+  }
+
+  private <R extends Message> OpenResponse<R> handOver(R outline, ReplyLimit limit) {
+    OpenResponse<R> response = new OpenResponse<>(outline, this, List.copyOf(lists), inlineBytes);
+    if (!lists.isEmpty()) {
+      limit.check(response.size(limit));
+    }
+    claim.handOver();
+    return response;
+  }
+
+  /** Reads the next piece of a list; empty after the last one. */
+  CompletableFuture<byte[]> next(DeferredList list) {
+    claim.withReader(false);
+    return onThread(list::next).whenComplete((piece, failure) -> claim.withReader(true));
+  }
+
+  private <T> CompletableFuture<T> onThread(Supplier<T> work) {
+    return ThreadPool.supply(() -> whileOpen(work), replies.threads());
+  }
+
+  private <T> T whileOpen(Supplier<T> work) {
+    lock.lock();
+    try {
+      if (closed) {
+        throw replies.isClosed()
+            ? MetastoreException.of(ErrorCode.STOPPED)
+            : MetastoreException.of(
+                ErrorCode.CANCELED, "the reply was not read in time, or closed");
+      }
+      return work.get();
+    } finally {
+      unlock();
+    }
+  }
+
+  private void unlock() {
+    lock.unlock();
+    if (closed) {
+      close();
+    }
+  }
+
+  /** Returns a future that completes if the member ends the reply before its reader does. */
+  CompletableFuture<Void> dropped() {
+    return dropped;
+  }
+
+  private void drop() {
+    close();
+    dropped.complete(null);
+  }
+
+  /** Frees the views and the memory. Closing twice is harmless. */
+  @Override
+  public void close() {
+    closed = true;
+    if (!lock.isHeldByCurrentThread() && lock.tryLock()) {
+      try {
+        lists.forEach(DeferredList::close);
+        claim.close();
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+}

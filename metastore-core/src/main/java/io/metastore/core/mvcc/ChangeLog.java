@@ -104,11 +104,11 @@ public final class ChangeLog implements AutoCloseable {
 
   /** Event from the LOG keyspace. */
   private final class Logged extends KeyEvent {
-    private final Optional<Revision> replaced;
+    private final @Nullable Revision replaced;
 
     Logged(LogEntry entry) {
       super(entry.key(), entry.revision(), !entry.delete());
-      this.replaced = entry.replaced();
+      this.replaced = entry.replaced().orElse(null);
     }
 
     @Override
@@ -152,7 +152,7 @@ public final class ChangeLog implements AutoCloseable {
         return Optional.empty();
       }
       // The replaced version is the wanted one, unless this revision changed the key before.
-      return replaced
+      return Optional.ofNullable(replaced)
           .filter(version -> version.main() <= before)
           .flatMap(this::version)
           .or(() -> HistoryScan.find(state.view(), key(), before));

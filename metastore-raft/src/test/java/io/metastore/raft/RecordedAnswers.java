@@ -41,7 +41,7 @@ import java.util.concurrent.ExecutionException;
 
 /** Responses that the release of a {@link Fixture} gave, to be compared with those of a node. */
 record RecordedAnswers(Path folder) {
-  private static final long COMPACTED = 4;
+  static final long COMPACTED = 4;
   private static final Map<String, Long> TTLS =
       Map.of("leased/first", 100_000L, "leased/second", 200_000L);
   private static final ByteString ALL = ByteString.copyFrom(new byte[] {0});
@@ -65,6 +65,11 @@ record RecordedAnswers(Path folder) {
   /** Returns the revision of the last acknowledged write. */
   long revision() throws IOException {
     return RangeResponse.parseFrom(bytes("range-" + COMPACTED)).getHeader().getRevision();
+  }
+
+  /** Returns the number of keys at a revision. */
+  long keys(long revision) throws IOException {
+    return RangeResponse.parseFrom(bytes("range-" + revision)).getCount();
   }
 
   private void assertRevisions(Node node) throws Exception {

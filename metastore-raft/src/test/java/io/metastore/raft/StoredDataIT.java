@@ -194,7 +194,7 @@ final class StoredDataIT {
     return new RecordedAnswers(fixture.unpack(kind + "/answers", temp.resolve("answers")));
   }
 
-  private static void disarm(Node node) throws Exception {
+  static void disarm(Node node) throws Exception {
     for (AlarmMember alarm : node.store().alarms()) {
       AlarmRequest request =
           AlarmRequest.newBuilder()

@@ -171,7 +171,7 @@ final class SnapshotIT {
     return new Answer.Response(leases.toBuilder().clearLeases().addAllLeases(sorted).build());
   }
 
-  private static void metastore(Object... command) {
+  static void metastore(Object... command) {
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     PrintStream print = new PrintStream(output, true, StandardCharsets.UTF_8);
     String[] words = Arrays.stream(command).map(String::valueOf).toArray(String[]::new);

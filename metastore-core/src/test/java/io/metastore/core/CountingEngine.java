@@ -9,6 +9,7 @@ import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
 import io.metastore.testkit.storage.ForwardingEngine;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -54,7 +55,7 @@ public final class CountingEngine extends ForwardingEngine {
     return steps.get();
   }
 
-  /** Returns how often a cursor's value was read. */
+  /** Returns how often a cursor's whole value was read. */
   public int valuesRead() {
     return valuesRead.get();
   }
@@ -153,6 +154,13 @@ public final class CountingEngine extends ForwardingEngine {
     public byte[] value() {
       valuesRead.incrementAndGet();
       return cursor.value();
+    }
+
+    @Override
+    public byte[] valuePrefix(int length) {
+      // The shortest legal answer, so that a caller that needs more fails.
+      byte[] value = cursor.value();
+      return Arrays.copyOf(value, Math.min(length, value.length));
     }
 
     @Override

@@ -169,7 +169,7 @@ final class NodeParts {
 
     // Parts that follow the contents of the store.
     compactor = new Compactor(views::acquire, System::nanoTime, CountIndex::allowsPurge);
-    countIndexer = new CountIndexer(views::acquire, System::nanoTime, CountLimits.DEFAULT);
+    countIndexer = new CountIndexer(views::acquire, System::nanoTime, CountLimits.of(memory));
     watches = newWatchHub();
     leaseExpirer = newLeaseExpirer();
     TokenTable tokens = newTokenTable();

@@ -18,6 +18,8 @@ public enum MemoryShare {
   LIST_RECORDS(Area.HEAP, 8),
   /** Sort buffer of one snapshot in etcd's format. A member sends four snapshots at a time. */
   SNAPSHOT_SORT(Area.HEAP, 16, 32L << 20, 4),
+  /** One update of the count index: the changes that it reads, and its batch. */
+  COUNT_STEP(Area.HEAP, 32, 16L << 20, 1),
   /** Large gRPC requests that have arrived in part. */
   REQUESTS(Area.NETWORK, 4),
   /** Large HTTP/1.1 bodies that have arrived in part. */

@@ -13,6 +13,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Background task that keeps the count index near the newest revision, in {@link CountStep}s.
@@ -24,6 +26,8 @@ import java.util.function.Supplier;
  * <p>Thread-safe. One thread runs the steps.
  */
 public final class CountIndexer {
+  private static final Logger LOG = LoggerFactory.getLogger(CountIndexer.class);
+
   /** Number of changes that start a step. A reader passes as many entries of LOG. */
   private static final int CHANGES_MIN = 512;
 
@@ -100,16 +104,21 @@ public final class CountIndexer {
   private void run(Compactor.Applier applier) throws InterruptedException, ExecutionException {
     long lastStarted = nanoTime.getAsLong();
     boolean complete = false;
+    boolean building = false;
     while (true) {
       long folded = awaitWork(complete);
       long started = nanoTime.getAsLong();
       CountStep step;
       KnownCounts source;
       boolean blocksPurge;
+      boolean exists;
+      long keys;
       try (PublishedView view = views.get()) {
         step = CountStep.next(view, limits);
         source = view.knownCounts();
         blocksPurge = !CountIndex.allowsPurge(view);
+        exists = CountIndex.of(view.view()).isPresent();
+        keys = view.keys();
       }
       long stepNanos = nanoTime.getAsLong() - started;
       if (!step.batch().isEmpty()
@@ -117,6 +126,10 @@ public final class CountIndexer {
         return;
       }
       complete = step.complete();
+      if (building && exists && complete) {
+        LOG.atInfo().addKeyValue("keys", keys).log("count index built");
+      }
+      building = !exists || (building && !complete);
       long rate = TimeUnit.SECONDS.toNanos(folded) / Math.max(1, started - lastStarted);
       lastStarted = started;
       long factor = blocksPurge ? 1 : Math.clamp(rate / RATE_PER_PAUSE, 1, PAUSE_FACTOR_MAX);

@@ -1,5 +1,8 @@
 package io.metastore.core.count;
 
+import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryShare;
+
 /**
  * Sizes of the parts of a count index, and of a step that updates it. Readers do not depend on
  * them.
@@ -9,11 +12,22 @@ package io.metastore.core.count;
  * @param nodeEntriesMax number of entries above which a node is split; at least 3
  * @param stepEntriesMax number of entries of LOG that a step reads
  * @param stepKeysMax number of keys that a step reads in order to split spans
+ * @param stepBytesMax memory of a step: half for the entries that it reads, half for its batch
  */
 public record CountLimits(
-    int keysMin, int spanKeysMax, int nodeEntriesMax, int stepEntriesMax, int stepKeysMax) {
-  /** A count reads about 200 keys, a node has a few kilobytes, and a step takes milliseconds. */
-  public static final CountLimits DEFAULT = new CountLimits(1024, 256, 128, 1 << 16, 4096);
+    int keysMin,
+    int spanKeysMax,
+    int nodeEntriesMax,
+    int stepEntriesMax,
+    int stepKeysMax,
+    long stepBytesMax) {
+  /**
+   * Returns the limits of a member. A count reads about 200 keys, a node has a few kilobytes, and a
+   * step takes milliseconds.
+   */
+  public static CountLimits of(MemoryBudget memory) {
+    return new CountLimits(1024, 256, 128, 1 << 16, 4096, memory.bytes(MemoryShare.COUNT_STEP));
+  }
 
   /** Returns the number of keys in a span that a split or a merge makes. */
   int spanKeys() {

@@ -23,8 +23,8 @@ import java.util.Optional;
  * @param complete true if no further step is needed for the view
  */
 public record CountStep(WriteBatch batch, boolean complete) {
-  /** Size of the changed keys after which a step reads no further entry. */
-  private static final long KEYS_BYTES_MAX = 2L << 20;
+  /** Memory of a {@link LogEntry} without the bytes of its key. */
+  private static final int ENTRY_OVERHEAD_BYTES = 112;
 
   /**
    * Computes the next step.
@@ -40,16 +40,41 @@ public record CountStep(WriteBatch batch, boolean complete) {
     CountRows.Header before = index.get().header();
     List<LogEntry> changes = new ArrayList<>();
     Revision position = read(view, before.position(), end, limits, changes).orElse(end);
-    changes.sort(Comparator.comparing(LogEntry::key, Arrays::compareUnsigned));
-    boolean current = position.equals(end);
+    Optional<CountStep> step = update(view, before, changes, position, limits);
+    while (step.isEmpty()) {
+      int half = changes.size() / 2;
+      position = changes.get(half).revision();
+      changes = changes.subList(0, half);
+      step = update(view, before, changes, position, limits);
+    }
+    return step.get();
+  }
+
+  /**
+   * Returns the step that moves the index to a position; empty if its batch is too large. Changes
+   * that are scattered over a large store rewrite a node each. A single change always fits.
+   */
+  private static Optional<CountStep> update(
+      PublishedView view,
+      CountRows.Header before,
+      List<LogEntry> changes,
+      Revision position,
+      CountLimits limits) {
+    List<LogEntry> sorted = new ArrayList<>(changes);
+    sorted.sort(Comparator.comparing(LogEntry::key, Arrays::compareUnsigned));
+    boolean current = position.main() > view.revisionToRead();
+    long bytesMax = changes.size() > 1 ? limits.stepBytesMax() / 2 : Long.MAX_VALUE;
     WriteBatch batch = new WriteBatch();
     CountTreeUpdate update =
-        new CountTreeUpdate(view.view(), batch, limits, before.nextNode(), current);
-    CountEntry root = update.applyToRoot(before.root(), changes);
+        new CountTreeUpdate(view.view(), batch, bytesMax, limits, before.nextNode(), current);
+    CountEntry root = update.applyToRoot(before.root(), sorted);
+    if (update.isTooLarge()) {
+      return Optional.empty();
+    }
     if (!batch.isEmpty() || !position.equals(before.position())) {
       CountRows.putHeader(batch, new CountRows.Header(position, root, update.nextNode()));
     }
-    return new CountStep(batch, current && root.largest() <= limits.spanKeysMax());
+    return Optional.of(new CountStep(batch, current && root.largest() <= limits.spanKeysMax()));
   }
 
   /** Removes an index that cannot be used, and begins a new one if the store is large enough. */
@@ -71,12 +96,12 @@ public record CountStep(WriteBatch batch, boolean complete) {
     long bytes = 0;
     try (LogCursor log = new LogCursor(view.view(), from, end)) {
       for (int entries = 0; log.next(); entries++) {
-        if (entries == limits.stepEntriesMax() || bytes > KEYS_BYTES_MAX) {
+        if (entries == limits.stepEntriesMax() || bytes > limits.stepBytesMax() / 2) {
           return Optional.of(log.entry().revision());
         }
         if (log.keysAdded() != 0) {
           changes.add(log.entry());
-          bytes += changes.getLast().key().length;
+          bytes += ENTRY_OVERHEAD_BYTES + changes.getLast().key().length;
         }
       }
     }

@@ -32,6 +32,7 @@ final class CountTreeUpdate {
 
   private final StorageView view;
   private final WriteBatch batch;
+  private final long bytesMax;
   private final CountLimits limits;
   private long nextNode;
   // Number of keys that this update may still read.
@@ -41,12 +42,19 @@ final class CountTreeUpdate {
    * Creates an update.
    *
    * @param batch receives the changed nodes
+   * @param bytesMax size of the batch above which the update gives up
    * @param current true if the changes lead to the view's CURRENT. Otherwise no span is split
    */
   CountTreeUpdate(
-      StorageView view, WriteBatch batch, CountLimits limits, long nextNode, boolean current) {
+      StorageView view,
+      WriteBatch batch,
+      long bytesMax,
+      CountLimits limits,
+      long nextNode,
+      boolean current) {
     this.view = view;
     this.batch = batch;
+    this.bytesMax = bytesMax;
     this.limits = limits;
     this.nextNode = nextNode;
     this.keysLeft = current ? limits.stepKeysMax() : 0;
@@ -54,6 +62,11 @@ final class CountTreeUpdate {
 
   long nextNode() {
     return nextNode;
+  }
+
+  /** Returns true if the update has given up. Its batch and its root must then be dropped. */
+  boolean isTooLarge() {
+    return batch.bytes() > bytesMax;
   }
 
   /**
@@ -70,7 +83,7 @@ final class CountTreeUpdate {
   }
 
   private List<CountEntry> apply(CountEntry entry, byte @Nullable [] to, List<LogEntry> changes) {
-    if (changes.isEmpty() && !splits(entry.largest())) {
+    if ((changes.isEmpty() && !splits(entry.largest())) || isTooLarge()) {
       return List.of(entry);
     }
     if (!entry.isSpan()) {

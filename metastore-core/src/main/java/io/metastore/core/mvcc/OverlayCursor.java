@@ -84,6 +84,11 @@ final class OverlayCursor implements Cursor {
   }
 
   @Override
+  public byte[] valuePrefix(int length) {
+    return currentAbove == null ? below.valuePrefix(length) : currentAbove.getValue();
+  }
+
+  @Override
   public void close() {
     below.close();
   }

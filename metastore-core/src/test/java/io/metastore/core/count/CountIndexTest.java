@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests of counts by an index of several levels, against the sets of keys at each revision. */
 final class CountIndexTest {
-  private static final CountLimits SMALL = new CountLimits(8, 4, 3, 40, 30);
+  private static final CountLimits SMALL = new CountLimits(8, 4, 3, 40, 30, 4000);
   private static final int KEYS = 400;
 
   @TempDir Path directory;
@@ -53,18 +53,29 @@ final class CountIndexTest {
     return Texts.range(from, to).setCountOnly(true);
   }
 
-  private static boolean step(StoreUnderTest store) {
+  private static CountStep step(StoreUnderTest store, CountLimits limits) {
     try (PublishedView view = store.view()) {
-      CountStep step = CountStep.next(view, SMALL);
+      CountStep step = CountStep.next(view, limits);
       store.stateMachine().applyMaintenance(step.batch());
-      return step.complete();
+      return step;
     }
   }
 
   private static void catchUp(StoreUnderTest store) {
-    for (int steps = 0; !step(store); steps++) {
-      assertTrue(steps < 10_000, "the steps do not end");
+    catchUp(store, SMALL);
+  }
+
+  /** Runs steps until the index is complete. Returns the size of the largest batch. */
+  private static long catchUp(StoreUnderTest store, CountLimits limits) {
+    long largest = 0;
+    for (int steps = 0; steps < 10_000; steps++) {
+      CountStep step = step(store, limits);
+      largest = Math.max(largest, step.batch().bytes());
+      if (step.complete()) {
+        return largest;
+      }
     }
+    throw new AssertionError("the steps do not end");
   }
 
   private static boolean hasIndex(StoreUnderTest store) {
@@ -168,7 +179,7 @@ final class CountIndexTest {
 
     void maintain() {
       for (int steps = random.nextInt(4); steps > 0; steps--) {
-        step(store);
+        step(store, SMALL);
       }
       long mark = anyRevision();
       if (random.nextInt(30) == 0 && mark > revisions.firstKey()) {
@@ -207,8 +218,11 @@ final class CountIndexTest {
         if (!response.getMore()) {
           break;
         }
-        to = descending ? found.getLast() : to;
-        from = descending ? from : found.getLast() + (random.nextBoolean() ? "\0" : "");
+        // Other members may answer the pages in between.
+        int skipped = random.nextBoolean() ? 0 : random.nextInt(keys.size() - 4);
+        String last = expected.get(4 + skipped);
+        to = descending ? last : to;
+        from = descending ? from : last + (random.nextBoolean() ? "\0" : "");
       }
     }
   }
@@ -270,20 +284,30 @@ final class CountIndexTest {
   }
 
   @Test
+  void scatteredChangesInALargeStoreMakeSmallBatches() {
+    String prefix = "p".repeat(200);
+    CountLimits limits = new CountLimits(8, 4, 32, 1000, 30, 80_000);
+    try (StoreUnderTest store = StoreUnderTest.open("memory", directory)) {
+      store.doneTogether(
+          IntStream.range(1000, 5000).mapToObj(n -> Texts.put(prefix + n, "v")).toList());
+      catchUp(store, limits);
+      store.doneTogether(
+          IntStream.range(25, 125).mapToObj(n -> Texts.put(prefix + 40 * n + "a", "v")).toList());
+      long largest = catchUp(store, limits);
+      assertTrue(largest <= limits.stepBytesMax() / 2, "a batch has " + largest + " bytes");
+      assertEquals(3075, store.range(count(prefix + 1500, prefix + 4500).build()).getCount());
+    }
+  }
+
+  @Test
   void keysWithALongCommonPrefixMakeSmallNodes() {
     String prefix = "p".repeat(40_000);
     try (StoreUnderTest store = StoreUnderTest.open("memory", directory)) {
       store.doneTogether(
           IntStream.range(100, 200).mapToObj(n -> Texts.put(prefix + n, "v")).toList());
-      CountLimits wide = new CountLimits(8, 4, 128, 40, 30);
-      for (boolean complete = false; !complete; ) {
-        try (PublishedView view = store.view()) {
-          CountStep step = CountStep.next(view, wide);
-          assertTrue(step.batch().bytes() < 20L * prefix.length(), "" + step.batch().bytes());
-          store.stateMachine().applyMaintenance(step.batch());
-          complete = step.complete();
-        }
-      }
+      CountLimits wide = new CountLimits(8, 4, 128, 40, 30, 1 << 20);
+      long largest = catchUp(store, wide);
+      assertTrue(largest < 20L * prefix.length(), "a batch has " + largest + " bytes");
       assertEquals(70, store.range(count(prefix + 120, prefix + 190).build()).getCount());
     }
   }

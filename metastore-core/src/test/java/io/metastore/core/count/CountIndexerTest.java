@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.storage.WriteBatch;
 import io.metastore.core.StoreUnderTest;
 import io.metastore.core.Texts;
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests of the background task of the count index. The test's thread acts as the apply thread. */
 final class CountIndexerTest {
+  private static final CountLimits LIMITS = CountLimits.of(MemoryBudget.ofHeap());
+
   private record Offer(WriteBatch batch, BooleanSupplier wanted, CompletableFuture<Boolean> done) {}
 
   private final BlockingQueue<Offer> offers = new LinkedBlockingQueue<>();
@@ -37,7 +40,7 @@ final class CountIndexerTest {
   void start(@TempDir Path directory) {
     store = StoreUnderTest.open("memory", directory);
     put(0, 2000);
-    indexer = new CountIndexer(store::view, System::nanoTime, CountLimits.DEFAULT);
+    indexer = new CountIndexer(store::view, System::nanoTime, LIMITS);
     indexer.start(scope, this::offer);
   }
 
@@ -81,7 +84,7 @@ final class CountIndexerTest {
       return CountIndex.of(view.view())
           .filter(index -> index.position().main() > view.revisionToRead())
           .filter(index -> index.header().root().keys() == view.keys())
-          .filter(index -> index.header().root().largest() <= CountLimits.DEFAULT.spanKeysMax())
+          .filter(index -> index.header().root().largest() <= LIMITS.spanKeysMax())
           .isPresent();
     }
   }

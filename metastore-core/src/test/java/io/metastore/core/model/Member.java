@@ -46,7 +46,7 @@ final class Member implements AutoCloseable {
   private static final int RESPONSE_BYTES_MAX = 1 << 20;
 
   /** So small that the model's few keys need a tree, and that the index is often behind. */
-  private static final CountLimits COUNT_LIMITS = new CountLimits(2, 2, 3, 12, 4);
+  private static final CountLimits COUNT_LIMITS = new CountLimits(2, 2, 3, 12, 4, 1 << 20);
 
   private final StorageEngineProvider provider;
   private final Path directory;

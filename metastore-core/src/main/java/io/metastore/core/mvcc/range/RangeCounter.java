@@ -5,6 +5,7 @@ import io.metastore.api.storage.ScanDirection;
 import io.metastore.core.count.CountIndex;
 import io.metastore.core.mvcc.KeyRanges;
 import io.metastore.core.mvcc.KeyScan;
+import io.metastore.core.mvcc.KnownCounts;
 import io.metastore.core.mvcc.LogCursor;
 import io.metastore.core.mvcc.LogEntry;
 import io.metastore.core.mvcc.ReadState;
@@ -18,13 +19,16 @@ import java.util.OptionalLong;
  *
  * <p>The {@link CountIndex} has the number of keys in the whole spans of the range, at its
  * position. The creations and deletions in LOG between that position and the revision are added or
- * subtracted. The two ends of the range are scanned. If LOG has much more entries in between than
- * the spans have keys, a scan of the whole range is quicker.
+ * subtracted. The two ends of the range are scanned.
  *
  * <pre>
  *   index at 10: 500 keys in the spans       LOG  8 create   9 delete   11 create   12 create
  *   at revision 11: 500 + 1                  at revision 8: 500 + 1, for the delete at 9
  * </pre>
+ *
+ * <p>If LOG has too many entries in between, a scan is quicker. A client may spread the pages of a
+ * list over several members, so the count that an earlier page has left in {@link KnownCounts} may
+ * be some pages too large. Then only those pages are scanned, and otherwise the whole range.
  *
  * <p>Stateless; runs on any thread that holds the view.
  */
@@ -61,12 +65,25 @@ public final class RangeCounter {
 
   private static Optional<Long> byIndex(
       ReadState state, CountIndex index, KeyRange range, long revision) {
-    return index
-        .within(range)
-        .flatMap(
-            spans ->
-                inSpans(state, spans, index.position(), revision)
-                    .map(keys -> keys + atEnds(state, range, spans.range(), revision)));
+    return index.within(range).map(spans -> bySpans(state, index, range, spans, revision));
+  }
+
+  private static long bySpans(
+      ReadState state, CountIndex index, KeyRange range, CountIndex.Spans spans, long revision) {
+    Optional<KnownCounts.Wider> wider = state.knownCounts().findWider(range, revision);
+    long excessKeys =
+        wider
+            .map(known -> index.within(known.excess()).map(CountIndex.Spans::keys).orElse(0L))
+            .orElse(Long.MAX_VALUE);
+    long entriesMax = ENTRIES_PER_KEY * Math.min(spans.keys(), excessKeys);
+    Optional<Long> inner = inSpans(state, spans, index.position(), revision, entriesMax);
+    if (inner.isPresent()) {
+      return inner.get() + atEnds(state, range, spans.range(), revision);
+    }
+    return wider
+        .filter(known -> excessKeys < spans.keys())
+        .map(known -> known.keys() - scan(state, known.excess(), revision))
+        .orElseGet(() -> scan(state, range, revision));
   }
 
   private static long atEnds(ReadState state, KeyRange range, KeyRange inner, long revision) {
@@ -74,14 +91,14 @@ public final class RangeCounter {
         + inner.to().map(to -> scan(state, new KeyRange(to, range.to()), revision)).orElse(0L);
   }
 
-  /** Returns the number of keys in spans at a revision; empty if a scan is quicker. */
+  /** Returns the number of keys in spans at a revision; empty if that takes too many entries. */
   private static Optional<Long> inSpans(
-      ReadState state, CountIndex.Spans spans, Revision position, long revision) {
+      ReadState state, CountIndex.Spans spans, Revision position, long revision, long entriesMax) {
     Revision after = new Revision(revision + 1, 0);
     boolean later = after.compareTo(position) >= 0;
     Revision from = later ? position : after;
     Revision to = later ? after : position;
-    long entriesLeft = ENTRIES_PER_KEY * spans.keys();
+    long entriesLeft = entriesMax;
     if (to.main() - from.main() > entriesLeft) {
       return Optional.empty();
     }

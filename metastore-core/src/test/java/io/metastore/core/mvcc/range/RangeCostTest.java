@@ -3,6 +3,7 @@ package io.metastore.core.mvcc.range;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.memory.MemoryBudget;
 import io.metastore.core.Ops;
 import io.metastore.core.Texts;
 import io.metastore.core.count.CountLimits;
@@ -49,8 +50,12 @@ final class RangeCostTest {
     store = new DrainedStore(directory);
     drain(KEYS, n -> Texts.put(key(n), "v" + n % 97));
     store.put("other", "v");
+    index();
+  }
+
+  private void index() {
     for (boolean complete = false; !complete; ) {
-      CountStep step = CountStep.next(store.view(), CountLimits.DEFAULT);
+      CountStep step = CountStep.next(store.view(), CountLimits.of(MemoryBudget.ofHeap()));
       store.maintain(step.batch());
       complete = step.complete();
     }
@@ -104,6 +109,15 @@ final class RangeCostTest {
   }
 
   @Test
+  void keysInATransactionThatWritesAreReadWithoutTheirValues() {
+    int before = store.engine().valuesRead();
+    RangeRequest.Builder keys = Texts.range(key(0), key(1000)).setKeysOnly(true);
+    TxnResponse response = store.txn(Ops.txn(Ops.put(key(7) + "a", "v"), Ops.range(keys)));
+    assertEquals(1001, response.getResponses(1).getResponseRange().getKvsCount());
+    assertEquals(before, store.engine().valuesRead());
+  }
+
+  @Test
   void aCountSeesTheSpilledPartOfItsTransaction() {
     drain(2 * KEYS, n -> Texts.put(key(n / 2) + "/" + n, "v"));
     TxnResponse response =
@@ -119,6 +133,24 @@ final class RangeCostTest {
       drain(3000, n -> Texts.put("other" + n, "v"));
       String next = page.getKvs(49).getKey().toStringUtf8() + "\0";
       page = range(60, Texts.range(next, "l").setLimit(50).setRevision(FILLED));
+      assertEquals(KEYS - read, page.getCount());
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"ASCEND", "DESCEND"})
+  void pagesStayCheapIfOtherMembersAnswerThePagesInBetween(SortOrder order) {
+    store.range(prefix().setLimit(50).setSortOrder(order));
+    // A long key fills a page of LOG, so that a step of the cursor stands for an entry.
+    drain(1000, n -> Texts.put("other".repeat(500), "v"));
+    index();
+    for (int read = 150; read < 1500; read += 150) {
+      RangeRequest.Builder rest =
+          order == SortOrder.ASCEND
+              ? Texts.range(key(read - 1) + "\0", "l")
+              : Texts.range("k", key(KEYS - read));
+      RangeResponse page =
+          range(COUNT_STEPS_MAX, rest.setLimit(50).setSortOrder(order).setRevision(FILLED));
       assertEquals(KEYS - read, page.getCount());
     }
   }

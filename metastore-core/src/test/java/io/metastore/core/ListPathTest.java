@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ListPathTest {
   private static final int MIB = 1 << 20;
   private static final int TURN_BYTES = 4 * MIB;
+  private static final int SORT_BYTES = MIB;
   private static final int VALUE_BYTES = 100_000;
   private static final int KEYS = 60;
   private static final RangeRequest ALL = Texts.everything().setSerializable(true).build();
@@ -64,7 +65,9 @@ final class ListPathTest {
   ListPathTest(@TempDir Path directory) throws IOException {
     this.directory = directory;
     rig = new StoreRig(Files.createDirectory(directory.resolve("store")));
-    replies = new LargeReplies(Runnable::run, new LargeReplies.Limits(0, TURN_BYTES, 64 * MIB));
+    replies =
+        new LargeReplies(
+            Runnable::run, new LargeReplies.Limits(0, TURN_BYTES, SORT_BYTES, 64 * MIB));
     store = rig.withLargeRequests(replies, 64 * MIB);
   }
 
@@ -72,7 +75,8 @@ final class ListPathTest {
     replies =
         new LargeReplies(
             Runnable::run,
-            new LargeReplies.Limits(recordBytes, (long) turns * TURN_BYTES, replyBytes));
+            new LargeReplies.Limits(
+                recordBytes, (long) turns * TURN_BYTES, SORT_BYTES, replyBytes));
     store = rig.withLargeRequests(replies, replyBytes);
   }
 

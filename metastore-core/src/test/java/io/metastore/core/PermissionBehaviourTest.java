@@ -104,7 +104,7 @@ final class PermissionBehaviourTest {
   void theSizeOfAReplyIsHiddenFromThoseWhoMayNotReadIt() {
     assertEquals(DONE, rig.putting("alice", "b"));
     assertEquals(DONE, rig.putting("alice", "c"));
-    LargeReplies tiny = new LargeReplies(Runnable::run, new LargeReplies.Limits(0, 0, 1));
+    LargeReplies tiny = new LargeReplies(Runnable::run, new LargeReplies.Limits(0, 0, 0, 1));
     MetadataStore store = rig.rig.withLargeRequests(tiny, 1).as(Identity.of("alice"));
     DeleteRangeRequest.Builder delete =
         DeleteRangeRequest.newBuilder().setKey(bytes("b")).setPrevKv(true);

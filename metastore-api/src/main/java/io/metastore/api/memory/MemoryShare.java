@@ -16,6 +16,11 @@ public enum MemoryShare {
   REPLY(Area.HEAP, 8, Long.MAX_VALUE, 3),
   /** Records of lists that are in memory until their clients have received them. */
   LIST_RECORDS(Area.HEAP, 8),
+  /**
+   * Keys that one sorted range has selected, on the apply thread or one of two scan threads. A sort
+   * that is sent in pieces has the same limit, and counts towards {@link #LIST_TURNS}.
+   */
+  RANGE_SORT(Area.HEAP, 16, 16L << 20, 3),
   /** Sort buffer of one snapshot in etcd's format. A member sends four snapshots at a time. */
   SNAPSHOT_SORT(Area.HEAP, 16, 32L << 20, 4),
   /** One update of the count index: the changes that it reads, and its batch. */

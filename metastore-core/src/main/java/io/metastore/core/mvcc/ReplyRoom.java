@@ -21,6 +21,11 @@ public final class ReplyRoom {
     this.left = bytesMax;
   }
 
+  /** Returns the limit. */
+  public long bytesMax() {
+    return bytesMax;
+  }
+
   /**
    * Adds a key and its value to the reply.
    *

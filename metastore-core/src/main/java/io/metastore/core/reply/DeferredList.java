@@ -35,6 +35,7 @@ final class DeferredList {
   private final RangeRequest request;
   private final int field;
   private final LargeReplies.Claim claim;
+  private final long sortBytesMax;
   // Null when it is no longer needed.
   private @Nullable PublishedView view;
   // Scan of the running pass.
@@ -55,12 +56,19 @@ final class DeferredList {
    * @param view closed with the list
    * @param field number of the repeated field
    * @param claim gives the memory of kept pieces
+   * @param sortBytesMax memory of a sort
    */
-  DeferredList(PublishedView view, RangeRequest request, int field, LargeReplies.Claim claim) {
+  DeferredList(
+      PublishedView view,
+      RangeRequest request,
+      int field,
+      LargeReplies.Claim claim,
+      long sortBytesMax) {
     this.view = view;
     this.request = request;
     this.field = field;
     this.claim = claim;
+    this.sortBytesMax = sortBytesMax;
   }
 
   RangeRequest request() {
@@ -149,7 +157,7 @@ final class DeferredList {
     if (view == null) {
       throw new IllegalStateException("a list is read after its end");
     }
-    RangeScan running = scan == null ? RangeScan.open(view, request) : scan;
+    RangeScan running = scan == null ? RangeScan.open(view, request, sortBytesMax) : scan;
     scan = running;
     int size = 0;
     while (size < PIECE_BYTES) {

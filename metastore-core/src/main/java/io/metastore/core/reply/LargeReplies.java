@@ -61,14 +61,17 @@ public final class LargeReplies implements AutoCloseable {
    *
    * @param recordBytesMax memory of all records that stay in memory
    * @param turnBytesMax memory of all turns
+   * @param sortBytesMax memory of one sort
    * @param replyBytesMax size of the largest reply
    */
-  public record Limits(long recordBytesMax, long turnBytesMax, int replyBytesMax) {
+  public record Limits(
+      long recordBytesMax, long turnBytesMax, long sortBytesMax, int replyBytesMax) {
     /** Returns the limits of a member. */
     public static Limits of(MemoryBudget memory) {
       return new Limits(
           memory.bytes(MemoryShare.LIST_RECORDS),
           memory.bytes(MemoryShare.LIST_TURNS),
+          memory.bytes(MemoryShare.RANGE_SORT),
           REPLY_BYTES_MAX);
     }
   }
@@ -103,6 +106,10 @@ public final class LargeReplies implements AutoCloseable {
   /** Returns the size of the largest reply. */
   public int replyBytesMax() {
     return limits.replyBytesMax();
+  }
+
+  long sortBytesMax() {
+    return limits.sortBytesMax();
   }
 
   boolean isClosed() {

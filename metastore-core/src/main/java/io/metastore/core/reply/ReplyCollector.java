@@ -44,9 +44,6 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
   /** Memory of a transfer: two buffers of gRPC, and a piece with a large record. */
   static final int TURN_BYTES = 4 << 20;
 
-  /** Memory that a sorted list needs in addition. */
-  private static final int SORT_BYTES = 16 << 20;
-
   private final LargeReplies replies;
   private final CompletableFuture<Void> dropped = new CompletableFuture<>();
   private volatile boolean closed;
@@ -81,7 +78,7 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
       RangeRequest rest = closed ? null : readInline(state, request, response);
       if (rest != null) {
         response.addKvs(Outlines.placeholder(lists.size()));
-        lists.add(new DeferredList(state.hold(), rest, field, claim));
+        lists.add(new DeferredList(state.hold(), rest, field, claim, replies.sortBytesMax()));
       }
       return response;
     } finally {
@@ -97,7 +94,7 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
     }
     long before = inlineBytes;
     KeyValue next;
-    try (RangeScan scan = RangeScan.open(state, request)) {
+    try (RangeScan scan = RangeScan.open(state, request, replies.sortBytesMax())) {
       for (next = scan.next(); next != null && take(next); next = scan.next()) {
         response.addKvs(next);
       }
@@ -150,7 +147,8 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
     if (request.getLimit() > 0 && request.getLimit() <= recordsMax) {
       return false;
     }
-    try (RangeScan count = RangeScan.open(state, request.toBuilder().setCountOnly(true).build())) {
+    try (RangeScan count =
+        RangeScan.open(state, request.toBuilder().setCountOnly(true).build(), 0)) {
       return count.next() == null && count.count() > recordsMax;
     }
   }
@@ -183,7 +181,7 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
     CompletableFuture<OpenResponse<R>> result = new CompletableFuture<>();
     boolean sorted = whileOpen(() -> lists.stream().anyMatch(list -> sorts(list.request())));
     continueAfter(
-        whileOpen(() -> claim.awaitTurn(TURN_BYTES + (sorted ? SORT_BYTES : 0))),
+        whileOpen(() -> claim.awaitTurn(TURN_BYTES + (sorted ? replies.sortBytesMax() : 0))),
         result,
         given -> measure(outline, limit, result));
     return result;

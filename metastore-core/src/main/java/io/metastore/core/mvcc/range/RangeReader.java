@@ -69,7 +69,8 @@ public final class RangeReader {
     RangeResponse.Builder response =
         RangeResponse.newBuilder()
             .setHeader(ResponseHeader.newBuilder().setRevision(state.revisionToRead()));
-    try (RangeScan scan = RangeScan.open(state, request)) {
+    // The keys that a sort selects move into the reply, so they need no room of their own.
+    try (RangeScan scan = RangeScan.open(state, request, room.bytesMax())) {
       for (KeyValue kv = scan.next(); kv != null; kv = scan.next()) {
         if (!room.take(kv.getKey().size() + kv.getValue().size())) {
           return response;

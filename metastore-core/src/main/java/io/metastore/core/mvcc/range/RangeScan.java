@@ -18,16 +18,17 @@ public sealed interface RangeScan extends AutoCloseable
    * Opens the scan for a request.
    *
    * @param state held by the caller until the scan is closed
+   * @param sortBytesMax memory of a sort. If its keys need more, it reads the range several times
    * @throws MetastoreException if the revision is compacted or does not exist yet
    */
-  static RangeScan open(ReadState state, RangeRequest request) {
+  static RangeScan open(ReadState state, RangeRequest request, long sortBytesMax) {
     RangeQuery query = RangeQuery.of(state, request);
     if (RangeReader.isSingleKey(request)) {
       return new SingleKeyScan(query);
     }
     return query.isInKeyOrder() || request.getCountOnly() || query.range().isEmpty()
         ? new KeyOrderScan(query)
-        : new SortedScan(query);
+        : new SortedScan(query, sortBytesMax);
   }
 
   /** Returns the next record; null after the last one. */

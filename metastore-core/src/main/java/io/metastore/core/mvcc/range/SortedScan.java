@@ -24,9 +24,6 @@ import org.jspecify.annotations.Nullable;
  * them.
  */
 final class SortedScan implements RangeScan {
-  /** Memory of a selection: room for some 150 000 keys of usual length. */
-  private static final long SELECTION_BYTES_MAX = 16L << 20;
-
   private static final int CANDIDATE_OVERHEAD_BYTES = 64;
 
   // A key and its sort target, which is a number or a value. Only the order compares them.
@@ -46,10 +43,6 @@ final class SortedScan implements RangeScan {
   // True until a pass has selected all keys that follow the last one.
   private boolean unselected = true;
   private long count;
-
-  SortedScan(RangeQuery query) {
-    this(query, SELECTION_BYTES_MAX);
-  }
 
   SortedScan(RangeQuery query, long selectionBytesMax) {
     this.query = query;

@@ -199,10 +199,12 @@ final class RangeCostTest {
               .setSortTarget(target)
               .setSortOrder(limit == 90 ? SortOrder.ASCEND : SortOrder.DESCEND);
       List<KeyValue> found = new ArrayList<>();
-      try (RangeScan scan = new SortedScan(RangeQuery.of(store.view(), request.build()), 2000)) {
+      int before = store.engine().steps();
+      try (RangeScan scan = RangeScan.open(store.view(), request.build(), 2000)) {
         for (KeyValue kv = scan.next(); kv != null; kv = scan.next()) {
           found.add(kv);
         }
+        assertTrue(store.engine().steps() - before > 3 * 200, "the keys fit into a few passes");
         assertEquals(store.range(request).getKvsList(), found);
         assertEquals(limit > 0 && limit < 200, scan.more());
         assertEquals(200, scan.count());

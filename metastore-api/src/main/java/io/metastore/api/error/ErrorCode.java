@@ -70,7 +70,7 @@ public enum ErrorCode implements io.metastore.api.ErrorCode {
   CLUSTER_ID_MISMATCH(Status.FAILED_PRECONDITION, "cluster ID mismatch"),
   /** The request is larger than the limit. */
   REQUEST_TOO_LARGE(Status.INVALID_ARGUMENT, "request is too large"),
-  /** The member has no memory for the reply. etcd has no such limit. */
+  /** The reply is above 2 GiB, or above an eighth of the memory budget of an embedded store. */
   REPLY_TOO_LARGE(
       Status.RESOURCE_EXHAUSTED, "reply is too large, ask for fewer keys by a limit or a range"),
   /** Too many writes are waiting. This one was not done. */

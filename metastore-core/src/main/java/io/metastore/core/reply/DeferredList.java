@@ -2,18 +2,20 @@ package io.metastore.core.reply;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.ExtensionRegistryLite;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.mvcc.range.RangeHalves;
 import io.metastore.core.mvcc.range.RangeScan;
+import io.metastore.core.task.ThreadPool;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * elements of the repeated field that they belong to.
  *
  * <p>The first pass measures the list. It keeps the pieces if the list is short and there is
- * memory, and a second pass reads them again otherwise.
+ * memory, and a second pass reads them again otherwise. The client has nothing to do until the
+ * first pass ends, so two threads share it, each with a half of the range.
  *
  * <p>Not thread-safe, but one thread may hand it to another.
  */
@@ -34,21 +37,15 @@ final class DeferredList {
 
   private final RangeRequest request;
   private final int field;
+  private final LargeReplies replies;
   private final LargeReplies.Claim claim;
-  private final long sortBytesMax;
   // Null when it is no longer needed.
   private @Nullable PublishedView view;
-  // Scan of the running pass.
-  private @Nullable RangeScan scan;
-  private boolean passEnded;
+  // In the order of the reply; none before the first step.
+  private List<ListPart> parts = List.of();
   private boolean measured;
   private boolean keeping = true;
-  private final Queue<byte[]> kept = new ArrayDeque<>();
-  private long bytes;
-  private long records;
-  private ByteString lastKey = ByteString.EMPTY;
-  private long count;
-  private boolean more;
+  private long keptBytes;
 
   /**
    * Creates a list.
@@ -56,19 +53,18 @@ final class DeferredList {
    * @param view closed with the list
    * @param field number of the repeated field
    * @param claim gives the memory of kept pieces
-   * @param sortBytesMax memory of a sort
    */
   DeferredList(
       PublishedView view,
       RangeRequest request,
       int field,
-      LargeReplies.Claim claim,
-      long sortBytesMax) {
+      LargeReplies replies,
+      LargeReplies.Claim claim) {
     this.view = view;
     this.request = request;
     this.field = field;
+    this.replies = replies;
     this.claim = claim;
-    this.sortBytesMax = sortBytesMax;
   }
 
   RangeRequest request() {
@@ -81,111 +77,108 @@ final class DeferredList {
 
   /** Returns the encoded size of the records that were measured. */
   long bytes() {
-    return bytes;
+    return parts.stream().mapToLong(ListPart::bytes).sum();
   }
 
   /** Returns the number of records that were measured. */
   long records() {
-    return records;
+    return parts.stream().mapToLong(ListPart::records).sum();
   }
 
   ByteString lastKey() {
-    return lastKey;
+    return parts.reversed().stream()
+        .filter(part -> part.records() > 0)
+        .map(ListPart::lastKey)
+        .findFirst()
+        .orElse(ByteString.EMPTY);
   }
 
   /** Returns the range's {@code count}. The list must be measured. */
   long count() {
-    return count;
+    return parts.stream().mapToLong(ListPart::count).sum();
   }
 
   /** Returns the range's {@code more}. The list must be measured. */
   boolean more() {
-    return more;
+    return parts.stream().anyMatch(ListPart::more);
   }
 
-  /** Measures the next piece. */
+  /** Measures the next records. */
   void measure() {
-    List<KeyValue> piece = new ArrayList<>();
-    int size = read(piece);
+    if (parts.isEmpty()) {
+      parts = RangeHalves.of(view(), request).stream().map(this::part).toList();
+    }
+    List<ListPart> open = parts.stream().filter(part -> !part.hasPassEnded()).toList();
+    if (open.size() == 1) {
+      open.getFirst().measure(keeping);
+    } else {
+      measureBoth(open.getFirst(), open.getLast(), keeping);
+    }
     if (keeping) {
-      keep(piece, size);
+      reserveKept();
     }
-    bytes += size;
-    records += piece.size();
-    if (!piece.isEmpty()) {
-      lastKey = piece.getLast().getKey();
-    }
-    measured = passEnded;
+    measured = havePassesEnded();
     if (measured && keeping) {
       closeView();
     } else if (measured) {
-      passEnded = false;
+      parts.forEach(ListPart::restart);
     }
   }
 
-  private void keep(List<KeyValue> piece, int size) {
+  private ListPart part(RangeRequest part) {
+    return new ListPart(() -> RangeScan.open(view(), part, replies.sortBytesMax()), field);
+  }
+
+  /** Measures the second part only if a thread is free, so this one never waits for a queue. */
+  private void measureBoth(ListPart first, ListPart second, boolean keep) {
+    AtomicBoolean taken = new AtomicBoolean();
+    CompletableFuture<ListPart> beside =
+        ThreadPool.supply(
+            () -> {
+              if (!taken.getAndSet(true)) {
+                second.measure(keep);
+              }
+              return second;
+            },
+            replies.threads());
+    try {
+      first.measure(keep);
+    } finally {
+      if (taken.getAndSet(true)) {
+        var unused = beside.join();
+      }
+    }
+  }
+
+  private void reserveKept() {
+    long bytes = bytes();
     keeping =
-        bytes + size <= KEPT_BYTES_MAX && claim.reserve(size, LargeReplies.Use.PART_OF_LARGE_REPLY);
-    if (!keeping) {
-      kept.clear();
-      claim.release(bytes);
-    } else if (size > 0) {
-      kept.add(encode(piece, size));
+        bytes <= KEPT_BYTES_MAX
+            && claim.reserve(bytes - keptBytes, LargeReplies.Use.PART_OF_LARGE_REPLY);
+    if (keeping) {
+      keptBytes = bytes;
+    } else {
+      parts.forEach(ListPart::dropKept);
+      claim.release(keptBytes);
     }
   }
 
   /** Returns the next piece of a measured list; empty after the last one. */
   byte[] next() {
-    byte[] first = kept.poll();
-    if (first != null) {
-      claim.release(first.length);
-      return first;
+    byte[] piece = {};
+    for (int i = 0; i < parts.size() && piece.length == 0; i++) {
+      piece = parts.get(i).next();
     }
-    if (passEnded) {
-      return new byte[0];
-    }
-    List<KeyValue> piece = new ArrayList<>();
-    int size = read(piece);
-    if (passEnded) {
+    if (keeping) {
+      claim.release(piece.length);
+    } else if (havePassesEnded()) {
       closeView();
     }
-    return encode(piece, size);
+    return piece;
   }
 
-  /** Reads the records of a piece, and returns their encoded size. */
-  private int read(List<KeyValue> piece) {
-    if (view == null) {
-      throw new IllegalStateException("a list is read after its end");
-    }
-    RangeScan running = scan == null ? RangeScan.open(view, request, sortBytesMax) : scan;
-    scan = running;
-    int size = 0;
-    while (size < PIECE_BYTES) {
-      KeyValue kv = running.next();
-      if (kv == null) {
-        count = running.count();
-        more = running.more();
-        passEnded = true;
-        closeScan();
-        break;
-      }
-      piece.add(kv);
-      size += CodedOutputStream.computeMessageSize(field, kv);
-    }
-    return size;
-  }
-
-  private byte[] encode(List<KeyValue> piece, int size) {
-    byte[] encoded = new byte[size];
-    CodedOutputStream out = CodedOutputStream.newInstance(encoded);
-    try {
-      for (KeyValue kv : piece) {
-        out.writeMessage(field, kv);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException("an array of the computed size was too small", e);
-    }
-    return encoded;
+  private boolean havePassesEnded() {
+    return parts.stream().allMatch(ListPart::hasPassEnded);
   }
 
   /** Returns the records of a piece. */
@@ -202,11 +195,8 @@ final class DeferredList {
     return decoded;
   }
 
-  private void closeScan() {
-    if (scan != null) {
-      scan.close();
-      scan = null;
-    }
+  private PublishedView view() {
+    return Objects.requireNonNull(view, "a list is read after its end");
   }
 
   private void closeView() {
@@ -218,8 +208,8 @@ final class DeferredList {
 
   /** Frees the view and the pieces. The owner closes the claim. Closing twice is harmless. */
   void close() {
-    kept.clear();
-    closeScan();
+    parts.forEach(ListPart::dropKept);
+    parts.forEach(ListPart::closeScan);
     closeView();
   }
 }

@@ -78,7 +78,7 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
       RangeRequest rest = closed ? null : readInline(state, request, response);
       if (rest != null) {
         response.addKvs(Outlines.placeholder(lists.size()));
-        lists.add(new DeferredList(state.hold(), rest, field, claim, replies.sortBytesMax()));
+        lists.add(new DeferredList(state.hold(), rest, field, replies, claim));
       }
       return response;
     } finally {

@@ -127,6 +127,21 @@
 
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <!-- Integration tests use the JDK's client for HTTP and WebSocket, which the server does not need. -->
+              <compilerArgs combine.children="append">
+                <arg>--add-modules=java.net.http</arg>
+                <arg>--add-reads=io.metastore.app=java.net.http</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The plug-in also writes the main class into the module descriptor, for java -m io.metastore.app. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
@@ -244,6 +259,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <argLine>${argLine} --add-modules=java.net.http --add-reads=io.metastore.app=java.net.http</argLine>
           <properties>
             <!--
               Each class has its own processes and folders, and some classes mostly wait. Without a

@@ -10,16 +10,16 @@ import io.metastore.api.memory.MemoryShare;
  * @param keysMin number of keys from which a store has an index
  * @param spanKeysMax number of keys above which a span is split; at least 2
  * @param nodeEntriesMax number of entries above which a node is split; at least 3
- * @param stepEntriesMax number of entries of LOG that a step reads
- * @param stepKeysMax number of keys that a step reads in order to split spans
- * @param stepBytesMax memory of a step: half for the entries that it reads, half for its batch
+ * @param stepDeltasMax number of changed keys or spans that a step keeps in memory
+ * @param stepKeysMin number of keys that a step may read to split spans if no key was created
+ * @param stepBytesMax memory of a step: half for the changes that it reads, half for its batch
  */
 public record CountLimits(
     int keysMin,
     int spanKeysMax,
     int nodeEntriesMax,
-    int stepEntriesMax,
-    int stepKeysMax,
+    int stepDeltasMax,
+    int stepKeysMin,
     long stepBytesMax) {
   /**
    * Returns the limits of a member. A count reads about 200 keys, a node has a few kilobytes, and a

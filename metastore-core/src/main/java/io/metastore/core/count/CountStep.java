@@ -1,14 +1,8 @@
 package io.metastore.core.count;
 
 import io.metastore.api.storage.WriteBatch;
-import io.metastore.core.mvcc.LogCursor;
-import io.metastore.core.mvcc.LogEntry;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.Revision;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -19,12 +13,18 @@ import java.util.Optional;
  * end of LOG, the counts are those of the view's CURRENT, and it also splits spans that have grown.
  * A new index is one span with all keys, so the same steps build the index of an existing store.
  *
+ * <p><b>Splits are faster than creations.</b> Cutting off a span reads its keys once, so each
+ * created key causes one read on average. A step may read two keys for each creation.
+ *
  * @param batch the changed rows, with the new position; empty if nothing is to be done
+ * @param current true if the step reaches the end of the view's LOG
  * @param complete true if no further step is needed for the view
  */
-public record CountStep(WriteBatch batch, boolean complete) {
-  /** Memory of a {@link LogEntry} without the bytes of its key. */
-  private static final int ENTRY_OVERHEAD_BYTES = 112;
+public record CountStep(WriteBatch batch, boolean current, boolean complete) {
+  /** Number of entries of LOG that bounds the time of a step. Fewer wait for the apply thread. */
+  private static final long ENTRIES_MAX = 1 << 22;
+
+  private static final int KEYS_PER_CREATION = 2;
 
   /**
    * Computes the next step.
@@ -38,43 +38,39 @@ public record CountStep(WriteBatch batch, boolean complete) {
       return begin(view, end, limits);
     }
     CountRows.Header before = index.get().header();
-    List<LogEntry> changes = new ArrayList<>();
-    Revision position = read(view, before.position(), end, limits, changes).orElse(end);
-    Optional<CountStep> step = update(view, before, changes, position, limits);
-    while (step.isEmpty()) {
-      int half = changes.size() / 2;
-      position = changes.get(half).revision();
-      changes = changes.subList(0, half);
-      step = update(view, before, changes, position, limits);
+    long entriesMax = ENTRIES_MAX;
+    while (true) {
+      CountChanges changes = CountChanges.read(view.view(), before, end, entriesMax, limits);
+      Optional<CountStep> step = update(view, before, changes, limits);
+      if (step.isPresent()) {
+        return step.get();
+      }
+      entriesMax = changes.entries() / 2;
     }
-    return step.get();
   }
 
   /**
-   * Returns the step that moves the index to a position; empty if its batch is too large. Changes
-   * that are scattered over a large store rewrite a node each. A single change always fits.
+   * Returns the step that adds changes to the index; empty if its batch is too large. Changes that
+   * are scattered over a large store rewrite a node each. A single change always fits.
    */
   private static Optional<CountStep> update(
-      PublishedView view,
-      CountRows.Header before,
-      List<LogEntry> changes,
-      Revision position,
-      CountLimits limits) {
-    List<LogEntry> sorted = new ArrayList<>(changes);
-    sorted.sort(Comparator.comparing(LogEntry::key, Arrays::compareUnsigned));
+      PublishedView view, CountRows.Header before, CountChanges changes, CountLimits limits) {
+    Revision position = changes.position();
     boolean current = position.main() > view.revisionToRead();
-    long bytesMax = changes.size() > 1 ? limits.stepBytesMax() / 2 : Long.MAX_VALUE;
+    long keysMax = current ? limits.stepKeysMin() + KEYS_PER_CREATION * changes.creations() : 0;
+    long bytesMax = changes.deltas().size() > 1 ? limits.stepBytesMax() / 2 : Long.MAX_VALUE;
     WriteBatch batch = new WriteBatch();
     CountTreeUpdate update =
-        new CountTreeUpdate(view.view(), batch, bytesMax, limits, before.nextNode(), current);
-    CountEntry root = update.applyToRoot(before.root(), sorted);
+        new CountTreeUpdate(view.view(), batch, bytesMax, limits, before.nextNode(), keysMax);
+    CountEntry root = update.applyToRoot(before.root(), changes.deltas());
     if (update.isTooLarge()) {
       return Optional.empty();
     }
     if (!batch.isEmpty() || !position.equals(before.position())) {
       CountRows.putHeader(batch, new CountRows.Header(position, root, update.nextNode()));
     }
-    return Optional.of(new CountStep(batch, current && root.largest() <= limits.spanKeysMax()));
+    boolean complete = current && root.largest() <= limits.spanKeysMax();
+    return Optional.of(new CountStep(batch, current, complete));
   }
 
   /** Removes an index that cannot be used, and begins a new one if the store is large enough. */
@@ -87,24 +83,6 @@ public record CountStep(WriteBatch batch, boolean complete) {
       CountEntry all = CountEntry.span(new byte[0], view.keys());
       CountRows.putHeader(batch, new CountRows.Header(end, all, CountEntry.SPAN + 1));
     }
-    return new CountStep(batch, !wanted);
-  }
-
-  /** Reads creations and deletions. Returns the first entry that is left; empty if none is. */
-  private static Optional<Revision> read(
-      PublishedView view, Revision from, Revision end, CountLimits limits, List<LogEntry> changes) {
-    long bytes = 0;
-    try (LogCursor log = new LogCursor(view.view(), from, end)) {
-      for (int entries = 0; log.next(); entries++) {
-        if (entries == limits.stepEntriesMax() || bytes > limits.stepBytesMax() / 2) {
-          return Optional.of(log.entry().revision());
-        }
-        if (log.keysAdded() != 0) {
-          changes.add(log.entry());
-          bytes += ENTRY_OVERHEAD_BYTES + changes.getLast().key().length;
-        }
-      }
-    }
-    return Optional.empty();
+    return new CountStep(batch, true, !wanted);
   }
 }

@@ -6,7 +6,7 @@ import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.ScanDirection;
 import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
-import io.metastore.core.mvcc.LogEntry;
+import io.metastore.core.count.CountChanges.Delta;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -30,6 +30,9 @@ final class CountTreeUpdate {
   /** A node with fewer entries is not split, so that each level has fewer nodes than the last. */
   private static final int SPLIT_ENTRIES_MIN = 4;
 
+  /** Fraction of a step's memory for new spans. Their keys are repeated in nodes and parents. */
+  private static final int SPLIT_BYTES_PART = 8;
+
   private final StorageView view;
   private final WriteBatch batch;
   private final long bytesMax;
@@ -37,13 +40,15 @@ final class CountTreeUpdate {
   private long nextNode;
   // Number of keys that this update may still read.
   private long keysLeft;
+  // Size of the spans that it may still add.
+  private long splitBytesLeft;
 
   /**
    * Creates an update.
    *
    * @param batch receives the changed nodes
    * @param bytesMax size of the batch above which the update gives up
-   * @param current true if the changes lead to the view's CURRENT. Otherwise no span is split
+   * @param keysMax number of keys to read for splits; 0 unless the changes lead to CURRENT
    */
   CountTreeUpdate(
       StorageView view,
@@ -51,13 +56,14 @@ final class CountTreeUpdate {
       long bytesMax,
       CountLimits limits,
       long nextNode,
-      boolean current) {
+      long keysMax) {
     this.view = view;
     this.batch = batch;
     this.bytesMax = bytesMax;
     this.limits = limits;
     this.nextNode = nextNode;
-    this.keysLeft = current ? limits.stepKeysMax() : 0;
+    this.keysLeft = keysMax;
+    this.splitBytesLeft = limits.stepBytesMax() / SPLIT_BYTES_PART;
   }
 
   long nextNode() {
@@ -74,7 +80,7 @@ final class CountTreeUpdate {
    *
    * @param changes creations and deletions, in the order of their keys
    */
-  CountEntry applyToRoot(CountEntry root, List<LogEntry> changes) {
+  CountEntry applyToRoot(CountEntry root, List<Delta> changes) {
     List<CountEntry> entries = apply(root, null, changes);
     while (entries.size() > 1) {
       entries = store(nextNode++, entries);
@@ -82,17 +88,14 @@ final class CountTreeUpdate {
     return entries.isEmpty() ? CountEntry.span(root.from(), 0) : entries.getFirst();
   }
 
-  private List<CountEntry> apply(CountEntry entry, byte @Nullable [] to, List<LogEntry> changes) {
+  private List<CountEntry> apply(CountEntry entry, byte @Nullable [] to, List<Delta> changes) {
     if ((changes.isEmpty() && !splits(entry.largest())) || isTooLarge()) {
       return List.of(entry);
     }
     if (!entry.isSpan()) {
       return applyToNode(entry, to, changes);
     }
-    long keys = entry.keys();
-    for (LogEntry change : changes) {
-      keys += change.keysAdded();
-    }
+    long keys = entry.keys() + CountChanges.sum(changes);
     if (splits(keys)) {
       return split(new KeyRange(entry.from(), Optional.ofNullable(to)), keys);
     }
@@ -100,21 +103,18 @@ final class CountTreeUpdate {
   }
 
   private boolean splits(long keys) {
-    return keys > limits.spanKeysMax() && keysLeft > 0;
+    return keys > limits.spanKeysMax() && keysLeft > 0 && splitBytesLeft > 0;
   }
 
   private List<CountEntry> applyToNode(
-      CountEntry parent, byte @Nullable [] to, List<LogEntry> changes) {
+      CountEntry parent, byte @Nullable [] to, List<Delta> changes) {
     List<CountEntry> before = CountRows.children(view, parent);
     List<CountEntry> after = new ArrayList<>();
     int last = 0;
     for (int i = 0; i < before.size(); i++) {
       byte[] end = i + 1 < before.size() ? before.get(i + 1).from() : to;
       int first = last;
-      while (last < changes.size()
-          && (end == null || Arrays.compareUnsigned(changes.get(last).key(), end) < 0)) {
-        last++;
-      }
+      last += CountChanges.countBefore(changes.subList(first, changes.size()), end);
       apply(before.get(i), end, changes.subList(first, last)).forEach(next -> add(after, next));
     }
     if (after.isEmpty()) {
@@ -172,8 +172,8 @@ final class CountTreeUpdate {
           spans.add(CountEntry.span(from, passed));
           from = separator(last, cursor.key());
           rest -= passed;
-          // Long keys use up a step sooner, because they are copied into its batch.
-          keysLeft -= passed + from.length / Long.SIZE;
+          keysLeft -= passed;
+          splitBytesLeft -= CountRows.bytesMax(CountEntry.span(from, rest));
           passed = 0;
         }
         if (++passed == limits.spanKeys()) {

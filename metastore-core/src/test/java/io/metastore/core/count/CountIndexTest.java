@@ -227,6 +227,44 @@ final class CountIndexTest {
     }
   }
 
+  /** Each round has ten times the changes that a step keeps in memory, and only one step. */
+  @ParameterizedTest
+  @ValueSource(strings = {"ascending", "descending", "scattered", "deletes", "overwrites"})
+  void oneStepKeepsUpWithAnyNumberOfWrites(String load) {
+    CountLimits limits = new CountLimits(8, 256, 4, 200, 128, 1 << 20);
+    int perRound = 10 * limits.stepDeltasMax();
+    Random random = new Random(1);
+    try (StoreUnderTest store = StoreUnderTest.open("memory", directory)) {
+      store.doneTogether(puts(0, KEYS));
+      catchUp(store, limits);
+      for (int round = 0; round < 6; round++) {
+        List<Proposal> writes = new ArrayList<>();
+        for (int n = round * perRound; n < (round + 1) * perRound; n++) {
+          int number =
+              switch (load) {
+                case "descending" -> 999_999 - n;
+                case "scattered" -> random.nextInt(1_000_000);
+                case "overwrites" -> 100_000 + n % 500;
+                default -> 100_000 + n;
+              };
+          writes.add(Texts.put("m" + number, "v"));
+          if (load.equals("deletes") && n >= 1000) {
+            writes.add(Texts.delete("m" + (number - 1000), "m" + (number - 1000) + "\0"));
+          }
+        }
+        store.doneTogether(writes);
+        step(store, limits);
+        try (PublishedView view = store.view()) {
+          CountRows.Header header = CountIndex.of(view.view()).orElseThrow().header();
+          assertEquals(view.revisionToRead() + 1, header.position().main());
+          assertEquals(view.keys(), header.root().keys());
+          long largest = header.root().largest();
+          assertTrue(largest <= limits.spanKeysMax(), "a span has " + largest + " keys");
+        }
+      }
+    }
+  }
+
   @Test
   void aSmallStoreHasNoIndex() {
     try (StoreUnderTest store = StoreUnderTest.open("memory", directory)) {

@@ -167,9 +167,10 @@ final class CatchingUpTest {
             options -> node)) {
       assertFalse(server.addresses().isEmpty());
       String listening = "listening for clients, waiting for the cluster";
-      assertEquals(List.of(listening), messages(events));
+      assertEquals(List.of("memory limits", listening), messages(events));
       caughtUp.complete(null);
-      assertEquals(List.of(listening, "ready to serve client requests"), messages(events));
+      assertEquals(
+          List.of("memory limits", listening, "ready to serve client requests"), messages(events));
     } finally {
       logger.detachAppender(events);
       logger.setLevel(before);

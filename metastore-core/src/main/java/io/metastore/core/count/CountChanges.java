@@ -26,7 +26,7 @@ record CountChanges(List<Delta> deltas, Revision position, long entries, long cr
   @SuppressWarnings("ArrayRecordComponent")
   record Delta(byte[] key, long keys) {
     long bytes() {
-      return DELTA_OVERHEAD_BYTES + key.length;
+      return (long) DELTA_OVERHEAD_BYTES + key.length;
     }
   }
 

@@ -29,6 +29,8 @@ module io.metastore.core {
       io.metastore.raft;
   exports io.metastore.core.hash to
       io.metastore.raft;
+  exports io.metastore.core.keyindex to
+      io.metastore.raft;
   exports io.metastore.core.digest to
       io.metastore.raft;
   exports io.metastore.core.lease to

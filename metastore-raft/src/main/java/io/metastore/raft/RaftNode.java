@@ -6,6 +6,7 @@ import io.metastore.core.MetadataStore;
 import io.metastore.core.auth.AuthStore;
 import io.metastore.core.consensus.Backlog;
 import io.metastore.core.consensus.ConsensusStatus;
+import io.metastore.core.keyindex.KeyIndexer;
 import io.metastore.core.lease.LeasePeers;
 import io.metastore.core.lease.LeaseRenewer;
 import io.metastore.core.member.ClusterStore;
@@ -180,6 +181,8 @@ final class RaftNode implements Node, TestHooks {
     }
     parts.compactor.start(scope, parts.applyLoop::applyMaintenance, parts.flusher::removed);
     parts.countIndexer.start(scope, parts.applyLoop::applyMaintenance);
+    new KeyIndexer(parts.views::acquire, parts.views.operations()::changes, System::nanoTime)
+        .start(scope, parts.applyLoop::applyMaintenance);
     // A platform thread: at the start of a leadership it reads all leases from the engine.
     scope.forkPlatform("lease-expirer", parts.leaseExpirer::run);
     new StoreMaintenance(

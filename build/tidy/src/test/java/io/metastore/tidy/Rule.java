@@ -43,6 +43,7 @@ record Rule(
           "io.metastore.core.auth",
           "io.metastore.core.compact",
           "io.metastore.core.count",
+          "io.metastore.core.keyindex",
           "io.metastore.core.digest",
           "io.metastore.core.member",
           "io.metastore.core.mirror",

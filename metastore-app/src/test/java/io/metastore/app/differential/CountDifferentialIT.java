@@ -161,7 +161,9 @@ final class CountDifferentialIT {
   private TxnRequest.Builder puts() {
     TxnRequest.Builder txn = TxnRequest.newBuilder();
     for (int number : random.ints(0, KEYS).distinct().limit(100).toArray()) {
-      ByteString value = ByteString.copyFromUtf8("v".repeat(60) + random.nextInt(KEYS));
+      // Only large values get blocks of the key index.
+      int padding = number < KEYS / 4 ? 60 : 400;
+      ByteString value = ByteString.copyFromUtf8("v".repeat(padding) + random.nextInt(KEYS));
       txn.addSuccessBuilder()
           .setRequestPut(PutRequest.newBuilder().setKey(key(number)).setValue(value));
     }

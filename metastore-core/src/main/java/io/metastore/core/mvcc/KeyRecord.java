@@ -8,6 +8,7 @@ import io.metastore.api.storage.StorageException;
 import io.metastore.core.message.KeyValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Arrays;
 
 /**
  * Version of a key. CURRENT holds the newest one; when it is overwritten, it moves unchanged to
@@ -111,6 +112,11 @@ public final class KeyRecord {
   /** Returns the encoded form. The array must not be changed. */
   byte[] encoded() {
     return encoded;
+  }
+
+  /** Returns the encoded form of this record with an empty value. */
+  public byte[] metadata() {
+    return Arrays.copyOf(encoded, valueOffset);
   }
 
   public long createRevision() {

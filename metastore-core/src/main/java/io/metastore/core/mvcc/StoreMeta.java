@@ -21,6 +21,8 @@ public final class StoreMeta {
   private static final byte[] ORIGIN_PREFIX = "origin".getBytes(StandardCharsets.US_ASCII);
   // Not replicated: rows of the count index.
   private static final byte[] COUNT_PREFIX = "count".getBytes(StandardCharsets.US_ASCII);
+  // Not replicated: rows of the key index.
+  private static final byte[] KEY_INDEX_PREFIX = "keys".getBytes(StandardCharsets.US_ASCII);
   // Not replicated: log index of the snapshot that this member's store was made from.
   private static final byte[] INSTALLED_KEY = "installed".getBytes(StandardCharsets.US_ASCII);
 
@@ -34,6 +36,11 @@ public final class StoreMeta {
   /** Returns the key for a row of the count index. */
   public static byte[] countKey(long row) {
     return numbered(COUNT_PREFIX, row);
+  }
+
+  /** Returns the common prefix of the keys for the key index. */
+  public static byte[] keyIndexPrefix() {
+    return KEY_INDEX_PREFIX.clone();
   }
 
   /** Returns the common prefix of the keys for all origins. */

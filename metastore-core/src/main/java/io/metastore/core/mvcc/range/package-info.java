@@ -11,8 +11,8 @@
  * <p>A page costs its own keys: the rest of its range is counted by {@code core.count}.
  *
  * <p>Everything here reads a view that the caller holds, and runs on any thread. A long range takes
- * long, so callers keep it off event loops. May use {@code core.mvcc}, {@code core.count} and the
- * storage SPI.
+ * long, so callers keep it off event loops. May use {@code core.mvcc}, {@code core.count}, {@code
+ * core.keyindex} and the storage SPI.
  */
 @NullMarked
 package io.metastore.core.mvcc.range;

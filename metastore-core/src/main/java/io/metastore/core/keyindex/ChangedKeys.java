@@ -1,0 +1,41 @@
+package io.metastore.core.keyindex;
+
+import io.metastore.core.mvcc.LogCursor;
+import io.metastore.core.mvcc.LogEntry;
+import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.mvcc.Revision;
+import java.util.Arrays;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+/**
+ * Keys of a section of LOG that fits into memory.
+ *
+ * @param keys in their order
+ * @param end first entry after the section
+ * @param all true if the section has every change that the view shows
+ */
+record ChangedKeys(NavigableSet<byte[]> keys, Revision end, boolean all) {
+  /** Number of entries in a section of short keys. */
+  static final int ENTRIES_MAX = 8192;
+
+  private static final int BYTES_MAX = 1 << 20;
+
+  /** Reads the section that begins at a position. */
+  static ChangedKeys since(PublishedView state, Revision position) {
+    NavigableSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
+    Revision end = new Revision(state.revisionToRead() + 1, 0);
+    int entries = 0;
+    long bytes = 0;
+    try (LogCursor log = new LogCursor(state.view(), position, end)) {
+      for (; log.next(); entries++) {
+        LogEntry entry = log.entry();
+        if (entries == ENTRIES_MAX || bytes > BYTES_MAX) {
+          return new ChangedKeys(keys, entry.revision(), false);
+        }
+        bytes += keys.add(entry.key()) ? entry.key().length : 0;
+      }
+    }
+    return new ChangedKeys(keys, end, true);
+  }
+}

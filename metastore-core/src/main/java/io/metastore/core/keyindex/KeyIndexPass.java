@@ -1,0 +1,177 @@
+package io.metastore.core.keyindex;
+
+import io.metastore.api.storage.Cursor;
+import io.metastore.api.storage.KeyRange;
+import io.metastore.api.storage.Keyspace;
+import io.metastore.api.storage.ScanDirection;
+import io.metastore.api.storage.StorageView;
+import io.metastore.api.storage.WriteBatch;
+import io.metastore.core.mvcc.KeyRecord;
+import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.mvcc.Revision;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Pass over the keys that moves the position of the key index. It makes the blocks for the keys of
+ * a section of LOG anew, or all blocks. Its last step records the position.
+ *
+ * <p>A step may use any later view of the same store, because LOG has the changes in between. So
+ * the index is valid after each step, and a pass may be abandoned.
+ *
+ * <p>Not thread-safe.
+ */
+public final class KeyIndexPass {
+  /**
+   * Sizes of an index. Readers do not depend on them.
+   *
+   * @param keysMin number of keys from which a store has an index
+   * @param blockKeysMax at least 2. A new block gets half as many, so that it has room to grow
+   * @param stepKeys number of keys after which a step ends; at least {@code blockKeysMax}
+   * @param valueFactor a block is stored only if its values are this many times as large
+   */
+  public record Limits(int keysMin, int blockKeysMax, int stepKeys, int valueFactor) {
+    /** Limits of a member. A step takes some milliseconds. */
+    public static final Limits DEFAULT = new Limits(KeyIndexScan.KEYS_MIN, 128, 4096, 16);
+  }
+
+  /** Keys count once more for each multiple of this size, which bounds blocks and batches. */
+  private static final int KEY_BYTES = 256;
+
+  private final Limits limits;
+  // Null in a pass over all keys.
+  private final @Nullable NavigableSet<byte[]> changed;
+  private final Revision target;
+  // The keys before this one are done; null if all are.
+  private byte @Nullable [] next = {};
+  private long keysLeft;
+
+  private KeyIndexPass(Limits limits, @Nullable NavigableSet<byte[]> changed, Revision target) {
+    this.limits = limits;
+    this.changed = changed;
+    this.target = target;
+  }
+
+  /**
+   * Returns the next pass; empty if the store needs none.
+   *
+   * @param view the newest published view, held by the caller during the call
+   * @param lagMin number of revisions after the position that are worth a pass; at least 1
+   */
+  public static Optional<KeyIndexPass> next(PublishedView view, long lagMin, Limits limits) {
+    Revision end = new Revision(view.revisionToRead() + 1, 0);
+    Optional<Revision> position = KeyIndexRows.position(view.view());
+    long lag = position.map(at -> end.main() - at.main()).orElse(Long.MAX_VALUE);
+    // A mirror changes keys without entries in LOG. Only a store without history becomes one.
+    if (view.state().isMirror()
+        || lag < lagMin
+        || (position.isEmpty() && view.keys() < limits.keysMin() && !hasBlocks(view.view()))) {
+      return Optional.empty();
+    }
+    if (position.isEmpty() || lag > view.keys()) {
+      return Optional.of(new KeyIndexPass(limits, null, end));
+    }
+    ChangedKeys section = ChangedKeys.since(view, position.get());
+    return Optional.of(new KeyIndexPass(limits, section.keys(), section.end()));
+  }
+
+  private static boolean hasBlocks(StorageView view) {
+    try (Cursor blocks = KeyIndexRows.blocksFrom(view, new byte[0])) {
+      return blocks.next();
+    }
+  }
+
+  /** Returns true after the last step. */
+  public boolean isComplete() {
+    return next == null;
+  }
+
+  /**
+   * Returns the rows of the next step.
+   *
+   * @param view a view that has the rows of the earlier steps
+   */
+  public WriteBatch step(StorageView view) {
+    WriteBatch batch = new WriteBatch();
+    keysLeft = limits.stepKeys();
+    while (next != null && keysLeft > 0) {
+      byte[] key = changed == null ? next : changed.ceiling(next);
+      next = key == null ? null : renew(view, key, batch);
+    }
+    if (next == null) {
+      KeyIndexRows.putPosition(batch, target);
+    }
+    return batch;
+  }
+
+  /** Renews the block of a key, or begins one at it. Returns the first key that is not done. */
+  private byte @Nullable [] renew(StorageView view, byte[] key, WriteBatch batch) {
+    keysLeft--;
+    try (Cursor blocks = KeyIndexRows.blocksFrom(view, key)) {
+      if (!blocks.next()) {
+        return cover(view, KeyRange.from(key), batch);
+      }
+      KeyBlock block = KeyIndexRows.block(blocks);
+      if (!block.range().contains(key)) {
+        return cover(view, KeyRange.of(key, block.range().from()), batch);
+      }
+      KeyIndexRows.deleteBlock(batch, block);
+      byte[] done = cover(view, block.range(), batch);
+      if (done != null && block.range().contains(done)) {
+        // The next key may be in the rest of the deleted block, which this view still has.
+        keysLeft = 0;
+      }
+      return done;
+    }
+  }
+
+  /**
+   * Makes blocks for a range that has none. It ends early at small values, unless the pass is over
+   * all keys, and at the end of the step.
+   */
+  private byte @Nullable [] cover(StorageView view, KeyRange range, WriteBatch batch) {
+    List<KeyBlock.Entry> entries = new ArrayList<>();
+    byte[] from = range.from();
+    long weight = 0;
+    try (Cursor keys = view.scan(Keyspace.CURRENT, range, ScanDirection.FORWARD)) {
+      while (keys.next()) {
+        KeyRecord record = KeyRecord.decode(keys.value());
+        entries.add(new KeyBlock.Entry(keys.key(), record.metadata(), record.value().size()));
+        weight += weight(entries.getLast());
+        keysLeft -= weight(entries.getLast());
+        if (weight > limits.blockKeysMax() && entries.size() > 1) {
+          List<KeyBlock.Entry> half = entries.subList(0, entries.size() / 2);
+          byte[] to = entries.get(half.size()).key();
+          boolean stored = store(KeyRange.of(from, to), half, batch);
+          if (keysLeft <= 0 || (!stored && changed != null)) {
+            return to;
+          }
+          weight -= half.stream().mapToLong(KeyIndexPass::weight).sum();
+          half.clear();
+          from = to;
+        }
+      }
+    }
+    store(new KeyRange(from, range.to()), entries, batch);
+    return range.to().orElse(null);
+  }
+
+  private static long weight(KeyBlock.Entry entry) {
+    return 1L + entry.key().length / KEY_BYTES;
+  }
+
+  /** Returns false if the values are too small for a block. */
+  private boolean store(KeyRange range, List<KeyBlock.Entry> entries, WriteBatch batch) {
+    KeyBlock block = KeyBlock.of(range, entries);
+    long bytes = (long) block.encoded().length + range.to().map(to -> to.length).orElse(0);
+    long values = entries.stream().mapToLong(KeyBlock.Entry::valueBytes).sum();
+    if (entries.isEmpty() || values < limits.valueFactor() * bytes) {
+      return false;
+    }
+    KeyIndexRows.putBlock(batch, block);
+    return true;
+  }
+}

@@ -1,0 +1,76 @@
+package io.metastore.core.keyindex;
+
+import io.metastore.api.storage.Cursor;
+import io.metastore.api.storage.KeyRange;
+import io.metastore.api.storage.Keyspace;
+import io.metastore.api.storage.ScanDirection;
+import io.metastore.api.storage.StorageView;
+import io.metastore.api.storage.WriteBatch;
+import io.metastore.core.compact.PurgeProgress;
+import io.metastore.core.mvcc.Revision;
+import io.metastore.core.mvcc.StoreMeta;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * Stored form of the key index: one row of META for its position, and one for each block. A block
+ * is stored under the end of its range, so that a seek finds the block for a key. Stateless.
+ */
+final class KeyIndexRows {
+  private static final byte[] PREFIX = StoreMeta.keyIndexPrefix();
+
+  // The byte after the prefix.
+  private static final byte POSITION = 0;
+  private static final byte BLOCK = 1;
+  private static final byte BLOCK_WITHOUT_END = 2;
+  private static final byte AFTER_BLOCKS = 3;
+
+  private KeyIndexRows() {}
+
+  /** Returns the position; empty if there is none, or if a purge has passed it. */
+  static Optional<Revision> position(StorageView view) {
+    return view.get(Keyspace.META, row(POSITION))
+        .map(encoded -> Revision.decode(ByteBuffer.wrap(encoded)))
+        .filter(position -> position.main() >= PurgeProgress.read(view).target());
+  }
+
+  static void putPosition(WriteBatch batch, Revision position) {
+    batch.put(Keyspace.META, row(POSITION), position.encoded());
+  }
+
+  /** Opens a cursor over the blocks that end after a key; {@link #block} reads it. */
+  static Cursor blocksFrom(StorageView view, byte[] key) {
+    byte[] first = row(BLOCK, Arrays.copyOf(key, key.length + 1));
+    return view.scan(Keyspace.META, KeyRange.of(first, row(AFTER_BLOCKS)), ScanDirection.FORWARD);
+  }
+
+  static KeyBlock block(Cursor at) {
+    byte[] row = at.key();
+    return KeyBlock.decode(
+        at.value(),
+        row[PREFIX.length] == BLOCK
+            ? Optional.of(Arrays.copyOfRange(row, PREFIX.length + 1, row.length))
+            : Optional.empty());
+  }
+
+  static void putBlock(WriteBatch batch, KeyBlock block) {
+    batch.put(Keyspace.META, rowOf(block.range()), block.encoded());
+  }
+
+  static void deleteBlock(WriteBatch batch, KeyBlock block) {
+    batch.delete(Keyspace.META, rowOf(block.range()));
+  }
+
+  private static byte[] rowOf(KeyRange range) {
+    return range.to().map(to -> row(BLOCK, to)).orElseGet(() -> row(BLOCK_WITHOUT_END));
+  }
+
+  private static byte[] row(byte kind, byte... key) {
+    return ByteBuffer.allocate(PREFIX.length + 1 + key.length)
+        .put(PREFIX)
+        .put(kind)
+        .put(key)
+        .array();
+  }
+}

@@ -1,0 +1,116 @@
+package io.metastore.core.keyindex;
+
+import io.metastore.api.storage.WriteBatch;
+import io.metastore.core.compact.Compactor;
+import io.metastore.core.mvcc.KnownCounts;
+import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.task.TaskScope;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Background task that runs the passes of the key index, with the time that the writes leave. No
+ * read and no purge waits for it: where the index lags, a reader scans.
+ *
+ * <p>One thread runs it.
+ */
+public final class KeyIndexer {
+  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /** Number of revisions that are worth a pass while writes go on. */
+  private static final long LAG_MIN = 256;
+
+  /** Changes per second from which a pass would never catch up. */
+  private static final long RATE_MAX = 2000;
+
+  /** Changes per second for each multiple of a step's time in the pause after it. */
+  private static final long RATE_PER_PAUSE = 20;
+
+  private static final long PAUSE_FACTOR_MAX = 30;
+
+  private final Supplier<PublishedView> views;
+  private final LongSupplier changes;
+  private final LongSupplier nanoTime;
+  private long lookedNanos;
+  private long lookedChanges;
+  private long rate;
+
+  /**
+   * Creates an indexer. {@link #start} starts it.
+   *
+   * @param views returns the newest published view, which the indexer closes
+   * @param changes returns the number of changes of keys so far
+   * @param nanoTime a monotonic clock
+   */
+  public KeyIndexer(Supplier<PublishedView> views, LongSupplier changes, LongSupplier nanoTime) {
+    this.views = views;
+    this.changes = changes;
+    this.nanoTime = nanoTime;
+    lookedNanos = nanoTime.getAsLong();
+    lookedChanges = changes.getAsLong();
+  }
+
+  /** Starts the passes as a task of a scope. */
+  public void start(TaskScope scope, Compactor.Applier applier) {
+    // A platform thread: engine calls would pin a virtual thread's carrier.
+    scope.forkPlatform("keys", () -> run(applier));
+  }
+
+  private void run(Compactor.Applier applier) throws InterruptedException, ExecutionException {
+    while (true) {
+      TaskScope.pause(LOOK_NANOS);
+      while (measureRate() < RATE_MAX && runPass(applier)) {
+        // The next pass follows at once, because a pass takes only a section of LOG.
+      }
+    }
+  }
+
+  private long measureRate() {
+    long now = nanoTime.getAsLong();
+    if (now - lookedNanos >= LOOK_NANOS) {
+      long count = changes.getAsLong();
+      rate = (long) ((count - lookedChanges) * 1e9 / (now - lookedNanos));
+      lookedNanos = now;
+      lookedChanges = count;
+    }
+    return rate;
+  }
+
+  /** Returns false if no pass is due, or if the store is replaced or closed. */
+  private boolean runPass(Compactor.Applier applier)
+      throws InterruptedException, ExecutionException {
+    Optional<KeyIndexPass> pass;
+    // Stands for the store, because a snapshot that replaces the store brings a new cache.
+    KnownCounts store;
+    try (PublishedView view = views.get()) {
+      boolean idle = changes.getAsLong() == lookedChanges && rate == 0;
+      pass = KeyIndexPass.next(view, idle ? 1 : LAG_MIN, KeyIndexPass.Limits.DEFAULT);
+      store = view.knownCounts();
+    }
+    while (pass.isPresent() && !pass.get().isComplete()) {
+      long started = nanoTime.getAsLong();
+      WriteBatch batch;
+      try (PublishedView view = views.get()) {
+        if (!view.knownCounts().equals(store)) {
+          return false;
+        }
+        batch = pass.get().step(view.view());
+      }
+      long stepNanos = nanoTime.getAsLong() - started;
+      if (!batch.isEmpty() && !applier.applyMaintenance(batch, () -> isStore(store)).get()) {
+        return false;
+      }
+      TaskScope.pause(stepNanos * Math.min(measureRate() / RATE_PER_PAUSE, PAUSE_FACTOR_MAX));
+    }
+    return pass.isPresent();
+  }
+
+  private boolean isStore(KnownCounts store) {
+    try (PublishedView view = views.get()) {
+      return view.knownCounts().equals(store);
+    }
+  }
+}

@@ -1,0 +1,260 @@
+package io.metastore.core.keyindex;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.api.storage.Cursor;
+import io.metastore.api.storage.KeyRange;
+import io.metastore.api.storage.Keyspace;
+import io.metastore.api.storage.ScanDirection;
+import io.metastore.core.Ops;
+import io.metastore.core.StoreUnderTest;
+import io.metastore.core.Texts;
+import io.metastore.core.message.KeyValue;
+import io.metastore.core.message.Proposal;
+import io.metastore.core.message.RangeRequest;
+import io.metastore.core.message.RangeRequest.SortOrder;
+import io.metastore.core.message.RangeRequest.SortTarget;
+import io.metastore.core.message.TxnRequest;
+import io.metastore.core.message.TxnResponse;
+import io.metastore.core.mvcc.KeyRecord;
+import io.metastore.core.mvcc.KeyScan;
+import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.task.TaskScope;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests of scans by the key index, against scans of CURRENT. */
+final class KeyIndexTest {
+  private static final KeyIndexPass.Limits SMALL = new KeyIndexPass.Limits(8, 4, 12, 2);
+  private static final String LARGE = "v".repeat(600);
+  private static final int MANY = 3000;
+
+  @TempDir Path directory;
+
+  /** Number of keys that scans have read from CURRENT. */
+  private int scanned;
+
+  private static String key(int number) {
+    return "k" + Integer.toString(number, 7);
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static void fill(StoreUnderTest store, String value) {
+    store.doneTogether(IntStream.range(0, MANY).mapToObj(n -> Texts.put(key(n), value)).toList());
+  }
+
+  private static Optional<KeyIndexPass> nextPass(StoreUnderTest store, KeyIndexPass.Limits limits) {
+    try (PublishedView view = store.view()) {
+      return KeyIndexPass.next(view, 1, limits);
+    }
+  }
+
+  private static void step(StoreUnderTest store, KeyIndexPass pass) {
+    try (PublishedView view = store.view()) {
+      store.stateMachine().applyMaintenance(pass.step(view.view()));
+    }
+  }
+
+  private static void catchUp(StoreUnderTest store, KeyIndexPass.Limits limits) {
+    for (var pass = nextPass(store, limits); pass.isPresent(); pass = nextPass(store, limits)) {
+      while (!pass.get().isComplete()) {
+        step(store, pass.get());
+      }
+    }
+  }
+
+  private KeyScan current(PublishedView view, KeyRange range) {
+    Cursor cursor = view.view().scan(Keyspace.CURRENT, range, ScanDirection.FORWARD);
+    return new KeyScan() {
+      @Override
+      public boolean next() {
+        boolean found = cursor.next();
+        scanned += found ? 1 : 0;
+        return found;
+      }
+
+      @Override
+      public byte[] key() {
+        return cursor.key();
+      }
+
+      @Override
+      public KeyRecord record() {
+        return KeyRecord.decode(cursor.value());
+      }
+
+      @Override
+      public void close() {
+        cursor.close();
+      }
+    };
+  }
+
+  private static List<String> all(KeyScan scan) {
+    List<String> keys = new ArrayList<>();
+    try (scan) {
+      while (scan.next()) {
+        String key = new String(scan.key(), StandardCharsets.UTF_8);
+        keys.add(key + " " + HexFormat.of().formatHex(scan.record().metadata()));
+      }
+    }
+    return keys;
+  }
+
+  /** Checks a scan by the index. Returns the number of keys that it has read from CURRENT. */
+  private int check(StoreUnderTest store, KeyRange range, String name) {
+    try (PublishedView view = store.view()) {
+      List<String> expected = all(current(view, range));
+      scanned = 0;
+      assertEquals(
+          expected, all(new KeyIndexScan(view, range, 1, keys -> current(view, keys))), name);
+      return scanned;
+    }
+  }
+
+  private static void change(StoreUnderTest store, Random random) {
+    for (int i = random.nextInt(8); i >= 0; i--) {
+      int number = random.nextInt(400);
+      if (random.nextInt(8) == 0) {
+        store.done(Texts.delete(key(number), key(number) + "~").toBuilder());
+      } else {
+        boolean small = key(number).startsWith("k3") ^ (random.nextInt(10) == 0);
+        store.done(StoreUnderTest.put(key(number), small ? "v" : LARGE));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"memory", "rocksdb"})
+  void everyScanIsRightWhileTheIndexFollows(String engine) {
+    long seed = Long.getLong("metastore.seed", System.nanoTime());
+    Random random = new Random(seed);
+    try (StoreUnderTest store = StoreUnderTest.open(engine, directory)) {
+      Optional<KeyIndexPass> pass = Optional.empty();
+      for (int round = 0; round < 800; round++) {
+        change(store, random);
+        // Without steps for a while, the position falls behind a purge.
+        for (int steps = round % 200 < 160 ? random.nextInt(12) : 0; steps > 0; steps--) {
+          pass = pass.filter(running -> !running.isComplete()).or(() -> nextPass(store, SMALL));
+          pass.ifPresent(running -> step(store, running));
+        }
+        if (random.nextInt(30) == 0) {
+          var unused = store.propose(StoreUnderTest.compaction(revision(store)));
+          store.purgeStep(1 + random.nextInt(500));
+        } else if (random.nextInt(100) == 0) {
+          store.restart();
+          pass = Optional.empty();
+        }
+        check(store, KeyRange.all(), "seed " + seed);
+        byte[] from = bytes(key(random.nextInt(400)));
+        check(store, KeyRange.of(from, bytes("k" + (7 + random.nextInt(2)))), "seed " + seed);
+        check(store, KeyRange.of(bytes("k"), from), "seed " + seed);
+      }
+    }
+  }
+
+  private static long revision(StoreUnderTest store) {
+    return store.stateMachine().state().revision();
+  }
+
+  @Test
+  void onlyChangedBlocksAreScanned() {
+    try (StoreUnderTest store = StoreUnderTest.open("memory", directory)) {
+      fill(store, LARGE);
+      assertEquals(MANY, check(store, KeyRange.all(), "no index"));
+      catchUp(store, KeyIndexPass.Limits.DEFAULT);
+      int firstBlock = check(store, KeyRange.all(), "built");
+      assertTrue(firstBlock <= 128, firstBlock + " keys");
+
+      store.done(StoreUnderTest.put("k5", LARGE));
+      assertEquals(firstBlock + 64, check(store, KeyRange.all(), "one block has changed"));
+      IntStream.range(0, 500).forEach(n -> store.done(StoreUnderTest.put("k5-" + n, LARGE)));
+      catchUp(store, KeyIndexPass.Limits.DEFAULT);
+      assertEquals(firstBlock, check(store, KeyRange.all(), "renewed"));
+    }
+  }
+
+  @Test
+  void smallValuesGetNoBlocks() {
+    try (StoreUnderTest store = StoreUnderTest.open("memory", directory)) {
+      fill(store, "v".repeat(100));
+      catchUp(store, KeyIndexPass.Limits.DEFAULT);
+      try (PublishedView view = store.view();
+          Cursor blocks = KeyIndexRows.blocksFrom(view.view(), new byte[0])) {
+        assertFalse(blocks.next());
+      }
+    }
+  }
+
+  @Test
+  void listsAndSortsShowTheChangesOfTheirTransaction() {
+    try (StoreUnderTest store = StoreUnderTest.open("memory", directory)) {
+      fill(store, LARGE);
+      catchUp(store, KeyIndexPass.Limits.DEFAULT);
+      RangeRequest.Builder newest =
+          Texts.everything().setSortTarget(SortTarget.MOD).setSortOrder(SortOrder.DESCEND);
+      TxnRequest.Builder txn =
+          TxnRequest.newBuilder()
+              .addSuccess(Ops.delete("k60", "k61"))
+              .addSuccess(Ops.put("k5", "new"))
+              .addSuccess(Ops.range(Texts.everything().setKeysOnly(true)))
+              .addSuccess(Ops.range(newest.setLimit(1)));
+      TxnResponse.Builder done =
+          (TxnResponse.Builder) store.done(Proposal.newBuilder().setTxn(txn));
+
+      List<KeyValue> expected =
+          store.all(0).getKvsList().stream()
+              .map(kv -> kv.toBuilder().clearValue().build())
+              .toList();
+      assertIterableEquals(expected, done.getResponses(2).getResponseRange().getKvsList());
+      assertIterableEquals(
+          expected, store.range(Texts.everything().setKeysOnly(true).build()).getKvsList());
+      assertEquals("new", store.range(newest.build()).getKvs(0).getValue().toStringUtf8());
+      assertEquals(
+          "new", done.getResponses(3).getResponseRange().getKvs(0).getValue().toStringUtf8());
+    }
+  }
+
+  @Test
+  void theIndexerBuildsTheIndexOfAnExistingStore() throws InterruptedException {
+    try (StoreUnderTest store = StoreUnderTest.open("memory", directory)) {
+      fill(store, LARGE);
+      Semaphore committed = new Semaphore(0);
+      try (TaskScope scope = TaskScope.open("test")) {
+        new KeyIndexer(store::view, () -> 0, System::nanoTime)
+            .start(
+                scope,
+                (batch, wanted) -> {
+                  if (wanted.getAsBoolean()) {
+                    store.stateMachine().applyMaintenance(batch);
+                  }
+                  committed.release();
+                  return CompletableFuture.completedFuture(true);
+                });
+        do {
+          assertTrue(committed.tryAcquire(1, TimeUnit.MINUTES), "no batch is offered");
+        } while (nextPass(store, KeyIndexPass.Limits.DEFAULT).isPresent());
+      }
+      assertTrue(check(store, KeyRange.all(), "built") <= 128);
+    }
+  }
+}

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Block of the key index. Its encoding is the start of its range, and then the key and the record
@@ -54,11 +55,15 @@ final class KeyBlock {
     return new KeyBlock(range, encoded);
   }
 
-  /** Returns a stored block, whose range has the given end. The block keeps the array. */
-  static KeyBlock decode(byte[] encoded, Optional<byte[]> to) {
+  /**
+   * Returns a stored block, which keeps the array.
+   *
+   * @param to end of its range; null for none
+   */
+  static KeyBlock decode(byte[] encoded, byte @Nullable [] to) {
     try {
       byte[] from = CodedInputStream.newInstance(encoded).readByteArray();
-      return new KeyBlock(new KeyRange(from, to), encoded);
+      return new KeyBlock(new KeyRange(from, Optional.ofNullable(to)), encoded);
     } catch (IOException e) {
       throw damaged(e);
     }

@@ -50,8 +50,8 @@ final class KeyIndexRows {
     return KeyBlock.decode(
         at.value(),
         row[PREFIX.length] == BLOCK
-            ? Optional.of(Arrays.copyOfRange(row, PREFIX.length + 1, row.length))
-            : Optional.empty());
+            ? Arrays.copyOfRange(row, PREFIX.length + 1, row.length)
+            : null);
   }
 
   static void putBlock(WriteBatch batch, KeyBlock block) {

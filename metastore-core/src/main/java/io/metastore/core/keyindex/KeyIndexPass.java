@@ -41,6 +41,9 @@ public final class KeyIndexPass {
   /** Keys count once more for each multiple of this size, which bounds blocks and batches. */
   private static final int KEY_BYTES = 256;
 
+  /** Likewise for their values, which bounds what a step or the renewal of a block reads. */
+  private static final int VALUE_BYTES = 16 << 10;
+
   private final Limits limits;
   // Null in a pass over all keys.
   private final @Nullable NavigableSet<byte[]> changed;
@@ -160,7 +163,7 @@ public final class KeyIndexPass {
   }
 
   private static long weight(KeyBlock.Entry entry) {
-    return 1L + entry.key().length / KEY_BYTES;
+    return 1L + entry.key().length / KEY_BYTES + entry.valueBytes() / VALUE_BYTES;
   }
 
   /** Returns false if the values are too small for a block. */

@@ -103,7 +103,9 @@ public final class KeyIndexer {
       if (!batch.isEmpty() && !applier.applyMaintenance(batch, () -> isStore(store)).get()) {
         return false;
       }
-      TaskScope.pause(stepNanos * Math.min(measureRate() / RATE_PER_PAUSE, PAUSE_FACTOR_MAX));
+      long factor = Math.min(measureRate() / RATE_PER_PAUSE, PAUSE_FACTOR_MAX);
+      // Never 0, because a pass that writes nothing notices only here that the member closes.
+      TaskScope.pause(Math.max(1, stepNanos * factor));
     }
     return pass.isPresent();
   }

@@ -33,6 +33,9 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -194,6 +197,23 @@ final class KeyIndexTest {
   }
 
   @Test
+  void hugeValuesShortenStepsAndBlocks() {
+    KeyIndexPass.Limits limits = new KeyIndexPass.Limits(8, 128, 128, 16);
+    String huge = "v".repeat(512 << 10);
+    try (StoreUnderTest store = StoreUnderTest.open("memory", directory)) {
+      IntStream.range(0, 40).forEach(n -> store.done(StoreUnderTest.put(key(n), huge)));
+      KeyIndexPass pass = nextPass(store, limits).orElseThrow();
+      step(store, pass);
+      assertFalse(pass.isComplete(), "one step has read 20 MiB");
+
+      catchUp(store, limits);
+      store.done(StoreUnderTest.put("k3", huge));
+      int read = check(store, KeyRange.all(), "one block has changed");
+      assertTrue(read <= 8, read + " keys");
+    }
+  }
+
+  @Test
   void smallValuesGetNoBlocks() {
     try (StoreUnderTest store = StoreUnderTest.open("memory", directory)) {
       fill(store, "v".repeat(100));
@@ -231,6 +251,31 @@ final class KeyIndexTest {
       assertEquals("new", store.range(newest.build()).getKvs(0).getValue().toStringUtf8());
       assertEquals(
           "new", done.getResponses(3).getResponseRange().getKvs(0).getValue().toStringUtf8());
+    }
+  }
+
+  @Test
+  void closingEndsAPassThatWritesNothing() throws InterruptedException {
+    try (StoreUnderTest store = StoreUnderTest.open("memory", directory)) {
+      int keys = 3 * KeyIndexPass.Limits.DEFAULT.stepKeys();
+      store.doneTogether(IntStream.range(0, keys).mapToObj(n -> Texts.put(key(n), "v")).toList());
+      Semaphore begun = new Semaphore(0);
+      AtomicInteger views = new AtomicInteger();
+      Supplier<PublishedView> afterClose =
+          () -> {
+            views.incrementAndGet();
+            begun.release();
+            while (!Thread.currentThread().isInterrupted()) {
+              LockSupport.park();
+            }
+            return store.view();
+          };
+      try (TaskScope scope = TaskScope.open("test")) {
+        new KeyIndexer(afterClose, () -> 0, System::nanoTime)
+            .start(scope, (batch, wanted) -> CompletableFuture.completedFuture(false));
+        assertTrue(begun.tryAcquire(1, TimeUnit.MINUTES), "no pass begins");
+      }
+      assertEquals(2, views.get(), "one view for the pass, and one for its first step");
     }
   }
 

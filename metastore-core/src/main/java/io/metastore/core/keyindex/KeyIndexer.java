@@ -2,8 +2,10 @@ package io.metastore.core.keyindex;
 
 import io.metastore.api.storage.WriteBatch;
 import io.metastore.core.compact.Compactor;
+import io.metastore.core.message.AlarmType;
 import io.metastore.core.mvcc.KnownCounts;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.quota.Alarms;
 import io.metastore.core.task.TaskScope;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -79,13 +81,18 @@ public final class KeyIndexer {
     return rate;
   }
 
-  /** Returns false if no pass is due, or if the store is replaced or closed. */
+  /**
+   * Returns false if no pass is due, if space is lacking, or if the store is replaced or closed.
+   */
   private boolean runPass(Compactor.Applier applier)
       throws InterruptedException, ExecutionException {
     Optional<KeyIndexPass> pass;
     // Stands for the store, because a snapshot that replaces the store brings a new cache.
     KnownCounts store;
     try (PublishedView view = views.get()) {
+      if (lacksSpace(view)) {
+        return false;
+      }
       boolean idle = changes.getAsLong() == lookedChanges && rate == 0;
       pass = KeyIndexPass.next(view, idle ? 1 : LAG_MIN, KeyIndexPass.Limits.DEFAULT);
       store = view.knownCounts();
@@ -94,7 +101,7 @@ public final class KeyIndexer {
       long started = nanoTime.getAsLong();
       WriteBatch batch;
       try (PublishedView view = views.get()) {
-        if (!view.knownCounts().equals(store)) {
+        if (!view.knownCounts().equals(store) || lacksSpace(view)) {
           return false;
         }
         batch = pass.get().step(view.view());
@@ -108,6 +115,11 @@ public final class KeyIndexer {
       TaskScope.pause(Math.max(1, stepNanos * factor));
     }
     return pass.isPresent();
+  }
+
+  /** Returns true during the alarm, when the rest of a disk is for deletes and compaction. */
+  private static boolean lacksSpace(PublishedView view) {
+    return Alarms.isRaised(view.state().alarms(), AlarmType.NOSPACE);
   }
 
   private boolean isStore(KnownCounts store) {

@@ -12,6 +12,8 @@ import io.metastore.api.storage.ScanDirection;
 import io.metastore.core.Ops;
 import io.metastore.core.StoreUnderTest;
 import io.metastore.core.Texts;
+import io.metastore.core.message.AlarmRequest;
+import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.message.RangeRequest;
@@ -276,6 +278,38 @@ final class KeyIndexTest {
         assertTrue(begun.tryAcquire(1, TimeUnit.MINUTES), "no pass begins");
       }
       assertEquals(2, views.get(), "one view for the pass, and one for its first step");
+    }
+  }
+
+  @Test
+  void nothingIsWrittenWhileSpaceIsLacking() throws InterruptedException {
+    try (StoreUnderTest store = StoreUnderTest.open("memory", directory)) {
+      int keys = 2 * KeyIndexPass.Limits.DEFAULT.stepKeys();
+      store.doneTogether(IntStream.range(0, keys).mapToObj(n -> Texts.put(key(n), LARGE)).toList());
+      AlarmRequest.Builder noSpace =
+          AlarmRequest.newBuilder()
+              .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+              .setAlarm(AlarmType.NOSPACE);
+      AtomicInteger batches = new AtomicInteger();
+      Semaphore viewsSinceAlarm = new Semaphore(0);
+      Supplier<PublishedView> views =
+          () -> {
+            viewsSinceAlarm.release(Math.min(1, batches.get()));
+            return store.view();
+          };
+      try (TaskScope scope = TaskScope.open("test")) {
+        new KeyIndexer(views, () -> 0, System::nanoTime)
+            .start(
+                scope,
+                (batch, wanted) -> {
+                  store.stateMachine().applyMaintenance(batch);
+                  store.done(Proposal.newBuilder().setAlarm(noSpace));
+                  batches.incrementAndGet();
+                  return CompletableFuture.completedFuture(true);
+                });
+        assertTrue(viewsSinceAlarm.tryAcquire(2, 1, TimeUnit.MINUTES), "the indexer has ended");
+      }
+      assertEquals(1, batches.get());
     }
   }
 

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -82,7 +83,7 @@ final class ApiComparison {
   private static Set<Path> readWith(Path stubs) throws IOException {
     Set<Path> read = new TreeSet<>(Set.of(stubs));
     for (Requires required : ApiStubs.descriptor(stubs).requires()) {
-      for (Path other : Release.files(stubs.getParent())) {
+      for (Path other : Release.files(Objects.requireNonNull(stubs.getParent()))) {
         if (required.modifiers().contains(Requires.Modifier.TRANSITIVE)
             && ApiStubs.descriptor(other).name().equals(required.name())) {
           read.addAll(readWith(other));

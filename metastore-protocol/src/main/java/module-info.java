@@ -12,6 +12,9 @@ module io.metastore.protocol {
   requires static org.jspecify;
   requires org.slf4j;
 
+  exports io.metastore.core.history to
+      io.metastore.app,
+      io.metastore.tools;
   exports io.metastore.core.message;
   exports io.metastore.core.task to
       io.metastore.app,

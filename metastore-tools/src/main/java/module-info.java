@@ -5,12 +5,16 @@ module io.metastore.tools {
   requires io.metastore.backup;
   requires io.metastore.client;
   requires info.picocli;
+  requires io.github.javadiffutils;
   requires io.grpc;
   requires io.grpc.stub;
   requires com.fasterxml.jackson.core;
+  requires org.snakeyaml.engine.v2;
   requires static org.jspecify;
 
   exports io.metastore.tools to
+      io.metastore.app;
+  exports io.metastore.tools.lines to
       io.metastore.app;
   exports io.metastore.tools.migrate to
       io.metastore.app;

@@ -47,6 +47,13 @@ public interface Watch extends Iterator<WatchEvent>, AutoCloseable {
    */
   long revision();
 
+  /**
+   * Asks the store to move {@link #revision()} up to its current revision, even without changes of
+   * the watched keys. Does not wait. The store ignores the request while the watch is behind, so
+   * repeat it.
+   */
+  default void requestProgress() {}
+
   /** Returns the reason why the watch ended; empty while there may be more events. */
   Optional<WatchOutcome> outcome();
 

@@ -55,6 +55,13 @@ final class RemoteWatch implements WatchFeed {
   public void request(WatchRequest request) {
     lock.lock();
     try {
+      if (request.hasProgressRequest()) {
+        ClientCall<WatchRequest, WatchResponse> open = call;
+        if (open != null && !ended) {
+          boolean unused = connection.use(channel -> open.sendMessage(request));
+        }
+        return;
+      }
       create = request.getCreateRequest();
     } finally {
       lock.unlock();

@@ -6,6 +6,8 @@ import io.metastore.api.WatchOptions;
 import io.metastore.api.WatchOutcome;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.core.message.WatchProgressRequest;
+import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -138,6 +140,14 @@ final class TypedWatch implements Watch {
     } finally {
       lock.unlock();
     }
+  }
+
+  @Override
+  public void requestProgress() {
+    stream.request(
+        WatchRequest.newBuilder()
+            .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+            .build());
   }
 
   @Override

@@ -4,7 +4,7 @@ import io.metastore.core.message.WatchRequest;
 
 /** Source of the responses of one watch. Thread-safe; no call blocks for long. */
 public interface WatchFeed {
-  /** Creates the watch. Called once; a refusal arrives as a response. */
+  /** Creates the watch, or later asks for its progress. A refusal arrives as a response. */
   void request(WatchRequest request);
 
   /** Called when the {@link WatchSink} has become ready. */

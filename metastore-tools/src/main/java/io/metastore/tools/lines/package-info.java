@@ -1,0 +1,11 @@
+/**
+ * The difference of two values by lines, for {@code metastore diff} and the REST API. It is apart
+ * from {@code io.metastore.core.history} so that programs with only a client need no library for
+ * it.
+ *
+ * <p>Stateless. May use the API module and java-diff-utils.
+ */
+@NullMarked
+package io.metastore.tools.lines;
+
+import org.jspecify.annotations.NullMarked;

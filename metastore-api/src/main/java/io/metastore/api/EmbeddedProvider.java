@@ -1,5 +1,9 @@
 package io.metastore.api;
 
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.RefusedException;
+import java.nio.file.Path;
+
 /**
  * Service that opens stores in this JVM, found by {@link java.util.ServiceLoader}. Programs use
  * {@link Metastore#open} instead. Thread-safe.
@@ -12,4 +16,13 @@ public interface EmbeddedProvider {
    *     running
    */
   Metastore open(OpenOptions options);
+
+  /**
+   * Restores a snapshot, as described for {@link Administration#restoreSnapshot(Path, OpenOptions,
+   * long)}. The default refuses.
+   */
+  default void restore(Path file, OpenOptions member, long revisionBump) {
+    throw new RefusedException(
+        ErrorCode.NOT_CAPABLE, getClass().getName() + " does not restore snapshots");
+  }
 }

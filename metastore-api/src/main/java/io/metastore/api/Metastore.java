@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * }</pre>
  *
  * <p><b>Threads.</b> Thread-safe; one instance is enough for a program. Methods block until the
- * answer arrives, so call them from virtual threads where many calls wait.
+ * answer arrives, so call them from virtual threads where many calls wait, or use {@link #async()}.
  *
  * <p><b>Consistency.</b> A read sees every write that was acknowledged before the read began,
  * whichever client made it, unless the {@link Range} allows older data. A write that returned is on
@@ -201,6 +201,21 @@ public interface Metastore extends AutoCloseable {
    */
   @Override
   void close();
+
+  /**
+   * Returns the operations on the cluster: members, leadership, snapshots, alarms, users and roles.
+   *
+   * @throws RefusedException with {@link ErrorCode#NOT_CAPABLE} if an implementation lacks them
+   */
+  default Administration admin() {
+    throw new RefusedException(
+        ErrorCode.NOT_CAPABLE, getClass().getName() + " does not implement admin()");
+  }
+
+  /** Returns the calls on keys as futures, for callers that must not block. */
+  default AsyncMetastore async() {
+    return new ThreadPerCall(this);
+  }
 
   /** Reads one key; empty if it does not exist. */
   default Optional<KeyValue> get(Bytes key) {

@@ -1,17 +1,15 @@
 package io.metastore.api;
 
+import static java.util.Objects.requireNonNull;
+
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.memory.MemoryBudget;
-import io.metastore.api.net.HostPort;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -38,23 +36,15 @@ public record OpenOptions(
     Maintenance maintenance,
     long memoryBytes)
     implements FormerOpenOptions {
-  /**
-   * Copies the settings.
-   *
-   * @throws IllegalArgumentException if the timeout is not positive, or the memory budget is out of
-   *     range
-   */
+  /** Copies the settings. A timeout or budget out of range is an IllegalArgumentException. */
   public OpenOptions {
-    Objects.requireNonNull(directory, "directory");
-    Objects.requireNonNull(storage, "storage");
-    storageSettings = Map.copyOf(Objects.requireNonNull(storageSettings, "storageSettings"));
-    Objects.requireNonNull(member, "member");
-    Objects.requireNonNull(clients, "clients");
-    Objects.requireNonNull(requestTimeout, "requestTimeout");
-    Objects.requireNonNull(maintenance, "maintenance");
-    if (!requestTimeout.isPositive()) {
-      throw new IllegalArgumentException("requestTimeout must be positive: " + requestTimeout);
-    }
+    requireNonNull(directory, "directory");
+    requireNonNull(storage, "storage");
+    storageSettings = Map.copyOf(requireNonNull(storageSettings, "storageSettings"));
+    requireNonNull(member, "member");
+    requireNonNull(clients, "clients");
+    OptionChecks.requirePositive(requestTimeout, "requestTimeout");
+    requireNonNull(maintenance, "maintenance");
     MemoryBudget unused = new MemoryBudget(memoryBytes); // checks it
   }
 
@@ -67,15 +57,11 @@ public record OpenOptions(
       Optional<InetSocketAddress> clients,
       Duration requestTimeout,
       Maintenance maintenance) {
-    this(
-        directory,
-        storage,
-        storageSettings,
-        member,
-        clients,
-        requestTimeout,
-        maintenance,
-        MemoryBudget.ofHeap().bytes());
+    this(directory, storage, storageSettings, member, clients, requestTimeout, maintenance, heap());
+  }
+
+  private static long heap() {
+    return MemoryBudget.ofHeap().bytes();
   }
 
   /**
@@ -93,28 +79,14 @@ public record OpenOptions(
    *     like {@code --quota-auto-disarm}
    */
   public record Maintenance(Duration history, long revisions, long quotaBytes, boolean autoDisarm) {
-    private static final Maintenance NONE = new Maintenance(Duration.ZERO, 0, -1, false);
-
-    /**
-     * Checks the components.
-     *
-     * @throws IllegalArgumentException if history is negative, or limited both by age and by number
-     */
+    /** Checks that the history is not negative, and not limited both by age and by number. */
     public Maintenance {
-      Objects.requireNonNull(history, "history");
-      if (history.isNegative() || revisions < 0) {
-        throw new IllegalArgumentException(
-            "history cannot be negative: " + history + ", " + revisions + " revisions");
-      }
-      if (history.isPositive() && revisions > 0) {
-        throw new IllegalArgumentException(
-            "history is kept by time or by revisions, not by both: " + history + ", " + revisions);
-      }
+      OptionChecks.requireOneLimit(history, revisions);
     }
 
     /** Returns options without limits: the store keeps all history and may fill the disk. */
     public static Maintenance none() {
-      return NONE;
+      return new Maintenance(Duration.ZERO, 0, -1, false);
     }
   }
 
@@ -132,8 +104,8 @@ public record OpenOptions(
    * @param tls certificate of this member, for the other members and for clients; empty for
    *     connections in the clear. The peer URLs begin with {@code https} or {@code http}
    *     accordingly
-   * @param peerTransport name of the transport between the members; see {@link
-   *     Member#withPeerTransport}
+   * @param peerTransport name of the transport between the members
+   * @param bootstrap way in which the member gets into its cluster while its directory is empty
    */
   public record Member(
       String name,
@@ -143,24 +115,38 @@ public record OpenOptions(
       String clusterToken,
       Elections elections,
       Optional<Tls> tls,
-      String peerTransport)
+      String peerTransport,
+      Bootstrap bootstrap)
       implements FormerMember {
-    private static final String ALONE = "embedded";
-    private static final URI ALONE_URL = URI.create("http://127.0.0.1:2380");
+    private static final Bootstrap FOUND = new Bootstrap.Found();
 
     /** Copies the map. */
     public Member {
-      Objects.requireNonNull(name, "name");
-      Objects.requireNonNull(peerUrl, "peerUrl");
-      Objects.requireNonNull(peerListen, "peerListen");
-      initialCluster = Map.copyOf(Objects.requireNonNull(initialCluster, "initialCluster"));
-      Objects.requireNonNull(clusterToken, "clusterToken");
-      Objects.requireNonNull(elections, "elections");
-      Objects.requireNonNull(tls, "tls");
-      Objects.requireNonNull(peerTransport, "peerTransport");
+      requireNonNull(name, "name");
+      requireNonNull(peerUrl, "peerUrl");
+      requireNonNull(peerListen, "peerListen");
+      initialCluster = Map.copyOf(requireNonNull(initialCluster, "initialCluster"));
+      requireNonNull(clusterToken, "clusterToken");
+      requireNonNull(elections, "elections");
+      requireNonNull(tls, "tls");
+      requireNonNull(peerTransport, "peerTransport");
+      requireNonNull(bootstrap, "bootstrap");
     }
 
-    /** Creates a member with the built-in transport. */
+    /** Creates a founder. */
+    public Member(
+        String name,
+        URI peerUrl,
+        InetSocketAddress peerListen,
+        Map<String, List<URI>> initialCluster,
+        String clusterToken,
+        Elections elections,
+        Optional<Tls> tls,
+        String transport) {
+      this(name, peerUrl, peerListen, initialCluster, clusterToken, elections, tls, transport, FOUND);
+    }
+
+    /** Creates a founder with the built-in transport. */
     public Member(
         String name,
         URI peerUrl,
@@ -173,8 +159,6 @@ public record OpenOptions(
     }
 
     /**
-     * Creates it as earlier releases did.
-     *
      * @deprecated use the constructor with the components
      */
     @Deprecated
@@ -203,62 +187,37 @@ public record OpenOptions(
      * @throws IllegalArgumentException if {@code name} is not in {@code initialCluster}
      */
     public static Member of(String name, Map<String, URI> initialCluster, String clusterToken) {
-      URI own = initialCluster.get(name);
-      if (own == null) {
-        throw new IllegalArgumentException(name + " is not in " + initialCluster.keySet());
-      }
-      HostPort listen = HostPort.of(own);
-      Map<String, List<URI>> urls = new HashMap<>();
-      initialCluster.forEach((member, url) -> urls.put(member, List.of(url)));
-      return new Member(
-          name,
-          own,
-          new InetSocketAddress(listen.host(), listen.port()),
-          urls,
-          clusterToken,
-          Elections.DEFAULT,
-          Optional.empty());
+      return MemberDraft.listed(name, initialCluster, clusterToken);
     }
 
     /**
-     * Returns the only member of a cluster that never gets another one. It does not listen for
-     * other members.
+     * Returns a member that joins a running cluster by the peer URL of any of its members. It is
+     * added as a learner, and gets its vote when it has caught up.
      */
+    public static Member joining(String name, URI peerUrl, String clusterToken, URI... members) {
+      return of(name, Map.of(name, peerUrl), clusterToken)
+          .withBootstrap(new Bootstrap.Join(List.of(members), true));
+    }
+
+    /** Returns the only member of a cluster that never gets another one. It opens no peer port. */
     public static Member alone() {
-      return new Member(
-          ALONE,
-          ALONE_URL,
-          new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-          Map.of(ALONE, List.of(ALONE_URL)),
-          ALONE,
-          Elections.DEFAULT,
-          Optional.empty());
+      return new MemberDraft().member();
+    }
+
+    /** Returns this member with another way into its cluster. */
+    public Member withBootstrap(Bootstrap other) {
+      return MemberDraft.edit(this, draft -> draft.bootstrap = other);
     }
 
     /** Returns this member with other times for elections. */
     public Member withElections(Duration heartbeatInterval, Duration electionTimeout) {
-      return new Member(
-          name,
-          peerUrl,
-          peerListen,
-          initialCluster,
-          clusterToken,
-          new Elections(heartbeatInterval, electionTimeout),
-          tls,
-          peerTransport);
+      Elections times = new Elections(heartbeatInterval, electionTimeout);
+      return MemberDraft.edit(this, draft -> draft.elections = times);
     }
 
     /** Returns this member with TLS. */
     public Member withTls(Tls certificates) {
-      return new Member(
-          name,
-          peerUrl,
-          peerListen,
-          initialCluster,
-          clusterToken,
-          elections,
-          Optional.of(certificates),
-          peerTransport);
+      return MemberDraft.edit(this, draft -> draft.tls = requireNonNull(certificates, "tls"));
     }
 
     /**
@@ -269,8 +228,7 @@ public record OpenOptions(
      *     metastore-transport-grpc}. {@link Metastore#open} refuses one that is not installed
      */
     public Member withPeerTransport(String transport) {
-      return new Member(
-          name, peerUrl, peerListen, initialCluster, clusterToken, elections, tls, transport);
+      return MemberDraft.edit(this, draft -> draft.peerTransport = transport);
     }
   }
 
@@ -286,21 +244,10 @@ public record OpenOptions(
     public static final Elections DEFAULT =
         new Elections(Duration.ofMillis(100), Duration.ofSeconds(1));
 
-    /**
-     * Checks the times.
-     *
-     * @throws IllegalArgumentException if one is not positive
-     */
+    /** Checks that the times are positive. */
     public Elections {
-      Objects.requireNonNull(heartbeatInterval, "heartbeatInterval");
-      Objects.requireNonNull(electionTimeout, "electionTimeout");
-      if (!heartbeatInterval.isPositive() || !electionTimeout.isPositive()) {
-        throw new IllegalArgumentException(
-            "heartbeatInterval and electionTimeout must be positive: "
-                + heartbeatInterval
-                + ", "
-                + electionTimeout);
-      }
+      OptionChecks.requirePositive(heartbeatInterval, "heartbeatInterval");
+      OptionChecks.requirePositive(electionTimeout, "electionTimeout");
     }
   }
 
@@ -315,22 +262,15 @@ public record OpenOptions(
   public record Tls(Path certificate, Path key, Path authorities) {
     /** Checks that no component is null. */
     public Tls {
-      Objects.requireNonNull(certificate, "certificate");
-      Objects.requireNonNull(key, "key");
-      Objects.requireNonNull(authorities, "authorities");
+      requireNonNull(certificate, "certificate");
+      requireNonNull(key, "key");
+      requireNonNull(authorities, "authorities");
     }
   }
 
   /** Returns options for a store that leaves nothing behind when it is closed, for tests. */
   public static OpenOptions inMemory() {
-    return new OpenOptions(
-        Optional.empty(),
-        "memory",
-        Map.of(),
-        Member.alone(),
-        Optional.empty(),
-        ConnectOptions.REQUEST_TIMEOUT,
-        Maintenance.none());
+    return new OptionsDraft().options();
   }
 
   /**
@@ -344,15 +284,7 @@ public record OpenOptions(
 
   /** Returns these options with a directory that keeps the log and the data, as {@link #at}. */
   public OpenOptions withDirectory(Path path) {
-    return new OpenOptions(
-        Optional.of(path),
-        storage,
-        storageSettings,
-        member,
-        clients,
-        requestTimeout,
-        maintenance,
-        memoryBytes);
+    return OptionsDraft.edit(this, draft -> draft.directory = requireNonNull(path, "directory"));
   }
 
   /** Returns these options with another storage engine, by its name. */
@@ -362,43 +294,22 @@ public record OpenOptions(
 
   /** Returns these options with another storage engine and its settings. */
   public OpenOptions withStorage(String name, Map<String, String> settings) {
-    return new OpenOptions(
-        directory, name, settings, member, clients, requestTimeout, maintenance, memoryBytes);
+    return OptionsDraft.edit(this, draft -> draft.storage(name, settings));
   }
 
   /** Returns these options with another identity: that of a member of a cluster. */
   public OpenOptions asMember(Member other) {
-    return new OpenOptions(
-        directory,
-        storage,
-        storageSettings,
-        other,
-        clients,
-        requestTimeout,
-        maintenance,
-        memoryBytes);
+    return OptionsDraft.edit(this, draft -> draft.member = other);
   }
 
-  /**
-   * Returns these options with a port for etcd's clients at this address; port 0 chooses a free
-   * one.
-   */
+  /** Returns these options with a port for etcd's clients; port 0 chooses a free one. */
   public OpenOptions servingClients(InetSocketAddress address) {
-    return new OpenOptions(
-        directory,
-        storage,
-        storageSettings,
-        member,
-        Optional.of(address),
-        requestTimeout,
-        maintenance,
-        memoryBytes);
+    return OptionsDraft.edit(this, draft -> draft.clients = requireNonNull(address, "clients"));
   }
 
   /** Returns these options with another timeout for calls. */
   public OpenOptions withRequestTimeout(Duration timeout) {
-    return new OpenOptions(
-        directory, storage, storageSettings, member, clients, timeout, maintenance, memoryBytes);
+    return OptionsDraft.edit(this, draft -> draft.requestTimeout = timeout);
   }
 
   /**
@@ -410,8 +321,7 @@ public record OpenOptions(
    * @throws IllegalArgumentException if it is below 16 MiB, or above the size of the heap
    */
   public OpenOptions withMemory(long bytes) {
-    return new OpenOptions(
-        directory, storage, storageSettings, member, clients, requestTimeout, maintenance, bytes);
+    return OptionsDraft.edit(this, draft -> draft.memoryBytes = bytes);
   }
 
   /** Returns these options with a limited age of history: older history is discarded. */
@@ -440,13 +350,10 @@ public record OpenOptions(
   /** Returns these options with other limits of the store's size. */
   @Override
   public OpenOptions withMaintenance(Maintenance other) {
-    return new OpenOptions(
-        directory, storage, storageSettings, member, clients, requestTimeout, other, memoryBytes);
+    return OptionsDraft.edit(this, draft -> draft.maintenance = other);
   }
 
   /**
-   * Creates it as earlier releases did.
-   *
    * @deprecated use the constructor with the components
    */
   @Deprecated
@@ -462,8 +369,6 @@ public record OpenOptions(
   }
 
   /**
-   * Former name of the limits of a store's size.
-   *
    * @deprecated use {@link Maintenance}
    */
   @Deprecated

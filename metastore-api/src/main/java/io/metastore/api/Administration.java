@@ -1,0 +1,155 @@
+package io.metastore.api;
+
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.RefusedException;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.function.Consumer;
+
+/**
+ * Operations on a cluster: members, leadership, snapshots, alarms, users and roles. {@link
+ * Metastore#admin()} returns it. The methods work on any member, in this JVM or on servers,
+ * MetaStore's or etcd's.
+ *
+ * <p>Thread-safe. Methods block, and have the timeout and the errors of their {@link Metastore}.
+ * With authentication, a client needs the role {@code root} for changes; a program's calls to its
+ * own embedded member need no user. Ids are unsigned 64-bit numbers.
+ */
+public interface Administration {
+  /** Returns the members, with every change that was acknowledged before the call. */
+  List<ClusterMember> members();
+
+  /**
+   * Adds a voter that has not started yet. An embedded member that {@linkplain
+   * OpenOptions.Member#joining joins} adds itself, and needs neither this nor {@link #addLearner}.
+   *
+   * @param peerUrls URLs at which the other members will reach it
+   * @throws IllegalArgumentException if there is no URL, or one lacks its scheme, host or port
+   * @throws RefusedException with {@link ErrorCode#PEER_URL_EXIST} if a member has such a URL
+   */
+  ClusterMember addMember(List<URI> peerUrls);
+
+  /**
+   * Adds a member without a vote, like {@link #addMember}.
+   *
+   * @throws RefusedException with {@link ErrorCode#TOO_MANY_LEARNERS} if another learner must be
+   *     promoted or removed first
+   */
+  ClusterMember addLearner(List<URI> peerUrls);
+
+  /**
+   * Gives a learner its vote.
+   *
+   * @throws io.metastore.api.error.UnavailableException with {@link ErrorCode#LEARNER_NOT_READY}
+   *     until the learner has caught up
+   */
+  void promoteMember(long id);
+
+  /**
+   * Replaces the peer URLs of a member. Call it before the member moves.
+   *
+   * @throws IllegalArgumentException if there is no URL, or one lacks its scheme, host or port
+   */
+  void updateMember(long id, List<URI> peerUrls);
+
+  /**
+   * Removes a member, which then stops. Its data directory is of no further use.
+   *
+   * @throws RefusedException with {@link ErrorCode#MEMBER_NOT_FOUND} if there is no such member
+   */
+  void removeMember(long id);
+
+  /**
+   * Asks all members for their state, at the same time. Needs no leader. A client reaches a member
+   * by its client URLs or by one of the store's endpoints.
+   *
+   * @return a report for each member that the answering one knows
+   */
+  SequencedMap<ClusterMember, StatusReport> memberStatuses();
+
+  /**
+   * Asks all {@linkplain Metastore#endpoints() endpoints} for their state, at the same time. Needs
+   * no leader, and returns even if no endpoint answers.
+   */
+  SequencedMap<URI, StatusReport> endpointStatuses();
+
+  /**
+   * Makes a voter the leader, and returns when it leads.
+   *
+   * @throws RefusedException with {@link ErrorCode#BAD_LEADER_TRANSFEREE} if it is no voter
+   */
+  void moveLeader(long id);
+
+  /**
+   * Calls a listener with the present leader, and then after each change. The calls come one at a
+   * time, on a virtual thread of their own, and may block. An exception of the listener is logged.
+   * A leadership that lasts less than half a second may be missed.
+   *
+   * <p>A leader learns late that it was deposed. Use an {@link Election} for work that only one
+   * program may do.
+   *
+   * @return ends the calls when it is closed; closing the store ends them too
+   */
+  Listening onLeaderChange(Consumer<LeaderChange> listener);
+
+  /** Registration of a listener. */
+  interface Listening extends AutoCloseable {
+    /** Ends the calls, and interrupts and awaits a running one. The listener may call this. */
+    @Override
+    void close();
+  }
+
+  /** Returns the raised alarms. */
+  List<Alarm> alarms();
+
+  /** Disarms an alarm. Returns false if it was not raised. */
+  boolean disarm(Alarm alarm);
+
+  /**
+   * Saves a snapshot with every write that was acknowledged before the call. The file gets its name
+   * when it is complete and on the disk. The timeout does not limit the transfer. An etcd server
+   * sends its own format, which can be restored too.
+   *
+   * @throws java.nio.file.FileAlreadyExistsException if the file exists; it is not replaced
+   * @throws IOException if the file cannot be written
+   */
+  void saveSnapshot(Path file) throws IOException;
+
+  /** Returns the users and roles. */
+  AccessControl access();
+
+  /**
+   * Fills the empty directory of a member of a new cluster from a snapshot. Call it for each member
+   * with the same file, and then open the members with the same options. A server can start on the
+   * directory too. Needs the module {@code metastore-raft} and the storage engine.
+   *
+   * @throws IllegalArgumentException if the options have no directory, or are those of a member
+   *     that only joins
+   * @throws RefusedException if the file is missing or damaged, or the directory has data; nothing
+   *     is changed then
+   */
+  static void restoreSnapshot(Path file, OpenOptions member) {
+    restoreSnapshot(file, member, 0);
+  }
+
+  /**
+   * Restores a snapshot at a later revision, and compacts all history. So clients that have seen
+   * later revisions than the snapshot has read their keys again, and fencing tokens keep growing.
+   *
+   * @param revisionBump more revisions than were written after the snapshot; 0 to keep the revision
+   *     and the history
+   * @see #restoreSnapshot(Path, OpenOptions)
+   */
+  static void restoreSnapshot(Path file, OpenOptions member, long revisionBump) {
+    Objects.requireNonNull(file, "file");
+    Objects.requireNonNull(member, "member");
+    if (revisionBump < 0 || revisionBump > Long.MAX_VALUE / 2) {
+      throw new IllegalArgumentException("revisionBump must be from 0 to 2^62: " + revisionBump);
+    }
+    Providers.find(EmbeddedProvider.class, "metastore-raft").restore(file, member, revisionBump);
+  }
+}

@@ -1,0 +1,26 @@
+package io.metastore.api;
+
+import java.time.Duration;
+import java.util.Objects;
+
+/** Checks of the values in {@link OpenOptions}. Each failure names the option. Stateless. */
+final class OptionChecks {
+  private OptionChecks() {}
+
+  static void requirePositive(Duration time, String name) {
+    if (!Objects.requireNonNull(time, name).isPositive()) {
+      throw new IllegalArgumentException(name + " must be positive: " + time);
+    }
+  }
+
+  static void requireOneLimit(Duration history, long revisions) {
+    if (Objects.requireNonNull(history, "history").isNegative() || revisions < 0) {
+      throw new IllegalArgumentException(
+          "history cannot be negative: " + history + ", " + revisions + " revisions");
+    }
+    if (history.isPositive() && revisions > 0) {
+      throw new IllegalArgumentException(
+          "history is kept by time or by revisions, not by both: " + history + ", " + revisions);
+    }
+  }
+}

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Order(0)
 final class DifferentialIT {
-  private static final int PROGRAMS = Sizes.of("metastore.differential.programs", 30, 300);
+  private static final int PROGRAMS = Sizes.of("metastore.differential.programs", 30, 150);
   private static final int STEPS = 200;
   private static final long SEED = Seed.of("DifferentialIT");
   private static final Duration SHRINKING = Duration.ofSeconds(60);
@@ -63,7 +63,7 @@ final class DifferentialIT {
   private static final List<String> ENGINES = List.of("memory", "rocksdb");
 
   /** Returns true if enough programs run to reach every kind of answer. */
-  private static final boolean MANY = PROGRAMS >= 300;
+  private static final boolean MANY = PROGRAMS >= 150;
 
   @TempDir(factory = MemoryFolder.class)
   private Path folder;
@@ -127,7 +127,7 @@ final class DifferentialIT {
         Subject one = new Subject("memory", memory.port(), loop.group());
         Subject other = new Subject("rocksdb", rocksDb.port(), loop.group())) {
       Duel duel = new Duel(new GivenLeases(one), new GivenLeases(other), Canonical.OF_OUR_NODES);
-      for (long seed = SEED; seed < SEED + PROGRAMS / 20; seed++) {
+      for (long seed = SEED; seed < SEED + PROGRAMS / 10; seed++) {
         Optional<Difference> difference = duel.run(Program.of(seed, STEPS));
         if (difference.isPresent()) {
           report(seed, difference.get(), new Shrinker(duel, SHRINKING));

@@ -27,5 +27,6 @@ module io.metastore.backup {
       io.metastore.raft;
   exports io.metastore.core.backup.snapshot to
       io.metastore.app,
+      io.metastore.raft,
       io.metastore.tools;
 }

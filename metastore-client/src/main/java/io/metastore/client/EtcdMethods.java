@@ -183,12 +183,12 @@ public final class EtcdMethods {
 
   private EtcdMethods() {}
 
-  private static <Q extends Message, R extends Message> MethodDescriptor<Q, R> unary(
+  static <Q extends Message, R extends Message> MethodDescriptor<Q, R> unary(
       String name, Q request, R response) {
     return method(MethodType.UNARY, name, request, response).build();
   }
 
-  private static <Q extends Message, R extends Message> MethodDescriptor<Q, R> idempotent(
+  static <Q extends Message, R extends Message> MethodDescriptor<Q, R> idempotent(
       String name, Q request, R response) {
     return method(MethodType.UNARY, name, request, response).setIdempotent(true).build();
   }

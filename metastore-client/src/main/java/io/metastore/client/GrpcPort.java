@@ -24,6 +24,7 @@ import io.metastore.core.message.StatusRequest;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
+import io.metastore.core.typed.AdminPort;
 import io.metastore.core.typed.RangePieces;
 import io.metastore.core.typed.StorePort;
 import io.metastore.core.typed.WatchFeed;
@@ -34,9 +35,11 @@ import java.util.concurrent.CompletableFuture;
 /** Port of the typed API to remote servers, over one connection at a time. Thread-safe. */
 final class GrpcPort implements StorePort, AutoCloseable {
   private final ClusterConnection connection;
+  private final AdminPort admin;
 
   GrpcPort(ConnectOptions options) {
     connection = new ClusterConnection(options);
+    admin = new GrpcAdminPort(connection, options);
   }
 
   private <Q, R> CompletableFuture<R> send(
@@ -122,5 +125,10 @@ final class GrpcPort implements StorePort, AutoCloseable {
   @Override
   public void close() {
     connection.close();
+  }
+
+  @Override
+  public AdminPort admin() {
+    return admin;
   }
 }

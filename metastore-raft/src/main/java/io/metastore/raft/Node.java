@@ -11,6 +11,8 @@ import io.metastore.core.consensus.Backlog;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.member.ClusterStore;
 import io.metastore.core.member.Upgrades;
+import io.metastore.core.message.PeerRequest;
+import io.metastore.core.message.PeerResponse;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
@@ -59,6 +61,11 @@ public interface Node extends AutoCloseable {
    */
   default Upgrades upgrades() {
     throw MetastoreException.of(ErrorCode.NOT_CAPABLE);
+  }
+
+  /** Sends a request to another member, outside the log. The default refuses. */
+  default CompletableFuture<PeerResponse> ask(long member, PeerRequest.Builder request, Duration timeout) {
+    return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NOT_CAPABLE));
   }
 
   /** Returns this member's position in the consensus group. */

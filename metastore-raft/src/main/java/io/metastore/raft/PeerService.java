@@ -4,10 +4,13 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.apply.StateMachine;
+import io.metastore.core.lease.LeasePeers;
 import io.metastore.core.lease.LeaseRenewer;
 import io.metastore.core.member.ClusterVersion;
+import io.metastore.core.message.MoveLeaderRequest;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
+import io.metastore.core.message.StatusResponse;
 import io.metastore.core.task.Failures;
 import io.metastore.raft.divergence.DivergenceCheck;
 import io.metastore.raft.divergence.TableHashes;
@@ -17,6 +20,7 @@ import io.metastore.raft.peer.PeerClient;
 import io.metastore.raft.snapshot.StoreSnapshots;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +38,7 @@ final class PeerService {
   private final StateMachine store;
   private final WholeHashes hashes;
   private final TableHashes tables;
+  private final Supplier<StatusResponse> status;
 
   /**
    * Creates the service.
@@ -46,13 +51,22 @@ final class PeerService {
       StoreSnapshots snapshots,
       StateMachine store,
       WholeHashes hashes,
-      TableHashes tables) {
+      TableHashes tables,
+      Supplier<StatusResponse> status) {
+    this.status = status;
     this.tables = tables;
     this.hashes = hashes;
     this.store = store;
     this.leases = leases;
     this.membership = membership;
     this.snapshots = snapshots;
+  }
+
+  /** Returns the service of a member. */
+  static PeerService of(NodeParts parts) {
+    return new PeerService(
+        new LeaseRenewer(parts.consensus, parts.leaseExpirer, LeasePeers.NONE, parts.timer, parts.metrics()),
+        parts.membership, parts.storeSnapshots, parts.stateMachine, parts.hashes, parts.tables, parts.store::status);
   }
 
   /** Answers an encoded {@link PeerRequest} with an encoded {@link PeerResponse}. */
@@ -93,6 +107,11 @@ final class PeerService {
               .thenApply(all -> PeerResponse.newBuilder().addAllMembers(all));
       case MEMBERS -> membership.members(request, timeout);
       case JOIN -> CompletableFuture.completedFuture(membership.announced(request.getJoin()));
+      case STATUS -> CompletableFuture.completedFuture(PeerResponse.newBuilder().setStatus(status.get()));
+      case MOVE_LEADER -> membership.facade()
+          .moveLeader(MoveLeaderRequest.newBuilder().setTargetID(request.getMoveLeader()).build(), timeout)
+          .thenApply(moved -> PeerResponse.newBuilder());
+      case ENROL -> membership.enrol(request, timeout);
       case VERSIONS ->
           CompletableFuture.completedFuture(
               PeerResponse.newBuilder().setSupport(ClusterVersion.support(membership.version())));

@@ -7,10 +7,10 @@ import io.metastore.core.auth.AuthStore;
 import io.metastore.core.consensus.Backlog;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.keyindex.KeyIndexer;
-import io.metastore.core.lease.LeasePeers;
-import io.metastore.core.lease.LeaseRenewer;
 import io.metastore.core.member.ClusterStore;
 import io.metastore.core.member.Upgrades;
+import io.metastore.core.message.PeerRequest;
+import io.metastore.core.message.PeerResponse;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.task.TaskScope;
@@ -137,20 +137,11 @@ final class RaftNode implements Node, TestHooks {
   }
 
   private NodeLogListener newListener(StoreReplacement replacement) {
-    LeaseRenewer leases =
-        new LeaseRenewer(
-            parts.consensus, parts.leaseExpirer, LeasePeers.NONE, parts.timer, options.metrics());
     return new NodeLogListener(
         options,
         directory,
         parts.membership,
-        new PeerService(
-            leases,
-            parts.membership,
-            parts.storeSnapshots,
-            parts.stateMachine,
-            parts.hashes,
-            parts.tables),
+        PeerService.of(parts),
         replacement,
         parts.leaseExpirer::wake,
         this::failed);
@@ -278,6 +269,11 @@ final class RaftNode implements Node, TestHooks {
   @Override
   public Upgrades upgrades() {
     return parts.membership.upgrades();
+  }
+
+  @Override
+  public CompletableFuture<PeerResponse> ask(long member, PeerRequest.Builder call, Duration time) {
+    return parts.peers.ask(member, call, time);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.metastore.raft;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.format.FormatMigration;
 import io.metastore.raft.membership.ClusterProbe;
+import io.metastore.raft.membership.ClusterSearch;
 import io.metastore.raft.membership.MemberIdentity;
 import io.metastore.raft.membership.RestoredCluster;
 import io.metastore.raft.options.NodeOptions;
@@ -28,14 +29,7 @@ final class StartingDirectory {
       FormatMigration.run(options);
       SoleMember.prepare(options, probe);
       Path path = options.member().dataDirectory();
-      DataDirectory.Identity identity = MemberIdentity.identity(options, probe::ask);
-      DataDirectory directory =
-          DataDirectory.open(
-              path,
-              options.member().log(),
-              DataDirectory.holdsMember(path)
-                  ? identity
-                  : RestoredCluster.identity(identity, probe));
+      DataDirectory directory = DataDirectory.open(path, options.member().log(), identity(options, probe));
       closing.add("data directory", directory::close);
       directory.identity().founders().forEach(unidentified.routes()::addMember);
       return directory;
@@ -43,5 +37,14 @@ final class StartingDirectory {
       closing.abandon(e);
       throw e;
     }
+  }
+
+  private static DataDirectory.Identity identity(NodeOptions options, ClusterProbe probe) throws StartException, InterruptedException {
+    boolean restart = DataDirectory.holdsMember(options.member().dataDirectory());
+    if (!restart && options.cluster().enrols()) {
+      return new ClusterSearch(options, probe).identity();
+    }
+    DataDirectory.Identity identity = MemberIdentity.identity(options, probe::ask);
+    return restart ? identity : RestoredCluster.identity(identity, probe);
   }
 }

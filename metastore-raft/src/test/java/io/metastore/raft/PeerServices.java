@@ -2,6 +2,7 @@ package io.metastore.raft;
 
 import io.metastore.core.apply.StateMachine;
 import io.metastore.core.lease.LeaseRenewer;
+import io.metastore.core.message.StatusResponse;
 import io.metastore.raft.divergence.TableHashes;
 import io.metastore.raft.divergence.WholeHashes;
 import io.metastore.raft.membership.Membership;
@@ -18,6 +19,6 @@ public final class PeerServices {
       LeaseRenewer leases, Membership membership, StoreSnapshots snapshots, StateMachine store) {
     WholeHashes hashes = new WholeHashes(revision -> new CompletableFuture<>());
     TableHashes tables = new TableHashes(store, store.digests(), System::nanoTime);
-    return new PeerService(leases, membership, snapshots, store, hashes, tables)::handle;
+    return new PeerService(leases, membership, snapshots, store, hashes, tables, StatusResponse::getDefaultInstance)::handle;
   }
 }

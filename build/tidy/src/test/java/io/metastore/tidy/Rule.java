@@ -81,7 +81,7 @@ record Rule(
           new Rule(
               "filesAreShort",
               "a file is read in one sitting: split it by role",
-              source -> !source.path().endsWith(RELEASED_RECORD),
+              source -> true,
               source ->
                   source.lines() <= FILE_LINES_MAX
                       ? List.of()

@@ -1,5 +1,6 @@
 package io.metastore.app.server;
 
+import io.metastore.app.auth.Passwords;
 import io.metastore.app.config.AuthOptions;
 import io.metastore.app.config.ConnectionLimits;
 import io.metastore.app.config.HttpOptions;
@@ -22,6 +23,9 @@ import java.util.Optional;
 public final class EmbeddedFrontEnd implements FrontEndProvider {
   private static final int REQUEST_BYTES_MAX = 1536 * 1024;
 
+  /** The default of a server. */
+  private static final int BCRYPT_COST = 10;
+
   /** Called by the service loader. */
   public EmbeddedFrontEnd() {}
 
@@ -34,6 +38,13 @@ public final class EmbeddedFrontEnd implements FrontEndProvider {
     } catch (StartException | RuntimeException e) {
       addresses.security().ifPresent(PortSecurity::close);
       throw e;
+    }
+  }
+
+  @Override
+  public String hashPassword(String password) {
+    try (Passwords passwords = new Passwords(BCRYPT_COST)) {
+      return passwords.hash(password).join();
     }
   }
 

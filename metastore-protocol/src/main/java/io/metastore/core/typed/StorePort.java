@@ -1,5 +1,7 @@
 package io.metastore.core.typed;
 
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.CompactionResponse;
 import io.metastore.core.message.DeleteRangeRequest;
@@ -82,4 +84,9 @@ public interface StorePort {
    * receiver does not notice.
    */
   WatchFeed watch(WatchSink receiver);
+
+  /** Returns the port for the administration. The default refuses. */
+  default AdminPort admin() {
+    throw MetastoreException.of(ErrorCode.NOT_CAPABLE);
+  }
 }

@@ -1,5 +1,7 @@
 package io.metastore.core.typed;
 
+import io.metastore.api.Administration;
+import io.metastore.api.AsyncMetastore;
 import io.metastore.api.Delete;
 import io.metastore.api.DeleteResult;
 import io.metastore.api.KeyValue;
@@ -43,6 +45,7 @@ import java.util.stream.Stream;
  * Thread-safe.
  */
 public final class TypedMetastore implements Metastore {
+  private final AsyncMetastore async = Metastore.super.async();
   private final StorePort port;
   private final Duration timeout;
   private final List<URI> endpoints;
@@ -233,6 +236,16 @@ public final class TypedMetastore implements Metastore {
   public Status status() {
     requireOpen();
     return FromMessages.status(Responses.awaitRead(port.status(timeout), timeout));
+  }
+
+  @Override
+  public Administration admin() {
+    return new TypedAdministration(new AdminCalls(port.admin(), timeout, this::requireOpen), endpoints, scope);
+  }
+
+  @Override
+  public AsyncMetastore async() {
+    return async;
   }
 
   @Override

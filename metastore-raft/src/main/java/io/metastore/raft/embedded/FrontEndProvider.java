@@ -1,5 +1,7 @@
 package io.metastore.raft.embedded;
 
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.core.tls.TlsOptions;
 import io.metastore.raft.Node;
 import io.metastore.raft.options.StartException;
@@ -43,4 +45,9 @@ public interface FrontEndProvider {
    */
   FrontEnd serve(Node node, Port port, Duration electionTimeout, Duration requestTimeout)
       throws StartException;
+
+  /** Returns the hash of a password as the log has it. Blocks. The default refuses. */
+  default String hashPassword(String password) {
+    throw MetastoreException.of(ErrorCode.NOT_CAPABLE);
+  }
 }

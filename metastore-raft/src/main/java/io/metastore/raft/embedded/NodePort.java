@@ -25,6 +25,7 @@ import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
+import io.metastore.core.typed.AdminPort;
 import io.metastore.core.typed.RangePieces;
 import io.metastore.core.typed.StorePort;
 import io.metastore.core.typed.WatchFeed;
@@ -38,8 +39,9 @@ import java.util.concurrent.CompletableFuture;
  * Access to a node in this JVM.
  *
  * @param store the node's API
+ * @param admin the node's administration
  */
-record NodePort(MetadataStore store) implements StorePort {
+record NodePort(MetadataStore store, AdminPort admin) implements StorePort {
   @Override
   public CompletableFuture<RangeResponse> range(RangeRequest request, Duration timeout) {
     return store.range(request, timeout);

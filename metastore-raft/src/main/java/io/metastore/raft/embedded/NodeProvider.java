@@ -1,5 +1,6 @@
 package io.metastore.raft.embedded;
 
+import io.metastore.api.Bootstrap;
 import io.metastore.api.EmbeddedProvider;
 import io.metastore.api.Metastore;
 import io.metastore.api.OpenOptions;
@@ -7,6 +8,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.storage.StorageEngineProvider;
+import io.metastore.core.backup.snapshot.SnapshotFile;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.message.MemberListRequest;
 import io.metastore.core.tls.KeyFiles;
@@ -15,9 +17,12 @@ import io.metastore.core.tls.TrustOptions;
 import io.metastore.core.typed.TypedMetastore;
 import io.metastore.raft.InstalledEngines;
 import io.metastore.raft.Node;
+import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.embedded.FrontEndProvider.FrontEnd;
+import io.metastore.raft.options.ClusterEntry;
 import io.metastore.raft.options.ClusterOptions;
 import io.metastore.raft.options.EngineOptions;
+import io.metastore.raft.options.FileErrors;
 import io.metastore.raft.options.MaintenanceOptions;
 import io.metastore.raft.options.MemberOptions;
 import io.metastore.raft.options.NodeOptions;
@@ -28,7 +33,9 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Provider of embedded stores: each is a node in this JVM. */
@@ -60,6 +67,25 @@ public final class NodeProvider implements EmbeddedProvider {
   @Override
   public Metastore open(OpenOptions options) {
     return openMember(options).store();
+  }
+
+  @Override
+  public void restore(Path file, OpenOptions member, long revisionBump) {
+    Path directory = member.directory().orElseThrow(() -> new IllegalArgumentException("member: the options have no directory"));
+    if (member.member().bootstrap() instanceof Bootstrap.Join) {
+      throw new IllegalArgumentException("member: a snapshot is restored for founders, not for a member that joins");
+    }
+    StorageEngineProvider engine = engine(member.storage());
+    try (SnapshotFile snapshot = SnapshotFile.open(file, true)) {
+      NodeOptions options = nodeOptions(member, engine, directory, List.of());
+      var unused =
+          new MemberRestore(options.member().name(), directory, options.engine(), options.cluster())
+              .run(snapshot.contents(), revisionBump);
+    } catch (StartException e) {
+      throw refused(String.valueOf(e.getMessage()));
+    } catch (IOException e) {
+      throw refused("file: " + file + " cannot be restored: " + FileErrors.describe(e));
+    }
   }
 
   /**
@@ -108,7 +134,7 @@ public final class NodeProvider implements EmbeddedProvider {
     }
     Metastore store =
         new TypedMetastore(
-            new NodePort(node.store()),
+            new NodePort(node.store(), new NodeAdminPort(node)),
             options.requestTimeout(),
             endpoints,
             node.terminated(),
@@ -165,7 +191,7 @@ public final class NodeProvider implements EmbeddedProvider {
             ? withPeers.withoutPeers()
             : member.tls().map(tls -> withPeers.withPeerTls(peerTls(tls))).orElse(withPeers),
         new EngineOptions(engine, options.storageSettings()),
-        ClusterOptions.ofNew(member.initialCluster(), token),
+        cluster(member, token),
         TuningOptions.DEFAULTS
             .withElections(
                 member.elections().heartbeatInterval(), member.elections().electionTimeout())
@@ -177,6 +203,16 @@ public final class NodeProvider implements EmbeddedProvider {
             options.maintenance().autoDisarm()),
         ETCD_VERSION,
         NodeMetrics.NONE);
+  }
+
+  private static ClusterOptions cluster(OpenOptions.Member member, String token) {
+    Map<String, List<URI>> members = new HashMap<>(member.initialCluster());
+    ClusterEntry entry = member.bootstrap() instanceof Bootstrap.FoundOrJoin ? ClusterEntry.FOUND_OR_JOIN : ClusterEntry.FOUND;
+    if (member.bootstrap() instanceof Bootstrap.Join join) {
+      join.members().forEach(url -> members.put("at " + url.getAuthority(), List.of(url)));
+      entry = join.promoted() ? ClusterEntry.JOIN : ClusterEntry.JOIN_AS_LEARNER;
+    }
+    return ClusterOptions.ofNew(members, token).withEntry(entry);
   }
 
   private static TlsOptions peerTls(OpenOptions.Tls files) {

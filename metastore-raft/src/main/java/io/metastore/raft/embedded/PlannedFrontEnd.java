@@ -33,10 +33,11 @@ record PlannedFrontEnd(FrontEndProvider provider, InetSocketAddress address) {
    */
   static PlannedFrontEnd at(InetSocketAddress address) {
     return new PlannedFrontEnd(
-        installed(), address.getPort() == 0 ? withFreePort(address) : address);
+        installed("a port for clients"), address.getPort() == 0 ? withFreePort(address) : address);
   }
 
-  private static FrontEndProvider installed() {
+  /** Returns the provider, or refuses what needs it. */
+  static FrontEndProvider installed(String need) {
     try {
       return ServiceLoader.load(FrontEndProvider.class)
           .findFirst()
@@ -45,7 +46,7 @@ record PlannedFrontEnd(FrontEndProvider provider, InetSocketAddress address) {
                   ServiceLoader.load(FrontEndProvider.class, PlannedFrontEnd.class.getClassLoader())
                       .findFirst())
           .orElseThrow(
-              () -> refused("a port for clients needs metastore-app on the module or class path"));
+              () -> refused(need + " needs metastore-app on the module or class path"));
     } catch (ServiceConfigurationError e) {
       throw refused("a port for clients cannot be opened: " + InstalledEngines.reason(e));
     }

@@ -5,7 +5,7 @@
  * <p>Thread-safe. Opening and closing run on the caller's thread.
  *
  * <p>A program reaches {@code NodeProvider} through {@code ServiceLoader}, so that the API needs no
- * dependency on this module. This package may use the root package, {@code directory} and {@code
+ * dependency on this module. This package may use the root package, {@code backup}, {@code directory} and {@code
  * options}.
  */
 @NullMarked

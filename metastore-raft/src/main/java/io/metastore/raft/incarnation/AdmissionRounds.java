@@ -50,8 +50,9 @@ public final class AdmissionRounds {
    * @param own its end of connections, without a handshake
    * @param seeds addresses of the members in its options
    * @param timeout for a connection, and then for an answer
+   * @param unanimous true if all founders must answer before the cluster is founded
    */
-  public record Network(LocalPeer own, Set<String> seeds, Duration timeout) {}
+  public record Network(LocalPeer own, Set<String> seeds, Duration timeout, boolean unanimous) {}
 
   private final DataDirectory.Identity identity;
   private final Incarnation incarnation;
@@ -77,7 +78,7 @@ public final class AdmissionRounds {
     this.incarnation = incarnation;
     this.log = log;
     this.network = network;
-    this.rules = new AdmissionRules(identity.memberId(), identity.founders().keySet());
+    this.rules = new AdmissionRules(identity.memberId(), identity.founders().keySet(), network.unanimous());
     this.introductions =
         new Introductions(identity.memberId(), incarnation, log, removals, versions, this::heard);
   }

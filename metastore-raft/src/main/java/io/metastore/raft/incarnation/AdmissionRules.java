@@ -34,8 +34,13 @@ import java.util.Set;
  *
  * @param self id of this member
  * @param founders ids of the founders; empty if this member joined a running cluster
+ * @param unanimous true if founding takes all founders instead of a majority
  */
-record AdmissionRules(long self, Set<Long> founders) {
+record AdmissionRules(long self, Set<Long> founders, boolean unanimous) {
+  AdmissionRules(long self, Set<Long> founders) {
+    this(self, founders, false);
+  }
+
   /**
    * Terms of an admission.
    *
@@ -76,7 +81,7 @@ record AdmissionRules(long self, Set<Long> founders) {
     List<Long> first =
         founders.stream().filter(id -> all.containsKey(id) && !isReplaced(id, all)).toList();
     if (!all.keySet().containsAll(founders)
-        && !(first.contains(self) && isMajority(first.size(), founders.size()))) {
+        && (unanimous || !first.contains(self) || !isMajority(first.size(), founders.size()))) {
       return Optional.empty();
     }
     List<MemberIncarnation> incarnations = new ArrayList<>();

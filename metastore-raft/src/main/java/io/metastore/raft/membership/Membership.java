@@ -35,6 +35,7 @@ public final class Membership implements AutoCloseable {
   private final MemberFacade facade;
   private final Attendance attendance;
   private final JoinAnswers joins;
+  private final Enrolments enrolments;
   private final UpgradeFacade upgrades;
 
   /**
@@ -76,6 +77,7 @@ public final class Membership implements AutoCloseable {
     attendance = new Attendance(options, self, log, peers, facade);
     joins =
         new JoinAnswers(log, consensus, facade, reconfigurer, this::table, this::isRemoved, timer);
+    enrolments = new Enrolments(options.cluster().token(), consensus, facade, joins, this::table);
   }
 
   private List<Member> table() {
@@ -93,7 +95,7 @@ public final class Membership implements AutoCloseable {
   public void start(TaskScope scope) {
     scope.fork("reconfigurer", reconfigurer::run);
     scope.fork("arrival", attendance::arrive);
-    scope.fork("own-membership", () -> own.run(attendance));
+    scope.fork("own-membership", () -> own.run(attendance, facade));
     scope.fork("members", facade::run);
   }
 
@@ -128,6 +130,11 @@ public final class Membership implements AutoCloseable {
   /** Answers the question for the members; see {@link JoinAnswers#members}. */
   public CompletableFuture<PeerResponse.Builder> members(PeerRequest question, Duration timeout) {
     return joins.members(question, timeout);
+  }
+
+  /** Answers a node that wants a place in the cluster; see {@link Enrolments}. */
+  public CompletableFuture<PeerResponse.Builder> enrol(PeerRequest request, Duration timeout) {
+    return enrolments.answer(request, timeout);
   }
 
   /** Answers the announcement of another member, which runs and wants to join. */

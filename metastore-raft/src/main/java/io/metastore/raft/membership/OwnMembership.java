@@ -4,13 +4,16 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.StorageView;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.consensus.Consensus;
+import io.metastore.core.member.ClusterStore;
 import io.metastore.core.member.MemberTable;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberCommand;
+import io.metastore.core.message.MemberPromoteRequest;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.MemberIds;
+import io.metastore.raft.options.ClusterEntry;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.PeerUrls;
 import io.metastore.raft.options.RemovedException;
@@ -121,19 +124,19 @@ final class OwnMembership {
    *
    * @throws RemovedException if the member's removal is committed; the node must stop
    */
-  void run(Attendance attendance) throws InterruptedException, RemovedException {
+  void run(Attendance attendance, ClusterStore facade) throws InterruptedException, RemovedException {
     boolean settled = false;
     while (true) {
       Duration rest = settled ? SETTLED_INTERVAL : LOOK_INTERVAL;
       if (wake.tryAcquire(rest.toMillis(), TimeUnit.MILLISECONDS)) {
         wake.drainPermits();
       }
-      settled = update(attendance);
+      settled = update(attendance, facade);
     }
   }
 
   /** Returns true when there was nothing to do. */
-  private boolean update(Attendance attendance) throws InterruptedException, RemovedException {
+  private boolean update(Attendance attendance, ClusterStore facade) throws InterruptedException, RemovedException {
     long self = identity.memberId();
     List<Member> members;
     boolean removed;
@@ -166,6 +169,9 @@ final class OwnMembership {
     if (own.isPresent() && !own.get().equals(published(own.get()))) {
       settled = false;
       propose(MemberCommand.newBuilder().setPublish(published(own.get())).build());
+    } else if (own.isPresent() && own.get().getIsLearner() && options.cluster().enrols() && options.cluster().entry() != ClusterEntry.JOIN_AS_LEARNER) {
+      // The leader refuses until this member has caught up.
+      settled = isDone(facade.memberPromote(MemberPromoteRequest.newBuilder().setID(self).build(), CALL_MAX));
     }
     return settled;
   }

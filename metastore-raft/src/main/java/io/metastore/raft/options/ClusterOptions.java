@@ -10,7 +10,7 @@ import java.util.Map;
  * @param initialCluster names and peer URLs of all members of a new cluster, including this one.
  *     For a node that joins a running cluster, members that know it
  * @param token distinguishes clusters with equal members
- * @param joining true if the node joins a running cluster, to which it must have been added before
+ * @param entry way into the cluster while the directory is empty
  * @param forceNew true to make the member that the data directory belongs to the only one of a new
  *     cluster, because the majority of its cluster is lost
  * @param preVote true if a candidate first checks that it could win an election, so that a member
@@ -21,7 +21,7 @@ import java.util.Map;
 public record ClusterOptions(
     Map<String, List<URI>> initialCluster,
     String token,
-    boolean joining,
+    ClusterEntry entry,
     boolean forceNew,
     boolean preVote,
     boolean strictReconfiguration,
@@ -38,11 +38,31 @@ public record ClusterOptions(
   /** Returns the same options for the last member of a cluster, which founds a new one. */
   public ClusterOptions forcingNew() {
     return new ClusterOptions(
-        initialCluster, token, joining, true, preVote, strictReconfiguration, learnersMax);
+        initialCluster, token, entry, true, preVote, strictReconfiguration, learnersMax);
   }
 
   /** Returns the options of a member that joins a running cluster. */
   public static ClusterOptions ofRunning(Map<String, List<URI>> members, String token) {
     return new ClusterOptions(members, token, true, false, true, true, 1);
+  }
+
+  /** Creates the options of a founder, or of a node that was added to a running cluster. */
+  public ClusterOptions(Map<String, List<URI>> initialCluster, String token, boolean joining, boolean forceNew, boolean preVote, boolean strictReconfiguration, int learnersMax) {
+    this(initialCluster, token, joining ? ClusterEntry.ADDED : ClusterEntry.FOUND, forceNew, preVote, strictReconfiguration, learnersMax);
+  }
+
+  /** Returns true if the node never founds a cluster. */
+  public boolean joining() {
+    return entry != ClusterEntry.FOUND && entry != ClusterEntry.FOUND_OR_JOIN;
+  }
+
+  /** Returns true if the node may add itself to a running cluster. */
+  public boolean enrols() {
+    return entry != ClusterEntry.FOUND && entry != ClusterEntry.ADDED;
+  }
+
+  /** Returns the same options with another way into the cluster. */
+  public ClusterOptions withEntry(ClusterEntry other) {
+    return new ClusterOptions(initialCluster, token, other, forceNew, preVote, strictReconfiguration, learnersMax);
   }
 }

@@ -50,8 +50,9 @@ record LocalMember(
    * @param listen addresses of the peer port; empty for none
    * @param own host and port under which the others reach this member
    * @param seeds hosts and ports of the other members
+   * @param unanimous true if founding the cluster takes all of them
    */
-  record Addresses(List<SocketAddress> listen, String own, Set<String> seeds) {
+  record Addresses(List<SocketAddress> listen, String own, Set<String> seeds, boolean unanimous) {
     static Addresses of(NodeOptions options, String own) {
       Set<String> seeds = new HashSet<>();
       options
@@ -60,7 +61,7 @@ record LocalMember(
           .values()
           .forEach(urls -> seeds.add(PeerUrls.address(urls)));
       seeds.remove(own);
-      return new Addresses(options.member().peerSockets(), own, seeds);
+      return new Addresses(options.member().peerSockets(), own, seeds, options.cluster().enrols());
     }
   }
 }

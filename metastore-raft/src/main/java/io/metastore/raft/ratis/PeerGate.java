@@ -20,7 +20,7 @@ import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
  *
  * <pre>
  *   sender                      may send
- *   in no cluster yet           the question for the members
+ *   in no cluster yet           the question for the members; an enrolment
  *   this member itself          an introduction
  *   a removed member            an introduction; what tells it that it was removed
  *   any other, also unknown     everything; only questions until this member is admitted
@@ -62,7 +62,7 @@ final class PeerGate {
       // One that says what it supports stops by itself, at its first introduction.
       versions.requireSupportedBy("the member that joins", ClusterVersion.unannounced());
     }
-    if (question.hasMembers() || (question.hasIntroduction() && from.equals(self))) {
+    if (question.hasMembers() || question.hasEnrol() || (question.hasIntroduction() && from.equals(self))) {
       return;
     }
     requireOtherMember(from);

@@ -1,0 +1,181 @@
+package io.metastore.raft.embedded;
+
+import com.google.protobuf.Message;
+import io.metastore.api.LeaderChange;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
+import io.metastore.api.error.UnavailableException;
+import io.metastore.core.auth.Identity;
+import io.metastore.core.consensus.ConsensusStatus;
+import io.metastore.core.message.AlarmRequest;
+import io.metastore.core.message.AlarmResponse;
+import io.metastore.core.message.AuthCommand;
+import io.metastore.core.message.AuthRoleGetRequest;
+import io.metastore.core.message.AuthRoleGetResponse;
+import io.metastore.core.message.AuthRoleListResponse;
+import io.metastore.core.message.AuthStatusResponse;
+import io.metastore.core.message.AuthUserGetRequest;
+import io.metastore.core.message.AuthUserGetResponse;
+import io.metastore.core.message.AuthUserListResponse;
+import io.metastore.core.message.Member;
+import io.metastore.core.message.MemberAddRequest;
+import io.metastore.core.message.MemberAddResponse;
+import io.metastore.core.message.MemberListRequest;
+import io.metastore.core.message.MemberListResponse;
+import io.metastore.core.message.MemberPromoteRequest;
+import io.metastore.core.message.MemberRemoveRequest;
+import io.metastore.core.message.MemberUpdateRequest;
+import io.metastore.core.message.MoveLeaderRequest;
+import io.metastore.core.message.PeerNothing;
+import io.metastore.core.message.PeerRequest;
+import io.metastore.core.message.PeerResponse;
+import io.metastore.core.message.StatusResponse;
+import io.metastore.core.task.Failures;
+import io.metastore.core.typed.AdminPort;
+import io.metastore.raft.Node;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URI;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Administration through a node in this JVM, with all rights. Thread-safe. */
+record NodeAdminPort(Node node) implements AdminPort {
+  @Override
+  public CompletableFuture<MemberListResponse> members(MemberListRequest request, Duration timeout) {
+    return node.cluster().memberList(request, timeout);
+  }
+
+  @Override
+  public CompletableFuture<MemberAddResponse> add(MemberAddRequest request, Duration timeout) {
+    return node.cluster().memberAdd(request, timeout);
+  }
+
+  @Override
+  public CompletableFuture<?> promote(MemberPromoteRequest request, Duration timeout) {
+    return node.cluster().memberPromote(request, timeout);
+  }
+
+  @Override
+  public CompletableFuture<?> update(MemberUpdateRequest request, Duration timeout) {
+    return node.cluster().memberUpdate(request, timeout);
+  }
+
+  @Override
+  public CompletableFuture<?> remove(MemberRemoveRequest request, Duration timeout) {
+    return node.cluster().memberRemove(request, timeout);
+  }
+
+  @Override
+  public CompletableFuture<AlarmResponse> alarm(AlarmRequest request, Duration timeout) {
+    return node.store().alarm(request, timeout);
+  }
+
+  @Override
+  public CompletableFuture<AuthUserGetResponse> user(AuthUserGetRequest request, Duration timeout) {
+    return node.auth().userGet(Identity.TRUSTED, request);
+  }
+
+  @Override
+  public CompletableFuture<AuthRoleGetResponse> role(AuthRoleGetRequest request, Duration timeout) {
+    return node.auth().roleGet(Identity.TRUSTED, request);
+  }
+
+  @Override
+  public CompletableFuture<AuthStatusResponse> authStatus(Duration timeout) {
+    return node.auth().status();
+  }
+
+  @Override
+  public CompletableFuture<AuthUserListResponse> users(Duration timeout) {
+    return node.auth().userList(Identity.TRUSTED);
+  }
+
+  @Override
+  public CompletableFuture<AuthRoleListResponse> roles(Duration timeout) {
+    return node.auth().roleList(Identity.TRUSTED);
+  }
+
+  @Override
+  public CompletableFuture<?> change(AuthCommand command, Duration timeout) {
+    AuthCommand.Builder hashed = command.toBuilder();
+    if (!command.getUserAdd().getPassword().isEmpty()) {
+      hashed.getUserAddBuilder().clearPassword().setHashedPassword(hash(command.getUserAdd().getPassword()));
+    } else if (command.hasUserChangePassword()) {
+      hashed.getUserChangePasswordBuilder().clearPassword().setHashedPassword(hash(command.getUserChangePassword().getPassword()));
+    }
+    return node.auth().change(Identity.TRUSTED, hashed.build(), Message.class, timeout);
+  }
+
+  /** Only a port for clients checks passwords, so its provider hashes them. */
+  private static String hash(String password) {
+    return PlannedFrontEnd.installed("a password").hashPassword(password);
+  }
+
+  @Override
+  public CompletableFuture<LeaderChange> leader(Duration timeout) {
+    ConsensusStatus now = node.consensus();
+    return CompletableFuture.completedFuture(new LeaderChange(now.leaderId(), now.term(), now.isLeader()));
+  }
+
+  @Override
+  public CompletableFuture<StatusResponse> statusAt(URI endpoint, Duration timeout) {
+    return CompletableFuture.completedFuture(node.store().status());
+  }
+
+  @Override
+  public CompletableFuture<StatusResponse> statusOf(Member member, Duration timeout) {
+    return isSelf(member)
+        ? CompletableFuture.completedFuture(node.store().status())
+        : ask(member, PeerRequest.newBuilder().setStatus(PeerNothing.getDefaultInstance()), timeout)
+            .thenApply(PeerResponse::getStatus);
+  }
+
+  @Override
+  public CompletableFuture<?> moveLeader(Member leader, MoveLeaderRequest request, Duration timeout) {
+    return isSelf(leader)
+        ? node.cluster().moveLeader(request, timeout)
+        : ask(leader, PeerRequest.newBuilder().setMoveLeader(request.getTargetID()), timeout);
+  }
+
+  private boolean isSelf(Member member) {
+    return member.getID() == node.consensus().memberId();
+  }
+
+  private CompletableFuture<PeerResponse> ask(Member member, PeerRequest.Builder call, Duration timeout) {
+    String who = "member " + member.getName() + " at " + member.getPeerURLsList();
+    return node.ask(member.getID(), call, timeout)
+        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(explained(who, Failures.cause(failure))));
+  }
+
+  private static Throwable explained(String who, Throwable failure) {
+    ErrorCode code = failure instanceof MetastoreException known ? known.code() : ErrorCode.OTHER;
+    return switch (code) {
+      case NOT_CAPABLE -> MetastoreException.of(code, who + " is of an earlier release: upgrade it, or call its port for clients");
+      case LEADER_CHANGED -> MetastoreException.of(code, who + " cannot be reached, or has a new role");
+      default -> failure;
+    };
+  }
+
+  @Override
+  public void writeSnapshot(OutputStream out, Duration timeout) throws IOException {
+    MemberListRequest barrier = MemberListRequest.newBuilder().setLinearizable(true).build();
+    try {
+      var unused = members(barrier, timeout).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      node.store().writeSnapshot(out).get();
+    } catch (TimeoutException e) {
+      throw new UnavailableException(ErrorCode.TIMEOUT, "no majority confirmed that this member is current");
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof MetastoreException refused) {
+        throw refused;
+      }
+      throw new IOException("the snapshot was not written: " + e.getCause(), e.getCause());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw MetastoreException.of(ErrorCode.CANCELED);
+    }
+  }
+}

@@ -54,20 +54,51 @@ import java.util.stream.Stream;
  * and fails at once if that member cannot be reached. Thread-safe.
  */
 record GrpcAdminPort(ClusterConnection connection, ConnectOptions options) implements AdminPort {
-  private static final MethodDescriptor<MemberAddRequest, MemberAddResponse> MEMBER_ADD = EtcdMethods.unary("Cluster/MemberAdd", MemberAddRequest.getDefaultInstance(), MemberAddResponse.getDefaultInstance());
-  private static final MethodDescriptor<MemberPromoteRequest, MemberPromoteResponse> MEMBER_PROMOTE = EtcdMethods.unary("Cluster/MemberPromote", MemberPromoteRequest.getDefaultInstance(), MemberPromoteResponse.getDefaultInstance());
-  private static final MethodDescriptor<MemberUpdateRequest, MemberUpdateResponse> MEMBER_UPDATE = EtcdMethods.unary("Cluster/MemberUpdate", MemberUpdateRequest.getDefaultInstance(), MemberUpdateResponse.getDefaultInstance());
-  private static final MethodDescriptor<MemberRemoveRequest, MemberRemoveResponse> MEMBER_REMOVE = EtcdMethods.unary("Cluster/MemberRemove", MemberRemoveRequest.getDefaultInstance(), MemberRemoveResponse.getDefaultInstance());
-  private static final MethodDescriptor<AuthUserGetRequest, AuthUserGetResponse> USER_GET = EtcdMethods.idempotent("Auth/UserGet", AuthUserGetRequest.getDefaultInstance(), AuthUserGetResponse.getDefaultInstance());
-  private static final MethodDescriptor<AuthRoleGetRequest, AuthRoleGetResponse> ROLE_GET = EtcdMethods.idempotent("Auth/RoleGet", AuthRoleGetRequest.getDefaultInstance(), AuthRoleGetResponse.getDefaultInstance());
-  private static final MethodDescriptor<MoveLeaderRequest, MoveLeaderResponse> MOVE_LEADER = EtcdMethods.unary("Maintenance/MoveLeader", MoveLeaderRequest.getDefaultInstance(), MoveLeaderResponse.getDefaultInstance());
+  private static final MethodDescriptor<MemberAddRequest, MemberAddResponse> MEMBER_ADD =
+      EtcdMethods.unary(
+          "Cluster/MemberAdd",
+          MemberAddRequest.getDefaultInstance(),
+          MemberAddResponse.getDefaultInstance());
+  private static final MethodDescriptor<MemberPromoteRequest, MemberPromoteResponse>
+      MEMBER_PROMOTE =
+          EtcdMethods.unary(
+              "Cluster/MemberPromote",
+              MemberPromoteRequest.getDefaultInstance(),
+              MemberPromoteResponse.getDefaultInstance());
+  private static final MethodDescriptor<MemberUpdateRequest, MemberUpdateResponse> MEMBER_UPDATE =
+      EtcdMethods.unary(
+          "Cluster/MemberUpdate",
+          MemberUpdateRequest.getDefaultInstance(),
+          MemberUpdateResponse.getDefaultInstance());
+  private static final MethodDescriptor<MemberRemoveRequest, MemberRemoveResponse> MEMBER_REMOVE =
+      EtcdMethods.unary(
+          "Cluster/MemberRemove",
+          MemberRemoveRequest.getDefaultInstance(),
+          MemberRemoveResponse.getDefaultInstance());
+  private static final MethodDescriptor<AuthUserGetRequest, AuthUserGetResponse> USER_GET =
+      EtcdMethods.idempotent(
+          "Auth/UserGet",
+          AuthUserGetRequest.getDefaultInstance(),
+          AuthUserGetResponse.getDefaultInstance());
+  private static final MethodDescriptor<AuthRoleGetRequest, AuthRoleGetResponse> ROLE_GET =
+      EtcdMethods.idempotent(
+          "Auth/RoleGet",
+          AuthRoleGetRequest.getDefaultInstance(),
+          AuthRoleGetResponse.getDefaultInstance());
+  private static final MethodDescriptor<MoveLeaderRequest, MoveLeaderResponse> MOVE_LEADER =
+      EtcdMethods.unary(
+          "Maintenance/MoveLeader",
+          MoveLeaderRequest.getDefaultInstance(),
+          MoveLeaderResponse.getDefaultInstance());
 
-  private <Q, R> CompletableFuture<R> send(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+  private <Q, R> CompletableFuture<R> send(
+      MethodDescriptor<Q, R> method, Q request, Duration timeout) {
     return RetryingCall.send(connection, method, request, timeout, Integer.MAX_VALUE);
   }
 
   @Override
-  public CompletableFuture<MemberListResponse> members(MemberListRequest request, Duration timeout) {
+  public CompletableFuture<MemberListResponse> members(
+      MemberListRequest request, Duration timeout) {
     return send(EtcdMethods.MEMBERS, request, timeout);
   }
 
@@ -128,20 +159,25 @@ record GrpcAdminPort(ClusterConnection connection, ConnectOptions options) imple
       case DISABLE -> auth("AuthDisable", command.getDisable(), timeout);
       case USER_ADD -> auth("UserAdd", command.getUserAdd(), timeout);
       case USER_DELETE -> auth("UserDelete", command.getUserDelete(), timeout);
-      case USER_CHANGE_PASSWORD -> auth("UserChangePassword", command.getUserChangePassword(), timeout);
+      case USER_CHANGE_PASSWORD ->
+          auth("UserChangePassword", command.getUserChangePassword(), timeout);
       case USER_GRANT_ROLE -> auth("UserGrantRole", command.getUserGrantRole(), timeout);
       case USER_REVOKE_ROLE -> auth("UserRevokeRole", command.getUserRevokeRole(), timeout);
       case ROLE_ADD -> auth("RoleAdd", command.getRoleAdd(), timeout);
       case ROLE_DELETE -> auth("RoleDelete", command.getRoleDelete(), timeout);
-      case ROLE_GRANT_PERMISSION -> auth("RoleGrantPermission", command.getRoleGrantPermission(), timeout);
-      case ROLE_REVOKE_PERMISSION -> auth("RoleRevokePermission", command.getRoleRevokePermission(), timeout);
-      case ISSUE_TOKEN, CHANGE_NOT_SET -> throw new IllegalArgumentException("no call for " + command.getChangeCase());
+      case ROLE_GRANT_PERMISSION ->
+          auth("RoleGrantPermission", command.getRoleGrantPermission(), timeout);
+      case ROLE_REVOKE_PERMISSION ->
+          auth("RoleRevokePermission", command.getRoleRevokePermission(), timeout);
+      case ISSUE_TOKEN, CHANGE_NOT_SET ->
+          throw new IllegalArgumentException("no call for " + command.getChangeCase());
     };
   }
 
   /** Sends a change, whose response has nothing but a header. */
   private <Q extends Message> CompletableFuture<?> auth(String name, Q request, Duration timeout) {
-    return send(EtcdMethods.unary("Auth/" + name, request, Empty.getDefaultInstance()), request, timeout);
+    return send(
+        EtcdMethods.unary("Auth/" + name, request, Empty.getDefaultInstance()), request, timeout);
   }
 
   @Override
@@ -165,20 +201,24 @@ record GrpcAdminPort(ClusterConnection connection, ConnectOptions options) imple
   }
 
   @Override
-  public CompletableFuture<?> moveLeader(Member leader, MoveLeaderRequest request, Duration timeout) {
-    return CompletableFuture.completedFuture(call(find(leader, timeout).endpoint(), MOVE_LEADER, request, timeout));
+  public CompletableFuture<?> moveLeader(
+      Member leader, MoveLeaderRequest request, Duration timeout) {
+    return CompletableFuture.completedFuture(
+        call(find(leader, timeout).endpoint(), MOVE_LEADER, request, timeout));
   }
 
   private record Found(URI endpoint, StatusResponse status) {}
 
   /**
    * Finds a member at its client URLs, or else at an endpoint, because its URLs may be those of
-   * another network. A URL with another scheme is not used, so that no password is sent without TLS.
+   * another network. A URL with another scheme is not used, so that no password is sent without
+   * TLS.
    */
   private Found find(Member member, Duration timeout) {
     String scheme = options.endpoints().getFirst().getScheme();
     List<URI> candidates =
-        Stream.concat(member.getClientURLsList().stream().map(URI::create), options.endpoints().stream())
+        Stream.concat(
+                member.getClientURLsList().stream().map(URI::create), options.endpoints().stream())
             .filter(url -> scheme.equals(url.getScheme()) && HostPort.in(url).isPresent())
             .distinct()
             .toList();
@@ -196,7 +236,9 @@ record GrpcAdminPort(ClusterConnection connection, ConnectOptions options) imple
       }
     }
     throw failures.isEmpty()
-        ? new UnavailableException(ErrorCode.OTHER, "member " + Long.toHexString(member.getID()) + " answers at none of " + candidates)
+        ? new UnavailableException(
+            ErrorCode.OTHER,
+            "member " + Long.toHexString(member.getID()) + " answers at none of " + candidates)
         : failures.getFirst();
   }
 
@@ -213,7 +255,9 @@ record GrpcAdminPort(ClusterConnection connection, ConnectOptions options) imple
 
   @Override
   public void writeSnapshot(OutputStream out, Duration timeout) throws IOException {
-    ConnectOptions sender = new ConnectOptions(List.of(currentEndpoint(timeout)), timeout, options.tls(), options.user());
+    ConnectOptions sender =
+        new ConnectOptions(
+            List.of(currentEndpoint(timeout)), timeout, options.tls(), options.user());
     try {
       new RemoteSnapshot(sender, true).copyTo(out, (received, remaining) -> {});
     } catch (IOException e) {

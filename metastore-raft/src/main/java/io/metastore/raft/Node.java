@@ -64,7 +64,8 @@ public interface Node extends AutoCloseable {
   }
 
   /** Sends a request to another member, outside the log. The default refuses. */
-  default CompletableFuture<PeerResponse> ask(long member, PeerRequest.Builder request, Duration timeout) {
+  default CompletableFuture<PeerResponse> ask(
+      long member, PeerRequest.Builder request, Duration timeout) {
     return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NOT_CAPABLE));
   }
 

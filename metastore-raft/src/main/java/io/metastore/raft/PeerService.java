@@ -65,8 +65,14 @@ final class PeerService {
   /** Returns the service of a member. */
   static PeerService of(NodeParts parts) {
     return new PeerService(
-        new LeaseRenewer(parts.consensus, parts.leaseExpirer, LeasePeers.NONE, parts.timer, parts.metrics()),
-        parts.membership, parts.storeSnapshots, parts.stateMachine, parts.hashes, parts.tables, parts.store::status);
+        new LeaseRenewer(
+            parts.consensus, parts.leaseExpirer, LeasePeers.NONE, parts.timer, parts.metrics()),
+        parts.membership,
+        parts.storeSnapshots,
+        parts.stateMachine,
+        parts.hashes,
+        parts.tables,
+        parts.store::status);
   }
 
   /** Answers an encoded {@link PeerRequest} with an encoded {@link PeerResponse}. */
@@ -107,10 +113,15 @@ final class PeerService {
               .thenApply(all -> PeerResponse.newBuilder().addAllMembers(all));
       case MEMBERS -> membership.members(request, timeout);
       case JOIN -> CompletableFuture.completedFuture(membership.announced(request.getJoin()));
-      case STATUS -> CompletableFuture.completedFuture(PeerResponse.newBuilder().setStatus(status.get()));
-      case MOVE_LEADER -> membership.facade()
-          .moveLeader(MoveLeaderRequest.newBuilder().setTargetID(request.getMoveLeader()).build(), timeout)
-          .thenApply(moved -> PeerResponse.newBuilder());
+      case STATUS ->
+          CompletableFuture.completedFuture(PeerResponse.newBuilder().setStatus(status.get()));
+      case MOVE_LEADER ->
+          membership
+              .facade()
+              .moveLeader(
+                  MoveLeaderRequest.newBuilder().setTargetID(request.getMoveLeader()).build(),
+                  timeout)
+              .thenApply(moved -> PeerResponse.newBuilder());
       case ENROL -> membership.enrol(request, timeout);
       case VERSIONS ->
           CompletableFuture.completedFuture(

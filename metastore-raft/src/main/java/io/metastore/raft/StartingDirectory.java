@@ -29,7 +29,8 @@ final class StartingDirectory {
       FormatMigration.run(options);
       SoleMember.prepare(options, probe);
       Path path = options.member().dataDirectory();
-      DataDirectory directory = DataDirectory.open(path, options.member().log(), identity(options, probe));
+      DataDirectory directory =
+          DataDirectory.open(path, options.member().log(), identity(options, probe));
       closing.add("data directory", directory::close);
       directory.identity().founders().forEach(unidentified.routes()::addMember);
       return directory;
@@ -39,7 +40,8 @@ final class StartingDirectory {
     }
   }
 
-  private static DataDirectory.Identity identity(NodeOptions options, ClusterProbe probe) throws StartException, InterruptedException {
+  private static DataDirectory.Identity identity(NodeOptions options, ClusterProbe probe)
+      throws StartException, InterruptedException {
     boolean restart = DataDirectory.holdsMember(options.member().dataDirectory());
     if (!restart && options.cluster().enrols()) {
       return new ClusterSearch(options, probe).identity();

@@ -19,6 +19,14 @@ public final class PeerServices {
       LeaseRenewer leases, Membership membership, StoreSnapshots snapshots, StateMachine store) {
     WholeHashes hashes = new WholeHashes(revision -> new CompletableFuture<>());
     TableHashes tables = new TableHashes(store, store.digests(), System::nanoTime);
-    return new PeerService(leases, membership, snapshots, store, hashes, tables, StatusResponse::getDefaultInstance)::handle;
+    return new PeerService(
+            leases,
+            membership,
+            snapshots,
+            store,
+            hashes,
+            tables,
+            StatusResponse::getDefaultInstance)
+        ::handle;
   }
 }

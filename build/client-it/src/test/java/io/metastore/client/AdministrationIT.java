@@ -46,7 +46,11 @@ final class AdministrationIT {
   }
 
   private Metastore open(Member member) {
-    opened.add(Metastore.open(OpenOptions.inMemory().asMember(member.withElections(Duration.ofMillis(50), Duration.ofMillis(500))).withRequestTimeout(Duration.ofSeconds(30))));
+    opened.add(
+        Metastore.open(
+            OpenOptions.inMemory()
+                .asMember(member.withElections(Duration.ofMillis(50), Duration.ofMillis(500)))
+                .withRequestTimeout(Duration.ofSeconds(30))));
     return opened.getLast();
   }
 
@@ -62,7 +66,8 @@ final class AdministrationIT {
   void sameOptionsFoundAClusterAndTakeAnEmptyMemberBackAndOthersJoin() throws Exception {
     URI first = free();
     Map<String, URI> urls = Map.of("a", first, "b", free(), "c", free());
-    Function<String, Member> same = name -> Member.of(name, urls, "t").withBootstrap(new Bootstrap.FoundOrJoin());
+    Function<String, Member> same =
+        name -> Member.of(name, urls, "t").withBootstrap(new Bootstrap.FoundOrJoin());
     Metastore a = open(same.apply("a"));
     open(same.apply("b"));
     Metastore c = open(same.apply("c"));
@@ -71,17 +76,31 @@ final class AdministrationIT {
     assertEquals("v", open(same.apply("c")).get("k").orElseThrow().valueText());
 
     Member stranger = Member.joining("d", free(), "other", first);
-    assertTrue(String.valueOf(assertThrows(RefusedException.class, () -> open(stranger)).getMessage()).contains("token"));
+    assertTrue(
+        String.valueOf(assertThrows(RefusedException.class, () -> open(stranger)).getMessage())
+            .contains("token"));
     Member namesake = Member.joining("b", free(), "t", first);
-    assertTrue(String.valueOf(assertThrows(RefusedException.class, () -> open(namesake)).getMessage()).contains("the name b"));
+    assertTrue(
+        String.valueOf(assertThrows(RefusedException.class, () -> open(namesake)).getMessage())
+            .contains("the name b"));
 
     Metastore d = open(Member.joining("d", free(), "t", first));
     awaitVoters(a, 4);
     assertEquals("v", d.async().get("k").get().orElseThrow().valueText());
-    assertEquals(4, a.admin().memberStatuses().values().stream().filter(StatusReport.Answered.class::isInstance).count());
+    assertEquals(
+        4,
+        a.admin().memberStatuses().values().stream()
+            .filter(StatusReport.Answered.class::isInstance)
+            .count());
     long id = d.status().member().id();
     CountDownLatch leads = new CountDownLatch(1);
-    d.admin().onLeaderChange(change -> { if (change.local()) { leads.countDown(); } });
+    d.admin()
+        .onLeaderChange(
+            change -> {
+              if (change.local()) {
+                leads.countDown();
+              }
+            });
     d.admin().moveLeader(id);
     assertTrue(leads.await(1, TimeUnit.MINUTES));
     a.admin().removeMember(id);
@@ -90,8 +109,14 @@ final class AdministrationIT {
 
   @Test
   void usersAndSnapshotsWorkEmbeddedAndRemote(@TempDir Path folder) throws Exception {
-    Metastore embedded = Metastore.open(OpenOptions.inMemory().servingClients(new InetSocketAddress("127.0.0.1", 0)).withRequestTimeout(Duration.ofSeconds(30)));
-    Metastore remote = Metastore.connect(embedded.endpoints().getFirst().toString()).withTimeout(Duration.ofSeconds(30));
+    Metastore embedded =
+        Metastore.open(
+            OpenOptions.inMemory()
+                .servingClients(new InetSocketAddress("127.0.0.1", 0))
+                .withRequestTimeout(Duration.ofSeconds(30)));
+    Metastore remote =
+        Metastore.connect(embedded.endpoints().getFirst().toString())
+            .withTimeout(Duration.ofSeconds(30));
     opened.addAll(List.of(remote, embedded));
     for (Metastore store : List.of(remote, embedded)) {
       String name = "n" + store.async().put("k", "v").get().revision();
@@ -103,7 +128,8 @@ final class AdministrationIT {
       assertEquals(List.of(name), access.rolesOf(name));
       assertEquals(List.of(KeyPermission.read(Keys.prefix("/a/"))), access.permissionsOf(name));
       assertEquals(List.of(), store.admin().alarms());
-      assertTrue(store.admin().memberStatuses().firstEntry().getValue() instanceof StatusReport.Answered);
+      assertTrue(
+          store.admin().memberStatuses().firstEntry().getValue() instanceof StatusReport.Answered);
       Path file = folder.resolve(name + ".snapshot");
       store.admin().saveSnapshot(file);
       OpenOptions copy = OpenOptions.inMemory().withDirectory(folder.resolve(name));

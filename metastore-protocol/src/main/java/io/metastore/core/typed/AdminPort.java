@@ -29,7 +29,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Port for the administration of a cluster. Thread-safe. Futures behave like those of {@link
- * StorePort}; the other methods block, and throw a {@link io.metastore.api.error.MetastoreException}.
+ * StorePort}; the other methods block, and throw a {@link
+ * io.metastore.api.error.MetastoreException}.
  */
 public interface AdminPort {
   /** Returns the members. */

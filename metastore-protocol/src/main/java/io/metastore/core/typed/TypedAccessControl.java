@@ -60,7 +60,9 @@ record TypedAccessControl(AdminCalls calls) implements AccessControl {
 
   @Override
   public List<String> users() {
-    return calls.read(port -> port.users(calls.timeout())).getUsersList().stream().sorted().toList();
+    return calls.read(port -> port.users(calls.timeout())).getUsersList().stream()
+        .sorted()
+        .toList();
   }
 
   @Override
@@ -70,12 +72,21 @@ record TypedAccessControl(AdminCalls calls) implements AccessControl {
 
   @Override
   public void addUserWithoutPassword(String user) {
-    change(c -> c.getUserAddBuilder().setName(name(user, "user")).getOptionsBuilder().setNoPassword(true));
+    change(
+        c ->
+            c.getUserAddBuilder()
+                .setName(name(user, "user"))
+                .getOptionsBuilder()
+                .setNoPassword(true));
   }
 
   @Override
   public void changePassword(String user, String password) {
-    change(c -> c.getUserChangePasswordBuilder().setName(name(user, "user")).setPassword(password(password)));
+    change(
+        c ->
+            c.getUserChangePasswordBuilder()
+                .setName(name(user, "user"))
+                .setPassword(password(password)));
   }
 
   @Override
@@ -85,23 +96,28 @@ record TypedAccessControl(AdminCalls calls) implements AccessControl {
 
   @Override
   public List<String> rolesOf(String user) {
-    AuthUserGetRequest request = AuthUserGetRequest.newBuilder().setName(name(user, "user")).build();
+    AuthUserGetRequest request =
+        AuthUserGetRequest.newBuilder().setName(name(user, "user")).build();
     return List.copyOf(calls.read(port -> port.user(request, calls.timeout())).getRolesList());
   }
 
   @Override
   public void grantRole(String user, String role) {
-    change(c -> c.getUserGrantRoleBuilder().setUser(name(user, "user")).setRole(name(role, "role")));
+    change(
+        c -> c.getUserGrantRoleBuilder().setUser(name(user, "user")).setRole(name(role, "role")));
   }
 
   @Override
   public void revokeRole(String user, String role) {
-    change(c -> c.getUserRevokeRoleBuilder().setName(name(user, "user")).setRole(name(role, "role")));
+    change(
+        c -> c.getUserRevokeRoleBuilder().setName(name(user, "user")).setRole(name(role, "role")));
   }
 
   @Override
   public List<String> roles() {
-    return calls.read(port -> port.roles(calls.timeout())).getRolesList().stream().sorted().toList();
+    return calls.read(port -> port.roles(calls.timeout())).getRolesList().stream()
+        .sorted()
+        .toList();
   }
 
   @Override
@@ -116,7 +132,8 @@ record TypedAccessControl(AdminCalls calls) implements AccessControl {
 
   @Override
   public List<KeyPermission> permissionsOf(String role) {
-    AuthRoleGetRequest request = AuthRoleGetRequest.newBuilder().setRole(name(role, "role")).build();
+    AuthRoleGetRequest request =
+        AuthRoleGetRequest.newBuilder().setRole(name(role, "role")).build();
     return calls.read(port -> port.role(request, calls.timeout())).getPermList().stream()
         .map(TypedAccessControl::permission)
         .toList();
@@ -157,7 +174,12 @@ record TypedAccessControl(AdminCalls calls) implements AccessControl {
   @Override
   public void revokePermission(String role, Keys keys) {
     RangeRequest range = interval(keys);
-    change(c -> c.getRoleRevokePermissionBuilder().setRole(name(role, "role")).setKey(range.getKey()).setRangeEnd(range.getRangeEnd()));
+    change(
+        c ->
+            c.getRoleRevokePermissionBuilder()
+                .setRole(name(role, "role"))
+                .setKey(range.getKey())
+                .setRangeEnd(range.getRangeEnd()));
   }
 
   private static RangeRequest interval(Keys keys) {

@@ -240,7 +240,8 @@ public final class TypedMetastore implements Metastore {
 
   @Override
   public Administration admin() {
-    return new TypedAdministration(new AdminCalls(port.admin(), timeout, this::requireOpen), endpoints, scope);
+    return new TypedAdministration(
+        new AdminCalls(port.admin(), timeout, this::requireOpen), endpoints, scope);
   }
 
   @Override

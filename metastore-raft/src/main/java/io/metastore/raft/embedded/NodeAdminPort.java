@@ -45,7 +45,8 @@ import java.util.concurrent.TimeoutException;
 /** Administration through a node in this JVM, with all rights. Thread-safe. */
 record NodeAdminPort(Node node) implements AdminPort {
   @Override
-  public CompletableFuture<MemberListResponse> members(MemberListRequest request, Duration timeout) {
+  public CompletableFuture<MemberListResponse> members(
+      MemberListRequest request, Duration timeout) {
     return node.cluster().memberList(request, timeout);
   }
 
@@ -103,9 +104,15 @@ record NodeAdminPort(Node node) implements AdminPort {
   public CompletableFuture<?> change(AuthCommand command, Duration timeout) {
     AuthCommand.Builder hashed = command.toBuilder();
     if (!command.getUserAdd().getPassword().isEmpty()) {
-      hashed.getUserAddBuilder().clearPassword().setHashedPassword(hash(command.getUserAdd().getPassword()));
+      hashed
+          .getUserAddBuilder()
+          .clearPassword()
+          .setHashedPassword(hash(command.getUserAdd().getPassword()));
     } else if (command.hasUserChangePassword()) {
-      hashed.getUserChangePasswordBuilder().clearPassword().setHashedPassword(hash(command.getUserChangePassword().getPassword()));
+      hashed
+          .getUserChangePasswordBuilder()
+          .clearPassword()
+          .setHashedPassword(hash(command.getUserChangePassword().getPassword()));
     }
     return node.auth().change(Identity.TRUSTED, hashed.build(), Message.class, timeout);
   }
@@ -118,7 +125,8 @@ record NodeAdminPort(Node node) implements AdminPort {
   @Override
   public CompletableFuture<LeaderChange> leader(Duration timeout) {
     ConsensusStatus now = node.consensus();
-    return CompletableFuture.completedFuture(new LeaderChange(now.leaderId(), now.term(), now.isLeader()));
+    return CompletableFuture.completedFuture(
+        new LeaderChange(now.leaderId(), now.term(), now.isLeader()));
   }
 
   @Override
@@ -135,7 +143,8 @@ record NodeAdminPort(Node node) implements AdminPort {
   }
 
   @Override
-  public CompletableFuture<?> moveLeader(Member leader, MoveLeaderRequest request, Duration timeout) {
+  public CompletableFuture<?> moveLeader(
+      Member leader, MoveLeaderRequest request, Duration timeout) {
     return isSelf(leader)
         ? node.cluster().moveLeader(request, timeout)
         : ask(leader, PeerRequest.newBuilder().setMoveLeader(request.getTargetID()), timeout);
@@ -145,17 +154,22 @@ record NodeAdminPort(Node node) implements AdminPort {
     return member.getID() == node.consensus().memberId();
   }
 
-  private CompletableFuture<PeerResponse> ask(Member member, PeerRequest.Builder call, Duration timeout) {
+  private CompletableFuture<PeerResponse> ask(
+      Member member, PeerRequest.Builder call, Duration timeout) {
     String who = "member " + member.getName() + " at " + member.getPeerURLsList();
     return node.ask(member.getID(), call, timeout)
-        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(explained(who, Failures.cause(failure))));
+        .exceptionallyCompose(
+            failure -> CompletableFuture.failedFuture(explained(who, Failures.cause(failure))));
   }
 
   private static Throwable explained(String who, Throwable failure) {
     ErrorCode code = failure instanceof MetastoreException known ? known.code() : ErrorCode.OTHER;
     return switch (code) {
-      case NOT_CAPABLE -> MetastoreException.of(code, who + " is of an earlier release: upgrade it, or call its port for clients");
-      case LEADER_CHANGED -> MetastoreException.of(code, who + " cannot be reached, or has a new role");
+      case NOT_CAPABLE ->
+          MetastoreException.of(
+              code, who + " is of an earlier release: upgrade it, or call its port for clients");
+      case LEADER_CHANGED ->
+          MetastoreException.of(code, who + " cannot be reached, or has a new role");
       default -> failure;
     };
   }
@@ -167,7 +181,8 @@ record NodeAdminPort(Node node) implements AdminPort {
       var unused = members(barrier, timeout).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
       node.store().writeSnapshot(out).get();
     } catch (TimeoutException e) {
-      throw new UnavailableException(ErrorCode.TIMEOUT, "no majority confirmed that this member is current");
+      throw new UnavailableException(
+          ErrorCode.TIMEOUT, "no majority confirmed that this member is current");
     } catch (ExecutionException e) {
       if (e.getCause() instanceof MetastoreException refused) {
         throw refused;

@@ -71,9 +71,14 @@ public final class NodeProvider implements EmbeddedProvider {
 
   @Override
   public void restore(Path file, OpenOptions member, long revisionBump) {
-    Path directory = member.directory().orElseThrow(() -> new IllegalArgumentException("member: the options have no directory"));
+    Path directory =
+        member
+            .directory()
+            .orElseThrow(
+                () -> new IllegalArgumentException("member: the options have no directory"));
     if (member.member().bootstrap() instanceof Bootstrap.Join) {
-      throw new IllegalArgumentException("member: a snapshot is restored for founders, not for a member that joins");
+      throw new IllegalArgumentException(
+          "member: a snapshot is restored for founders, not for a member that joins");
     }
     StorageEngineProvider engine = engine(member.storage());
     try (SnapshotFile snapshot = SnapshotFile.open(file, true)) {
@@ -207,7 +212,10 @@ public final class NodeProvider implements EmbeddedProvider {
 
   private static ClusterOptions cluster(OpenOptions.Member member, String token) {
     Map<String, List<URI>> members = new HashMap<>(member.initialCluster());
-    ClusterEntry entry = member.bootstrap() instanceof Bootstrap.FoundOrJoin ? ClusterEntry.FOUND_OR_JOIN : ClusterEntry.FOUND;
+    ClusterEntry entry =
+        member.bootstrap() instanceof Bootstrap.FoundOrJoin
+            ? ClusterEntry.FOUND_OR_JOIN
+            : ClusterEntry.FOUND;
     if (member.bootstrap() instanceof Bootstrap.Join join) {
       join.members().forEach(url -> members.put("at " + url.getAuthority(), List.of(url)));
       entry = join.promoted() ? ClusterEntry.JOIN : ClusterEntry.JOIN_AS_LEARNER;

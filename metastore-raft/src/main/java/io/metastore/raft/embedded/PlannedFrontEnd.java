@@ -45,8 +45,7 @@ record PlannedFrontEnd(FrontEndProvider provider, InetSocketAddress address) {
               () ->
                   ServiceLoader.load(FrontEndProvider.class, PlannedFrontEnd.class.getClassLoader())
                       .findFirst())
-          .orElseThrow(
-              () -> refused(need + " needs metastore-app on the module or class path"));
+          .orElseThrow(() -> refused(need + " needs metastore-app on the module or class path"));
     } catch (ServiceConfigurationError e) {
       throw refused("a port for clients cannot be opened: " + InstalledEngines.reason(e));
     }

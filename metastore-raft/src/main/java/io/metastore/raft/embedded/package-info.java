@@ -5,8 +5,8 @@
  * <p>Thread-safe. Opening and closing run on the caller's thread.
  *
  * <p>A program reaches {@code NodeProvider} through {@code ServiceLoader}, so that the API needs no
- * dependency on this module. This package may use the root package, {@code backup}, {@code directory} and {@code
- * options}.
+ * dependency on this module. This package may use the root package, {@code backup}, {@code
+ * directory} and {@code options}.
  */
 @NullMarked
 package io.metastore.raft.embedded;

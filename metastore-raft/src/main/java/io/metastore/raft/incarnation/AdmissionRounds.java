@@ -78,7 +78,8 @@ public final class AdmissionRounds {
     this.incarnation = incarnation;
     this.log = log;
     this.network = network;
-    this.rules = new AdmissionRules(identity.memberId(), identity.founders().keySet(), network.unanimous());
+    this.rules =
+        new AdmissionRules(identity.memberId(), identity.founders().keySet(), network.unanimous());
     this.introductions =
         new Introductions(identity.memberId(), incarnation, log, removals, versions, this::heard);
   }

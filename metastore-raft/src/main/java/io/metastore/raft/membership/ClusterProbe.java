@@ -62,9 +62,14 @@ public final class ClusterProbe {
   }
 
   /** Sends a request that a node outside the cluster may send. Blocks. */
-  PeerResponse call(String address, PeerRequest.Builder request, Duration timeout) throws IOException {
-    request.setSupport(ClusterVersion.support(VersionRecord.getDefaultInstance())).setTimeoutMillis(timeout.toMillis());
-    try (SerialConnection connection = new SerialConnection(PeerAddress.anyMemberAt(address), own, timeout, timeout.multipliedBy(2))) {
+  PeerResponse call(String address, PeerRequest.Builder request, Duration timeout)
+      throws IOException {
+    request
+        .setSupport(ClusterVersion.support(VersionRecord.getDefaultInstance()))
+        .setTimeoutMillis(timeout.toMillis());
+    try (SerialConnection connection =
+        new SerialConnection(
+            PeerAddress.anyMemberAt(address), own, timeout, timeout.multipliedBy(2))) {
       return PeerClient.decode(connection.ask(RequestKind.QUESTION, request.build().toByteArray()));
     }
   }

@@ -52,7 +52,9 @@ public final class ClusterSearch {
     this.options = options;
     this.probe = probe;
     own = PeerUrls.address(options.member().advertisePeerUrls());
-    founder = MemberIdentity.ofNewCluster(options.member().name(), options.engine().provider().name(), options.cluster());
+    founder =
+        MemberIdentity.ofNewCluster(
+            options.member().name(), options.engine().provider().name(), options.cluster());
     mayFound = options.cluster().entry() == ClusterEntry.FOUND_OR_JOIN;
   }
 
@@ -69,7 +71,8 @@ public final class ClusterSearch {
       elsewhere = false;
       for (List<URI> urls : options.cluster().initialCluster().values()) {
         String address = PeerUrls.address(urls);
-        Optional<DataDirectory.Identity> place = address.equals(own) ? Optional.empty() : ask(address);
+        Optional<DataDirectory.Identity> place =
+            address.equals(own) ? Optional.empty() : ask(address);
         if (place.isPresent()) {
           return place.get();
         }
@@ -80,7 +83,10 @@ public final class ClusterSearch {
       }
       if (refused || reasons.isEmpty() || System.nanoTime() - deadline > 0) {
         throw new StartException(
-            "member " + founder.name() + " cannot join by the peer URLs of other members: " + reasons);
+            "member "
+                + founder.name()
+                + " cannot join by the peer URLs of other members: "
+                + reasons);
       }
       TaskScope.pause(PAUSE.toNanos());
     }
@@ -90,7 +96,12 @@ public final class ClusterSearch {
   private void requireNoMemberAtOwnAddress() throws StartException {
     try {
       long member = probe.greet(own, GREETING_MAX).member();
-      throw new StartException("member " + MemberIds.hex(member) + " already runs at " + own + ": stop it, or choose another name and peer URL");
+      throw new StartException(
+          "member "
+              + MemberIds.hex(member)
+              + " already runs at "
+              + own
+              + ": stop it, or choose another name and peer URL");
     } catch (IOException e) {
       LOG.debug("no other process at the address of this member", e);
     }
@@ -100,7 +111,8 @@ public final class ClusterSearch {
     long cluster = founder.clusterId();
     try {
       cluster = probe.greet(address, GREETING_MAX).cluster();
-      PeerResponse answer = probe.call(address, PeerRequest.newBuilder().setEnrol(enrolment()), ANSWER_MAX);
+      PeerResponse answer =
+          probe.call(address, PeerRequest.newBuilder().setEnrol(enrolment()), ANSWER_MAX);
       if (answer.getMembersCount() > 0) {
         return Optional.of(place(cluster, answer.getMembers(0)));
       }
@@ -114,7 +126,11 @@ public final class ClusterSearch {
     } catch (MetastoreException e) {
       boolean earlier = e.code() == ErrorCode.NOT_CAPABLE;
       refused |= earlier && !(mayFound && cluster == founder.clusterId());
-      reasons.put(address, earlier ? "it is of an earlier release, which lets no member join by itself; upgrade it" : String.valueOf(e.getMessage()));
+      reasons.put(
+          address,
+          earlier
+              ? "it is of an earlier release, which lets no member join by itself; upgrade it"
+              : String.valueOf(e.getMessage()));
     }
     elsewhere |= cluster != founder.clusterId();
     return Optional.empty();
@@ -130,6 +146,12 @@ public final class ClusterSearch {
   private DataDirectory.Identity place(long cluster, Member entry) {
     return mayFound && cluster == founder.clusterId() && entry.getID() == founder.memberId()
         ? founder
-        : new DataDirectory.Identity(cluster, entry.getID(), founder.name(), founder.storage(), Map.of(), entry.getIsLearner());
+        : new DataDirectory.Identity(
+            cluster,
+            entry.getID(),
+            founder.name(),
+            founder.storage(),
+            Map.of(),
+            entry.getIsLearner());
   }
 }

@@ -25,7 +25,12 @@ import java.util.function.Supplier;
  *
  * @param table returns the members as the newest view has them
  */
-record Enrolments(String token, Consensus consensus, ClusterStore facade, JoinAnswers joins, Supplier<List<Member>> table) {
+record Enrolments(
+    String token,
+    Consensus consensus,
+    ClusterStore facade,
+    JoinAnswers joins,
+    Supplier<List<Member>> table) {
   CompletableFuture<PeerResponse.Builder> answer(PeerRequest request, Duration timeout) {
     Enrolment node = request.getEnrol();
     if (!node.getToken().equals(token)) {
@@ -40,7 +45,8 @@ record Enrolments(String token, Consensus consensus, ClusterStore facade, JoinAn
         .exceptionallyCompose(failure -> obstacle(reason(Failures.cause(failure))));
   }
 
-  private CompletableFuture<PeerResponse.Builder> place(Enrolment node, List<Member> members, boolean partial, Duration timeout) {
+  private CompletableFuture<PeerResponse.Builder> place(
+      Enrolment node, List<Member> members, boolean partial, Duration timeout) {
     List<URI> urls = MemberChecks.urls(node.getPeerUrlsList());
     for (Member member : members) {
       if (PeerUrls.address(member).equals(PeerUrls.address(urls))) {
@@ -51,14 +57,25 @@ record Enrolments(String token, Consensus consensus, ClusterStore facade, JoinAn
     }
     for (Member member : members) {
       if (member.getName().equals(node.getName())) {
-        return refuse("the name " + node.getName() + " belongs to the member at " + member.getPeerURLsList() + "; remove that one, or choose another name");
+        return refuse(
+            "the name "
+                + node.getName()
+                + " belongs to the member at "
+                + member.getPeerURLsList()
+                + "; remove that one, or choose another name");
       }
     }
     if (partial) {
       return obstacle("it has no leader");
     }
-    MemberAddRequest add = MemberAddRequest.newBuilder().addAllPeerURLs(node.getPeerUrlsList()).setIsLearner(true).build();
-    return facade.memberAdd(add, timeout.dividedBy(2)).thenApply(added -> PeerResponse.newBuilder().addMembers(added.getMember()));
+    MemberAddRequest add =
+        MemberAddRequest.newBuilder()
+            .addAllPeerURLs(node.getPeerUrlsList())
+            .setIsLearner(true)
+            .build();
+    return facade
+        .memberAdd(add, timeout.dividedBy(2))
+        .thenApply(added -> PeerResponse.newBuilder().addMembers(added.getMember()));
   }
 
   private String reason(Throwable failure) {
@@ -66,7 +83,10 @@ record Enrolments(String token, Consensus consensus, ClusterStore facade, JoinAn
     return switch (code) {
       case TOO_MANY_LEARNERS -> "another learner must be promoted or removed first";
       case UNHEALTHY -> "a member is down, and must run or be removed first";
-      default -> consensus.status().hasLeader() ? String.valueOf(failure.getMessage()) : "it has no leader";
+      default ->
+          consensus.status().hasLeader()
+              ? String.valueOf(failure.getMessage())
+              : "it has no leader";
     };
   }
 

@@ -144,8 +144,9 @@ final class MemberFacade implements ClusterStore, AutoCloseable {
       return failed(ErrorCode.BAD_LEADER_TRANSFEREE);
     }
     long deadline = System.nanoTime() + timeout.toNanos();
-    return reconfigurer
-        .transfer(transferee, timeout)
+    // A member that was just promoted is a voter in the table before it is one in the log.
+    return until(reconfigurer::settled, deadline)
+        .thenCompose(settled -> reconfigurer.transfer(transferee, timeout))
         // A slow target may still win its election after the transfer was given up.
         .thenCompose(
             moved -> until(() -> moved || consensus.status().leaderId() == transferee, deadline))

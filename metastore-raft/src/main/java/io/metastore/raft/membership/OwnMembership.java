@@ -124,7 +124,8 @@ final class OwnMembership {
    *
    * @throws RemovedException if the member's removal is committed; the node must stop
    */
-  void run(Attendance attendance, ClusterStore facade) throws InterruptedException, RemovedException {
+  void run(Attendance attendance, ClusterStore facade)
+      throws InterruptedException, RemovedException {
     boolean settled = false;
     while (true) {
       Duration rest = settled ? SETTLED_INTERVAL : LOOK_INTERVAL;
@@ -136,7 +137,8 @@ final class OwnMembership {
   }
 
   /** Returns true when there was nothing to do. */
-  private boolean update(Attendance attendance, ClusterStore facade) throws InterruptedException, RemovedException {
+  private boolean update(Attendance attendance, ClusterStore facade)
+      throws InterruptedException, RemovedException {
     long self = identity.memberId();
     List<Member> members;
     boolean removed;
@@ -169,9 +171,15 @@ final class OwnMembership {
     if (own.isPresent() && !own.get().equals(published(own.get()))) {
       settled = false;
       propose(MemberCommand.newBuilder().setPublish(published(own.get())).build());
-    } else if (own.isPresent() && own.get().getIsLearner() && options.cluster().enrols() && options.cluster().entry() != ClusterEntry.JOIN_AS_LEARNER) {
+    } else if (own.isPresent()
+        && own.get().getIsLearner()
+        && options.cluster().enrols()
+        && options.cluster().entry() != ClusterEntry.JOIN_AS_LEARNER) {
       // The leader refuses until this member has caught up.
-      settled = isDone(facade.memberPromote(MemberPromoteRequest.newBuilder().setID(self).build(), CALL_MAX));
+      settled =
+          isDone(
+              facade.memberPromote(
+                  MemberPromoteRequest.newBuilder().setID(self).build(), CALL_MAX));
     }
     return settled;
   }

@@ -47,8 +47,22 @@ public record ClusterOptions(
   }
 
   /** Creates the options of a founder, or of a node that was added to a running cluster. */
-  public ClusterOptions(Map<String, List<URI>> initialCluster, String token, boolean joining, boolean forceNew, boolean preVote, boolean strictReconfiguration, int learnersMax) {
-    this(initialCluster, token, joining ? ClusterEntry.ADDED : ClusterEntry.FOUND, forceNew, preVote, strictReconfiguration, learnersMax);
+  public ClusterOptions(
+      Map<String, List<URI>> initialCluster,
+      String token,
+      boolean joining,
+      boolean forceNew,
+      boolean preVote,
+      boolean strictReconfiguration,
+      int learnersMax) {
+    this(
+        initialCluster,
+        token,
+        joining ? ClusterEntry.ADDED : ClusterEntry.FOUND,
+        forceNew,
+        preVote,
+        strictReconfiguration,
+        learnersMax);
   }
 
   /** Returns true if the node never founds a cluster. */
@@ -63,6 +77,7 @@ public record ClusterOptions(
 
   /** Returns the same options with another way into the cluster. */
   public ClusterOptions withEntry(ClusterEntry other) {
-    return new ClusterOptions(initialCluster, token, other, forceNew, preVote, strictReconfiguration, learnersMax);
+    return new ClusterOptions(
+        initialCluster, token, other, forceNew, preVote, strictReconfiguration, learnersMax);
   }
 }

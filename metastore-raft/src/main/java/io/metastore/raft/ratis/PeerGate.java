@@ -62,7 +62,9 @@ final class PeerGate {
       // One that says what it supports stops by itself, at its first introduction.
       versions.requireSupportedBy("the member that joins", ClusterVersion.unannounced());
     }
-    if (question.hasMembers() || question.hasEnrol() || (question.hasIntroduction() && from.equals(self))) {
+    if (question.hasMembers()
+        || question.hasEnrol()
+        || (question.hasIntroduction() && from.equals(self))) {
       return;
     }
     requireOtherMember(from);

@@ -144,7 +144,10 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
             member.removals(),
             member.versions(),
             new AdmissionRounds.Network(
-                settings.own(), member.addresses().seeds(), settings.silenceMax(), member.addresses().unanimous()));
+                settings.own(),
+                member.addresses().seeds(),
+                settings.silenceMax(),
+                member.addresses().unanimous()));
     this.introduced = settings.own().handshake(admission.introductions());
     this.votes =
         new Votes(member.identity().memberId(), member.incarnation(), member.removals(), lock);

@@ -177,7 +177,7 @@ final class LoneFollower implements AutoCloseable {
             new DataDirectory.Identity(CLUSTER, SELF, "n1", "memory", founders, false),
             incarnation,
             new LocalMember.Past(false, false),
-            new LocalMember.Addresses(List.of(), nobody, Set.of()),
+            new LocalMember.Addresses(List.of(), nobody, Set.of(), false),
             removals,
             new PeerVersions(() -> version.record(), outdated::complete),
             failure -> {}),

@@ -15,6 +15,7 @@ import io.metastore.api.OpenOptions.Member;
 import io.metastore.api.StatusReport;
 import io.metastore.api.error.RefusedException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -112,7 +113,7 @@ final class AdministrationIT {
     Metastore embedded =
         Metastore.open(
             OpenOptions.inMemory()
-                .servingClients(new InetSocketAddress("127.0.0.1", 0))
+                .servingClients(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .withRequestTimeout(Duration.ofSeconds(30)));
     Metastore remote =
         Metastore.connect(embedded.endpoints().getFirst().toString())

@@ -5,66 +5,95 @@ import io.metastore.api.Range.SortBy;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
+import io.metastore.api.error.UnknownOutcomeException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Queue of the contenders for one name, kept in the store. Each contender has a key {@code
- * name/<lease in hexadecimal>}; the one whose key was created first is at the front. Each waits for
- * the end of the key before its own only, so that an end wakes one contender and not all.
+ * name/<lease in hexadecimal>}. The front consists of the keys that were created first: one for a
+ * lock or an election, several for a semaphore.
  *
- * <p>Keys and algorithm are those of etcd's {@code client/concurrency}, whose clients can join the
- * same queue. Thread-safe.
+ * <p>With a front of two and the keys a b c d e, a and b are at the front. e cannot get there while
+ * c and d both exist, so it reads the queue again only when one of these is deleted. A deletion
+ * therefore causes at most as many reads as the front is wide.
+ *
+ * <p>With a front of one, keys and algorithm are those of etcd's {@code client/concurrency}, whose
+ * clients can join the same queue. Thread-safe.
  */
 final class ContenderQueue {
-  /** TTL of a lease that the queue makes, the same as in etcd. */
+  /** Default TTL of a lease that the queue makes, the same as in etcd. */
   private static final Duration TTL = Duration.ofSeconds(60);
 
-  /** Longest time until an ended lease is noticed if no event reports it. */
+  /** Longest time until a waiting contender notices that its lease has ended. */
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-
-  /**
-   * Place in the queue.
-   *
-   * @param revision the revision in which the key was created; it distinguishes the key from a
-   *     later one of the same name
-   * @param createdHere true if this contender created the key; false if another one had, with the
-   *     same lease
-   */
-  record Place(Bytes key, long revision, Lease lease, boolean createdHere) {
-    /** Returns a condition that holds as long as the key exists. */
-    Compare stillTaken() {
-      return Compare.createRevision(Keys.one(key)).equalTo(revision);
-    }
-  }
 
   /**
    * Place at the front of the queue.
    *
    * @param ownsLease true if the lease was made for this place and ends with it
    */
-  record Front(ContenderQueue queue, Place place, boolean ownsLease) {}
+  record Front(ContenderQueue queue, Place place, boolean ownsLease, Tenure tenure) {}
 
   private final Metastore store;
   private final Bytes prefix;
+  private final Duration ttl;
+  private final int width;
+  private final Consumer<KeyValue> checkOfOthers;
 
+  /** Creates a queue with a front of one. */
   ContenderQueue(Metastore store, String name) {
+    this(store, name, 1, other -> {});
+  }
+
+  /**
+   * Creates a queue.
+   *
+   * @param width number of places at the front
+   * @param checkOfOthers throws if a contender must not wait behind the given one
+   */
+  ContenderQueue(Metastore store, String name, int width, Consumer<KeyValue> checkOfOthers) {
+    this(store, Bytes.of(Arguments.present(name, "name") + "/"), TTL, width, checkOfOthers);
+  }
+
+  private ContenderQueue(
+      Metastore store, Bytes prefix, Duration ttl, int width, Consumer<KeyValue> checkOfOthers) {
     this.store = store;
-    this.prefix = Bytes.of(name + "/");
+    this.prefix = prefix;
+    this.ttl = ttl;
+    this.width = width;
+    this.checkOfOthers = checkOfOthers;
+  }
+
+  /** Returns the same queue with another TTL for the leases that it makes. */
+  ContenderQueue withTtl(Duration other) {
+    return new ContenderQueue(store, prefix, Arguments.ttl(other), width, checkOfOthers);
   }
 
   /**
    * Joins the queue and waits until the place is at the front, on a new lease that ends with it.
    *
+   * @param nanos longest time to wait
+   * @return empty if the time has passed; the contender has left the queue then
    * @throws RefusedException if the place is lost while waiting
    */
-  Front awaitFront(Bytes value) {
-    Lease lease = store.lease(TTL);
+  Optional<Front> awaitFront(Bytes value, long nanos) {
+    long start = System.nanoTime();
+    Lease lease = store.lease(ttl);
+    Optional<Front> front = Optional.empty();
     try {
-      return awaitFront(lease, value, Long.MAX_VALUE, true).orElseThrow();
-    } catch (RuntimeException e) {
-      lease.close();
-      throw e;
+      front = new Contender(lease, true, value, start, nanos).awaitFront();
+      return front;
+    } finally {
+      if (front.isEmpty()) {
+        Background.despiteInterrupt(lease::close);
+      }
     }
   }
 
@@ -76,40 +105,24 @@ final class ContenderQueue {
    * @throws RefusedException if the place is lost while waiting
    */
   Optional<Front> awaitFront(Lease lease, Bytes value, long nanos) {
-    return awaitFront(lease, value, nanos, false);
-  }
-
-  private Optional<Front> awaitFront(Lease lease, Bytes value, long nanos, boolean ownsLease) {
-    Place place = join(lease, value);
+    Contender contender =
+        new Contender(Arguments.present(lease, "lease"), false, value, System.nanoTime(), nanos);
+    Optional<Front> front;
     try {
-      if (isFrontWithin(place, nanos)) {
-        return Optional.of(new Front(this, place, ownsLease));
-      }
+      front = contender.awaitFront();
     } catch (RuntimeException e) {
-      giveUpAfter(place, e);
+      try {
+        contender.giveUp();
+      } catch (MetastoreException refused) {
+        // The place ends with its lease.
+        e.addSuppressed(refused);
+      }
       throw e;
     }
-    giveUp(place);
-    return Optional.empty();
-  }
-
-  /** Joins at the end of the queue. If the lease has a place already, returns that one. */
-  private Place join(Lease lease, Bytes value) {
-    Bytes key = prefix.concat(Bytes.of(Long.toString(lease.id(), 16)));
-    TxnResult joined =
-        store.txn(
-            Txn.when(Compare.createRevision(Keys.one(key)).equalTo(0L))
-                .then(Put.of(key, value).withLease(lease))
-                .otherwise(Range.of(Keys.one(key))));
-    if (joined.succeeded()) {
-      return new Place(key, joined.revision(), lease, true);
+    if (front.isEmpty()) {
+      contender.giveUp();
     }
-    KeyValue present = joined.range(0).entries().getFirst();
-    Place place = new Place(key, present.createRevision(), lease, false);
-    if (!present.value().equals(value)) {
-      update(place, value);
-    }
-    return place;
+    return front;
   }
 
   /**
@@ -125,108 +138,24 @@ final class ContenderQueue {
     }
   }
 
-  /** Leaves the queue, if the place still exists. */
+  /** Leaves the queue, if the place still exists. Works on an interrupted thread too. */
   void leave(Place place) {
-    store.txn(Txn.when(place.stillTaken()).then(Delete.of(Keys.one(place.key()))));
+    Background.despiteInterrupt(
+        () -> new Departure(place.lease(), place.key()).run(() -> delete(place)));
   }
 
-  /**
-   * Stops waiting: leaves the queue, unless another contender created the place and may still wait.
-   */
-  private void giveUp(Place place) {
-    if (place.createdHere()) {
-      leave(place);
-    }
+  private void delete(Place place) {
+    store.txn(Txn.when(place.stillTaken()).then(Delete.of(place.key())));
   }
 
-  /**
-   * Stops waiting after a failure. This works on an interrupted thread too, and keeps its
-   * interrupt.
-   */
-  private void giveUpAfter(Place place, RuntimeException failure) {
-    boolean interrupted = Thread.interrupted();
-    try {
-      giveUp(place);
-    } catch (MetastoreException e) {
-      // The place ends with its lease.
-      failure.addSuppressed(e);
-    } finally {
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
-    }
-  }
-
-  /** Reads the entry at the front. */
+  /** Reads the first entry. */
   RangeResult front() {
-    return store.range(Range.of(Keys.prefix(prefix)).ascending(SortBy.CREATE_REVISION).limit(1));
+    return store.range(Range.of(allKeys()).ascending(SortBy.CREATE_REVISION).limit(1));
   }
 
   /** Selects the keys of all contenders. */
   Keys allKeys() {
     return Keys.prefix(prefix);
-  }
-
-  /**
-   * Waits until a place is at the front; returns false if the time has passed before.
-   *
-   * @throws RefusedException if the place is lost while waiting
-   */
-  private boolean isFrontWithin(Place place, long nanos) {
-    long start = System.nanoTime();
-    while (true) {
-      RangeResult before =
-          store.range(
-              Range.of(Keys.prefix(prefix))
-                  .createdIn(new Revisions(0, place.revision() - 1))
-                  .descending(SortBy.CREATE_REVISION)
-                  .limit(1)
-                  .keysOnly());
-      if (before.entries().isEmpty()) {
-        requireTaken(place);
-        return true;
-      }
-      Bytes previous = before.entries().getFirst().key();
-      WatchOptions end = WatchOptions.of(Keys.one(previous)).from(before.revision() + 1);
-      try (Watch watch = store.watch(end.deletesOnly())) {
-        if (!awaitEvent(watch, place, start, nanos)) {
-          return false;
-        }
-      }
-    }
-  }
-
-  private static boolean awaitEvent(Watch watch, Place place, long start, long nanos) {
-    while (true) {
-      long left = nanos - (System.nanoTime() - start);
-      if (left <= 0) {
-        return false;
-      }
-      Optional<WatchEvent> event =
-          watch.poll(Duration.ofNanos(Math.min(left, CHECK_INTERVAL.toNanos())));
-      if (!place.lease().isAlive()) {
-        throw placeLost(place);
-      }
-      if (event.isPresent()) {
-        return true;
-      }
-      if (watch.outcome().isPresent()) {
-        return switch (watch.outcome().get()) {
-          // The expected event may be compacted: the caller reads the queue again.
-          case WatchOutcome.Compacted compacted -> true;
-          case WatchOutcome.Closed closed ->
-              throw new RefusedException(ErrorCode.STOPPED, "the store is closed");
-          case WatchOutcome.Failed(MetastoreException cause) -> throw cause;
-        };
-      }
-    }
-  }
-
-  private void requireTaken(Place place) {
-    Optional<KeyValue> own = store.get(place.key());
-    if (own.isEmpty() || own.get().createRevision() != place.revision()) {
-      throw placeLost(place);
-    }
   }
 
   private static RefusedException placeLost(Place place) {
@@ -237,5 +166,152 @@ final class ContenderQueue {
         : new RefusedException(
             ErrorCode.LEASE_NOT_FOUND,
             place.key() + ": the place in the queue is lost because its lease has ended");
+  }
+
+  /** One call's way to the front. Not thread-safe. */
+  private final class Contender {
+    private final Lease lease;
+    private final boolean ownsLease;
+    private final Bytes key;
+    private final Bytes value;
+    private final long start;
+    private final long nanos;
+    // The place, if this call created it. Another call with the same lease may have done that.
+    private @Nullable Place created;
+    // True if a request to create the key got no answer.
+    private boolean unanswered;
+
+    Contender(Lease lease, boolean ownsLease, Bytes value, long start, long nanos) {
+      this.lease = lease;
+      this.ownsLease = ownsLease;
+      this.key = prefix.concat(Bytes.of(Long.toString(lease.id(), 16)));
+      this.value = value;
+      this.start = start;
+      this.nanos = nanos;
+    }
+
+    Optional<Front> awaitFront() {
+      new Departure(lease, key).await(left());
+      Place place = persistently(this::join);
+      Range nearest =
+          Range.of(allKeys())
+              .createdIn(new Revisions(0, place.revision() - 1))
+              .descending(SortBy.CREATE_REVISION)
+              .limit(width);
+      while (true) {
+        TxnResult now = persistently(() -> store.txn(Txn.when(place.stillTaken()).then(nearest)));
+        if (!now.succeeded() || !lease.isAlive()) {
+          throw placeLost(place);
+        }
+        List<KeyValue> ahead = now.range(0).entries();
+        ahead.forEach(checkOfOthers);
+        if (ahead.size() < width) {
+          Tenure tenure = Tenure.begin(store, place, now.revision());
+          return Optional.of(new Front(ContenderQueue.this, place, ownsLease, tenure));
+        }
+        if (left() <= 0 || !persistently(() -> awaitDeletion(ahead, now.revision(), place))) {
+          return Optional.empty();
+        }
+      }
+    }
+
+    /** Joins at the end of the queue. If the lease has a place already, returns that one. */
+    private Place join() {
+      // Read first: after a write without an answer, nothing would show who has created the key.
+      Optional<KeyValue> present = ownsLease ? Optional.empty() : store.get(key);
+      if (present.isEmpty()) {
+        TxnResult joined = create();
+        if (joined.succeeded()) {
+          created = new Place(key, joined.revision(), lease);
+          return created;
+        }
+        present = joined.range(0).first();
+      }
+      KeyValue entry = present.orElseThrow();
+      Place place = new Place(key, entry.createRevision(), lease);
+      if (unanswered) {
+        created = place;
+      }
+      if (!entry.value().equals(value)) {
+        update(place, value);
+      }
+      return place;
+    }
+
+    private TxnResult create() {
+      try {
+        return store.txn(
+            Txn.when(Compare.missing(key))
+                .then(Put.of(key, value).withLease(lease))
+                .otherwise(Range.of(key)));
+      } catch (UnknownOutcomeException e) {
+        unanswered = true;
+        throw e;
+      }
+    }
+
+    /** Leaves the queue, unless another call created the place and may still wait. */
+    void giveUp() {
+      if (created != null) {
+        leave(created);
+      } else if (unanswered) {
+        new Departure(lease, key).runLater(this::deleteIfCreated);
+      }
+    }
+
+    private void deleteIfCreated() {
+      store.get(key).ifPresent(entry -> delete(new Place(key, entry.createRevision(), lease)));
+    }
+
+    /** Repeats a step during an outage, so that an election of the cluster costs no place. */
+    private <T> T persistently(Supplier<T> step) {
+      Backoff backoff = Backoff.forOutage();
+      while (true) {
+        try {
+          return step.get();
+        } catch (MetastoreException e) {
+          if (!Backoff.isTransient(e) || !lease.isAlive() || left() <= 0) {
+            throw e;
+          }
+        }
+        if (!backoff.pause()) {
+          throw MetastoreException.of(ErrorCode.CANCELED);
+        }
+      }
+    }
+
+    /** Waits until one of some keys may be gone; returns false if the time has passed before. */
+    private boolean awaitDeletion(List<KeyValue> ahead, long seen, Place place) {
+      Set<Bytes> keys = ahead.stream().map(KeyValue::key).collect(Collectors.toSet());
+      Keys watched = width == 1 ? Keys.one(ahead.getFirst().key()) : allKeys();
+      // From a revision that is known already: older releases of etcd omit a deletion in the first
+      // revision of a watch if the history was compacted at exactly that revision.
+      try (Watch watch = store.watch(WatchOptions.of(watched).from(seen).deletesOnly())) {
+        for (long left = left(); left > 0; left = left()) {
+          Optional<WatchEvent> event =
+              watch.poll(Duration.ofNanos(Math.min(left, CHECK_INTERVAL.toNanos())));
+          if (!lease.isAlive()) {
+            throw placeLost(place);
+          }
+          if (event.isPresent() && keys.contains(event.get().key())) {
+            return true;
+          }
+          if (watch.outcome().isPresent()) {
+            return switch (watch.outcome().get()) {
+              // The expected event may be compacted: the caller reads the queue again.
+              case WatchOutcome.Compacted compacted -> true;
+              case WatchOutcome.Closed closed ->
+                  throw new RefusedException(ErrorCode.STOPPED, "the store is closed");
+              case WatchOutcome.Failed(MetastoreException cause) -> throw cause;
+            };
+          }
+        }
+        return false;
+      }
+    }
+
+    private long left() {
+      return nanos - (System.nanoTime() - start);
+    }
   }
 }

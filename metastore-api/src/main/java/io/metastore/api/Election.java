@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * Election by name among any number of candidates. One candidate leads at a time, and every client
  * can see which one.
  *
+ * <p>If the leader dies or is cut off, the next candidate wins when the leader's lease ends: after
+ * 60 seconds, unless {@link #withTtl} sets another time. {@link Leadership#onLost} tells the leader.
+ *
  * <p>The keys are those of etcd's {@code etcdctl elect} and {@code concurrency.Election}, so
  * clients of etcd can take part. Thread-safe.
  */
@@ -20,11 +23,15 @@ public final class Election {
   private final ContenderQueue queue;
 
   Election(Metastore store, String name) {
-    this.store = store;
-    this.queue = new ContenderQueue(store, name);
+    this(store, new ContenderQueue(store, name));
   }
 
-  /** Leadership of the winner. It lasts until it is closed or its lease ends. Thread-safe. */
+  private Election(Metastore store, ContenderQueue queue) {
+    this.store = store;
+    this.queue = queue;
+  }
+
+  /** Leadership of the winner. It lasts until it is closed or lost. Thread-safe. */
   public static final class Leadership extends HeldPlace {
     private Leadership(ContenderQueue.Front front) {
       super(front);
@@ -38,9 +45,9 @@ public final class Election {
       return front.place().stillTaken();
     }
 
-    /** Returns false once the leadership's lease has ended, or may have ended. */
+    /** Returns false once the leadership is closed or {@linkplain #onLost lost}. */
     public boolean isLeading() {
-      return front.place().lease().isAlive();
+      return front.tenure().isHeld();
     }
 
     /**
@@ -49,7 +56,7 @@ public final class Election {
      * @throws RefusedException if the leadership was lost
      */
     public void proclaim(String value) {
-      front.queue().update(front.place(), Bytes.of(value));
+      front.queue().update(front.place(), bytes(value));
     }
   }
 
@@ -148,13 +155,25 @@ public final class Election {
   }
 
   /**
-   * Waits until this candidate wins, on a new lease with a TTL of 60 seconds that is renewed until
-   * the leadership is closed.
+   * Returns the same election with another TTL for the leases that it makes; the default is 60
+   * seconds. The TTL is the time of a failover, and about the longest outage that a live leader can
+   * survive. If the store's own leader fails too, the TTL begins again after the store's election.
+   *
+   * @param ttl rounded up to seconds; the store raises a TTL that is too short
+   * @throws IllegalArgumentException if the TTL is not positive, or too long for a lease
+   */
+  public Election withTtl(Duration ttl) {
+    return new Election(store, queue.withTtl(ttl));
+  }
+
+  /**
+   * Waits until this candidate wins, on a new lease that is renewed until the leadership is closed.
+   * If this program dies, <b>the failover takes 60 seconds</b>, or the time of {@link #withTtl}.
    *
    * @param value the value that other clients see for this leader
    */
   public Leadership campaign(String value) {
-    return new Leadership(queue.awaitFront(Bytes.of(value)));
+    return new Leadership(queue.awaitFront(bytes(value), Long.MAX_VALUE).orElseThrow());
   }
 
   /**
@@ -164,11 +183,24 @@ public final class Election {
    * @throws RefusedException if the lease ends, or the candidate's key is deleted, while waiting
    */
   public Leadership campaign(Lease lease, String value) {
-    return new Leadership(queue.awaitFront(lease, Bytes.of(value), Long.MAX_VALUE).orElseThrow());
+    return new Leadership(queue.awaitFront(lease, bytes(value), Long.MAX_VALUE).orElseThrow());
   }
 
   /**
-   * Waits for a limited time until this candidate wins.
+   * Waits for a limited time until this candidate wins, on a new lease as {@link #campaign(String)}
+   * does.
+   *
+   * @param value the value that other clients see for this leader
+   * @param timeout time to wait; with zero it wins only if there is no leader
+   * @return empty if the time has passed; the candidate has withdrawn then
+   * @throws RefusedException if the lease ends, or the candidate's key is deleted, while waiting
+   */
+  public Optional<Leadership> tryCampaign(String value, Duration timeout) {
+    return queue.awaitFront(bytes(value), Arguments.timeoutNanos(timeout)).map(Leadership::new);
+  }
+
+  /**
+   * Waits for a limited time until this candidate wins, on a lease of the caller.
    *
    * @param value the value that other clients see for this leader
    * @param timeout time to wait; with zero it wins only if there is no leader
@@ -176,7 +208,7 @@ public final class Election {
    * @throws RefusedException if the lease ends, or the candidate's key is deleted, while waiting
    */
   public Optional<Leadership> tryCampaign(Lease lease, String value, Duration timeout) {
-    return queue.awaitFront(lease, Bytes.of(value), timeout.toNanos()).map(Leadership::new);
+    return queue.awaitFront(lease, bytes(value), Arguments.timeoutNanos(timeout)).map(Leadership::new);
   }
 
   /**
@@ -190,5 +222,9 @@ public final class Election {
   /** Returns the current leader and then every later one. */
   public Leaders observe() {
     return new Leaders(store, queue);
+  }
+
+  private static Bytes bytes(String value) {
+    return Bytes.of(Arguments.present(value, "value"));
   }
 }

@@ -15,9 +15,11 @@ import java.util.Optional;
  * }
  * }</pre>
  *
- * <p>A holder that is cut off from the store loses the lock when its lease ends, and may notice
- * that late. Work that must not happen twice should therefore be a transaction with {@link
- * Held#stillHeld()}, or carry {@link Held#revision()} to a system that rejects lower numbers.
+ * <p>A holder that dies or is cut off from the store loses the lock when its lease ends: after 60
+ * seconds, unless {@link #withTtl} sets another time. {@link Held#onLost} tells the holder, but a
+ * paused program notices that late. Work that must not happen twice should therefore be a
+ * transaction with {@link Held#stillHeld()}, or carry {@link Held#fencingToken()} to a system that
+ * rejects lower numbers. A waiting client keeps its place during an outage while its lease lives.
  *
  * <p>Thread-safe. The lock belongs to a lease, not to a thread, and is not reentrant: two calls
  * with the same lease share one place in the queue. All of them lose that place when the first
@@ -27,7 +29,11 @@ public final class Lock {
   private final ContenderQueue queue;
 
   Lock(Metastore store, String name) {
-    this.queue = new ContenderQueue(store, name);
+    this(new ContenderQueue(store, name));
+  }
+
+  private Lock(ContenderQueue queue) {
+    this.queue = queue;
   }
 
   /** Acquired lock. Thread-safe. */
@@ -44,18 +50,32 @@ public final class Lock {
       return front.place().stillTaken();
     }
 
-    /** Returns false once the lock's lease has ended, or may have ended. */
+    /** Returns false once the lock is released or {@linkplain #onLost lost}. */
     public boolean isHeld() {
-      return front.place().lease().isAlive();
+      return front.tenure().isHeld();
     }
   }
 
   /**
-   * Waits for the lock, on a new lease with a TTL of 60 seconds that is renewed until the lock is
-   * released.
+   * Returns the same lock with another TTL for the leases that it makes; the default is 60 seconds.
+   * The TTL is the time for which a dead holder blocks the others, and about the longest outage that
+   * a live holder can survive.
+   *
+   * @param ttl rounded up to seconds; the store raises a TTL that is too short
+   * @throws IllegalArgumentException if the TTL is not positive, or too long for a lease
+   */
+  public Lock withTtl(Duration ttl) {
+    return new Lock(queue.withTtl(ttl));
+  }
+
+  /**
+   * Waits for the lock, on a new lease that is renewed until the lock is released. Its TTL is 60
+   * seconds, or that of {@link #withTtl}.
+   *
+   * @throws RefusedException if the lease ends, or the key in the queue is deleted, while waiting
    */
   public Held acquire() {
-    return new Held(queue.awaitFront(Bytes.EMPTY));
+    return new Held(queue.awaitFront(Bytes.EMPTY, Long.MAX_VALUE).orElseThrow());
   }
 
   /**
@@ -68,13 +88,24 @@ public final class Lock {
   }
 
   /**
-   * Waits for the lock for a limited time.
+   * Waits for the lock for a limited time, on a new lease as {@link #acquire()} does.
+   *
+   * @param timeout time to wait; with zero it succeeds only if the lock is free
+   * @return empty if the time has passed
+   * @throws RefusedException if the lease ends, or the key in the queue is deleted, while waiting
+   */
+  public Optional<Held> tryAcquire(Duration timeout) {
+    return queue.awaitFront(Bytes.EMPTY, Arguments.timeoutNanos(timeout)).map(Held::new);
+  }
+
+  /**
+   * Waits for the lock for a limited time, on a lease of the caller.
    *
    * @param timeout time to wait; with zero it succeeds only if the lock is free
    * @return empty if the time has passed
    * @throws RefusedException if the lease ends, or the key in the queue is deleted, while waiting
    */
   public Optional<Held> tryAcquire(Lease lease, Duration timeout) {
-    return queue.awaitFront(lease, Bytes.EMPTY, timeout.toNanos()).map(Held::new);
+    return queue.awaitFront(lease, Bytes.EMPTY, Arguments.timeoutNanos(timeout)).map(Held::new);
   }
 }

@@ -9,6 +9,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -266,5 +267,91 @@ public interface Metastore extends AutoCloseable {
    */
   default Election election(String name) {
     return new Election(this, name);
+  }
+
+  /**
+   * Returns the semaphore with this name. All its clients must use the same number of permits.
+   *
+   * @throws IllegalArgumentException if the name is empty, or there is less than one permit
+   */
+  default FairSemaphore semaphore(String name, int permits) {
+    return FairSemaphore.of(this, name, permits);
+  }
+
+  /** Returns the counter in this key, which must not be empty. */
+  default SharedCounter counter(String key) {
+    return new SharedCounter(this, key);
+  }
+
+  /** Returns the registry of live instances with this name, which must not be empty. */
+  default InstanceRegistry registry(String name) {
+    return new InstanceRegistry(this, name);
+  }
+
+  /** Reads the keys with a prefix into a cache that follows the store until it is closed. */
+  default PrefixCache cache(String prefix) {
+    return cache(Keys.prefix(Arguments.present(prefix, "prefix")), PrefixCache.STALENESS);
+  }
+
+  /**
+   * Reads keys into a cache that follows the store until it is closed.
+   *
+   * @param staleness limit for {@link PrefixCache#isInTouch()}, at least 100 ms. Four times in this
+   *     time, the cache asks the store to scan the keys
+   */
+  default PrefixCache cache(Keys keys, Duration staleness) {
+    return new PrefixCache(this, keys, staleness);
+  }
+
+  /**
+   * Changes a value by compare-and-set, and tries again if another write came first. The key keeps
+   * its lease. An unchanged value is not written.
+   *
+   * @param change computes the new value from the present one, which is empty for a missing key. It
+   *     may run several times. If it throws, nothing is written
+   * @return the entry after the change, which has taken effect exactly once
+   * @throws UnknownOutcomeException if the change has taken effect once or not at all
+   * @throws UnavailableException if the change has not taken effect, also after 1000 lost races
+   */
+  default KeyValue update(Bytes key, Function<Optional<Bytes>, Bytes> change) {
+    return UpdateLoop.run(this, key, change);
+  }
+
+  /** Changes a text by compare-and-set; see {@link #update(Bytes, Function)}. */
+  default KeyValue update(String key, Function<Optional<String>, String> change) {
+    Arguments.present(change, "change");
+    return update(
+        Bytes.of(Arguments.present(key, "key")),
+        old -> Bytes.of(UpdateLoop.result(change.apply(old.map(Bytes::utf8)))));
+  }
+
+  /**
+   * Writes a key that the store deletes after a time, whether or not this program still runs. The
+   * key gets a lease of its own, which the next such put of the key revokes. With authentication,
+   * the user must be allowed to read the key too.
+   *
+   * @param ttl rounded up to seconds; the store raises a TTL that is too short, and its elections
+   *     extend the time
+   * @throws IllegalArgumentException if the TTL is not positive, or the put has a lease
+   */
+  default PutResult put(Put put, Duration ttl) {
+    return ExpiringPut.run(this, put, ttl);
+  }
+
+  /** Writes a key that the store deletes after a time; see {@link #put(Put, Duration)}. */
+  default PutResult put(String key, String value, Duration ttl) {
+    return put(Put.of(Arguments.present(key, "key"), Arguments.present(value, "value")), ttl);
+  }
+
+  /**
+   * Creates a lease that nobody renews, and returns its id. The default implementation ignores the
+   * requested id, and closes a {@link #lease} after its TTL.
+   *
+   * @param id the id to request; 0 lets the store choose
+   * @param ttl as for {@link #lease}
+   * @throws RefusedException with {@link ErrorCode#LEASE_EXIST} if the id is in use
+   */
+  default long grantLease(long id, Duration ttl) {
+    return ExpiringPut.closedAfterTtl(lease(ttl));
   }
 }

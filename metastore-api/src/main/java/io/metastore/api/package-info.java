@@ -8,6 +8,9 @@
  *   <li>Long-lived objects are closed by the code that opened them: {@link io.metastore.api.Watch},
  *       {@link io.metastore.api.Lease}, {@link io.metastore.api.Lock.Held}, {@link
  *       io.metastore.api.Election.Leadership}.
+ *   <li>Recipes are built on these: {@link io.metastore.api.PrefixCache}, {@link
+ *       io.metastore.api.SharedCounter}, {@link io.metastore.api.FairSemaphore}, {@link
+ *       io.metastore.api.InstanceRegistry}.
  *   <li>Failures are {@link io.metastore.api.error.MetastoreException}s. Their three subclasses say
  *       whether the request was done and whether it may be repeated.
  * </ul>

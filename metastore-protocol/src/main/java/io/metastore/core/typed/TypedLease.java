@@ -14,14 +14,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Lease that is renewed three times per TTL by a thread of its own.
  *
- * <p>It counts as ended when the store says so, or when a whole TTL has passed since the last
- * acknowledged renewal was <em>sent</em>: from then on another client may have what the lease
- * protected. Thread-safe.
+ * <p>It counts as ended when the store says so, or when nine tenths of the TTL have passed since
+ * the last acknowledged renewal was <em>sent</em>. After the whole TTL another client may have what
+ * the lease protected; the last tenth allows for clock drift and for the holder to stop. An ended
+ * lease stays ended, even if a late renewal is acknowledged. Thread-safe.
  */
 final class TypedLease implements Lease {
   private static final Logger LOG = LoggerFactory.getLogger(TypedLease.class);
 
   private static final int RENEWALS_PER_TTL = 3;
+  private static final int MARGINS_PER_TTL = 10;
   private static final Duration RETRY = Duration.ofMillis(250);
 
   private final TypedMetastore store;
@@ -32,6 +34,8 @@ final class TypedLease implements Lease {
   private final AtomicBoolean closed = new AtomicBoolean();
   // In the time of System.nanoTime; written by the renewing thread only.
   private volatile long deadline;
+  // Set by the first thread that finds the deadline passed.
+  private volatile boolean expired;
 
   /**
    * Creates a lease that the store has granted.
@@ -43,7 +47,11 @@ final class TypedLease implements Lease {
     this.port = port;
     this.id = id;
     this.ttl = ttl;
-    this.deadline = asked + ttl.toNanos();
+    this.deadline = deadline(asked, ttl.toNanos());
+  }
+
+  private static long deadline(long sent, long ttlNanos) {
+    return sent + ttlNanos - ttlNanos / MARGINS_PER_TTL;
   }
 
   /** Renews the lease until it ends or the calling thread is interrupted. */
@@ -51,15 +59,15 @@ final class TypedLease implements Lease {
     Duration interval = ttl.dividedBy(RENEWALS_PER_TTL);
     Duration wait = interval;
     while (!ended.await(Math.min(wait.toNanos(), left()), TimeUnit.NANOSECONDS)) {
-      if (left() <= 0) {
-        LOG.atWarn()
-            .addKeyValue("id", hex())
-            .addKeyValue("because", "no renewal was answered in " + ttl)
-            .log("lease lost");
-        ended.countDown();
-        return;
+      if (isAlive()) {
+        wait = renewOnce() ? interval : RETRY;
       }
-      wait = renewOnce() ? interval : RETRY;
+    }
+    if (expired) {
+      LOG.atWarn()
+          .addKeyValue("id", hex())
+          .addKeyValue("because", "no renewal was answered in time for a TTL of " + ttl)
+          .log("lease lost");
     }
   }
 
@@ -75,8 +83,8 @@ final class TypedLease implements Lease {
               .getTTL();
       if (seconds <= 0) {
         ended.countDown();
-      } else {
-        deadline = sent + TimeUnit.SECONDS.toNanos(seconds);
+      } else if (isAlive()) {
+        deadline = deadline(sent, TimeUnit.SECONDS.toNanos(seconds));
       }
       return true;
     } catch (RuntimeException e) {
@@ -113,12 +121,20 @@ final class TypedLease implements Lease {
 
   @Override
   public boolean isAlive() {
-    return ended.getCount() > 0 && left() > 0;
+    if (ended.getCount() > 0 && left() <= 0) {
+      expired = true;
+      ended.countDown();
+    }
+    return ended.getCount() > 0;
   }
 
   @Override
   public void awaitEnd() throws InterruptedException {
-    ended.await();
+    // By the caller's own clock: the renewing thread may be waiting for an answer.
+    boolean over = false;
+    while (!over) {
+      over = ended.await(left(), TimeUnit.NANOSECONDS) || !isAlive();
+    }
   }
 
   /** Stops the renewals. The lease ends by its TTL. */

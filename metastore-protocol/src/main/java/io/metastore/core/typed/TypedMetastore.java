@@ -190,6 +190,14 @@ public final class TypedMetastore implements Metastore {
   }
 
   @Override
+  public long grantLease(long id, Duration ttl) {
+    requireOpen();
+    LeaseGrantRequest request =
+        LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl.toSeconds()).build();
+    return Responses.awaitWrite(port.leaseGrant(request, timeout), timeout).getID();
+  }
+
+  @Override
   public List<Long> leases() {
     requireOpen();
     return Responses.awaitRead(

@@ -1,0 +1,45 @@
+package io.metastore.api;
+
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/** Checks of the recipes' arguments. Each error names the argument. */
+final class Arguments {
+  /** Longest TTL that a store grants. */
+  private static final Duration TTL_MAX = Duration.ofSeconds(9_000_000_000L);
+
+  private Arguments() {}
+
+  static <T> T present(T argument, String name) {
+    return Objects.requireNonNull(argument, name + " must not be null");
+  }
+
+  static String notEmpty(String argument, String name) {
+    if (present(argument, name).isEmpty()) {
+      throw new IllegalArgumentException(name + " must not be empty");
+    }
+    return argument;
+  }
+
+  static Duration positive(Duration argument, String name) {
+    if (!present(argument, name).isPositive()) {
+      throw new IllegalArgumentException(name + " must be positive: " + argument);
+    }
+    return argument;
+  }
+
+  /** Returns a TTL rounded up to whole seconds, the unit of leases. */
+  static Duration ttl(Duration ttl) {
+    if (positive(ttl, "ttl").compareTo(TTL_MAX) > 0) {
+      throw new IllegalArgumentException(
+          "ttl must be at most " + TTL_MAX.toSeconds() + " seconds: " + ttl);
+    }
+    return Duration.ofSeconds(ttl.toSeconds() + (ttl.getNano() > 0 ? 1 : 0));
+  }
+
+  /** Returns a timeout in nanoseconds. As in the JDK, a negative one means not to wait. */
+  static long timeoutNanos(Duration timeout) {
+    return Math.max(0, TimeUnit.NANOSECONDS.convert(present(timeout, "timeout")));
+  }
+}

@@ -1,0 +1,216 @@
+package io.metastore.api;
+
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Task that keeps a {@link PrefixCache} current: it lists, watches, and probes the store. It lists
+ * again after a compaction, and if the watch delivers nothing although the store has changed.
+ *
+ * <p>One thread runs it; any thread may call {@link #isInTouch()}, {@link #failure()} and {@link
+ * #stop()}.
+ */
+final class CacheFeed {
+  /** A busy cache is confirmed up to two intervals late, and one probe may fail. */
+  private static final int PROBES_PER_STALENESS = 4;
+
+  /** Number of lists in a row that a compaction may overtake before that counts as a failure. */
+  private static final int LISTS_MAX = 10;
+
+  private final Metastore store;
+  private final Metastore probed;
+  private final Keys keys;
+  private final CacheContents contents;
+  private final CacheListeners listeners;
+  private final long stalenessNanos;
+
+  // The cache has every change that was acknowledged before this time of System.nanoTime.
+  private volatile long confirmedNanos;
+  private volatile @Nullable MetastoreException failure;
+  private volatile boolean stopped;
+
+  // The fields below belong to the running thread.
+  private long probedNanos;
+  private boolean mustList;
+  // The oldest probe that found changes which the cache does not have yet.
+  private @Nullable CacheProbe awaited;
+  // The cache's revision at the last probe if that probe found changes; otherwise -1.
+  private long behindAt = -1;
+  private Backoff backoff = Backoff.forOutage();
+
+  CacheFeed(
+      Metastore store,
+      Keys keys,
+      long stalenessNanos,
+      CacheContents contents,
+      CacheListeners listeners) {
+    this.store = store;
+    this.probed = store.withTimeout(Duration.ofNanos(stalenessNanos / 2));
+    this.keys = keys;
+    this.stalenessNanos = stalenessNanos;
+    this.contents = contents;
+    this.listeners = listeners;
+  }
+
+  boolean isInTouch() {
+    return !stopped && System.nanoTime() - confirmedNanos < stalenessNanos;
+  }
+
+  boolean isStopped() {
+    return stopped;
+  }
+
+  Optional<MetastoreException> failure() {
+    return isInTouch() ? Optional.empty() : Optional.ofNullable(failure);
+  }
+
+  void stop() {
+    stopped = true;
+  }
+
+  /** Reads all keys for the first time, with the store's own timeout. */
+  void begin() {
+    list(store);
+  }
+
+  /** Follows the store until the cache or the store is closed. */
+  void run() {
+    try {
+      while (!stopped) {
+        try {
+          if (mustList) {
+            list(probed);
+          }
+          follow();
+        } catch (MetastoreException e) {
+          if (!stopped) {
+            recover(e);
+          }
+        }
+      }
+    } finally {
+      stopped = true;
+      listeners.contact(false);
+    }
+  }
+
+  private void recover(MetastoreException cause) {
+    failure = cause;
+    listeners.contact(isInTouch());
+    if (Backoff.isStopped(cause)) {
+      stopped = true;
+    } else if (!backoff.pause()) {
+      // Only close() ends the cache. This may be an interrupt that a listener has left behind.
+      boolean unused = Thread.interrupted();
+    }
+  }
+
+  private void list(Metastore asked) {
+    for (int attempt = 1; ; attempt++) {
+      CacheProbe now = CacheProbe.of(asked, keys, contents);
+      now.requireForward();
+      NavigableMap<Bytes, KeyValue> list = new TreeMap<>();
+      try {
+        store.stream(Range.of(keys).at(now.revision()))
+            .forEach(entry -> list.put(entry.key(), entry));
+      } catch (MetastoreException e) {
+        if (e.code() != ErrorCode.COMPACTED || attempt >= LISTS_MAX) {
+          throw e;
+        }
+        continue;
+      }
+      if (listeners.publish(() -> contents.replace(now.revision(), list))) {
+        mustList = false;
+        behindAt = -1;
+        probedNanos = now.askedNanos();
+        confirm(now);
+        return;
+      }
+    }
+  }
+
+  /** Applies the events of one watch, until the cache must list again. */
+  private void follow() {
+    // Not from the next revision: ContenderQueue has the reason.
+    try (Watch watch = store.watch(WatchOptions.of(keys).from(contents.mark().revision()))) {
+      List<WatchEvent> events = new ArrayList<>();
+      while (!stopped && !mustList) {
+        watch.poll(Duration.ofNanos(Math.max(0, untilProbe()))).ifPresent(events::add);
+        if (!events.isEmpty() && watch.revision() >= events.getLast().revision()) {
+          apply(events);
+          events.clear();
+        }
+        if (untilProbe() <= 0) {
+          probe();
+        }
+        Optional<WatchOutcome> outcome = watch.outcome();
+        if (outcome.isPresent()) {
+          switch (outcome.get()) {
+            case WatchOutcome.Compacted compacted -> mustList = true;
+            case WatchOutcome.Closed closed -> throw MetastoreException.of(ErrorCode.STOPPED);
+            case WatchOutcome.Failed(MetastoreException cause) -> throw cause;
+          }
+        }
+      }
+    }
+  }
+
+  /** Applies complete revisions, one by one. */
+  private void apply(List<WatchEvent> events) {
+    int from = 0;
+    for (int to = 1; to <= events.size(); to++) {
+      if (to == events.size() || events.get(to).revision() != events.get(from).revision()) {
+        List<WatchEvent> revision = events.subList(from, to);
+        listeners.publish(() -> contents.apply(revision));
+        from = to;
+      }
+    }
+    if (awaited != null && contents.mark().revision() >= awaited.revision()) {
+      confirm(awaited);
+    }
+  }
+
+  private long untilProbe() {
+    return stalenessNanos / PROBES_PER_STALENESS - (System.nanoTime() - probedNanos);
+  }
+
+  private void probe() {
+    listeners.contact(isInTouch());
+    try {
+      CacheProbe now = CacheProbe.of(probed, keys, contents);
+      if (now.wentBack() || (!now.same() && now.mark().revision() == behindAt)) {
+        mustList = true;
+      } else if (now.same()) {
+        confirm(now);
+      } else if (awaited == null) {
+        awaited = now;
+      }
+      behindAt = now.same() ? -1 : now.mark().revision();
+    } catch (MetastoreException e) {
+      if (!Backoff.isTransient(e)) {
+        throw e;
+      }
+      // The watch stays open, and continues by itself when the store is back.
+      failure = e;
+      listeners.contact(isInTouch());
+    } finally {
+      probedNanos = System.nanoTime();
+    }
+  }
+
+  /** Records that the cache has everything that the store had when it was probed. */
+  private void confirm(CacheProbe probe) {
+    confirmedNanos = probe.askedNanos();
+    awaited = null;
+    failure = null;
+    backoff = Backoff.forOutage();
+    listeners.contact(isInTouch());
+  }
+}

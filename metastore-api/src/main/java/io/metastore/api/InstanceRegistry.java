@@ -1,0 +1,174 @@
+package io.metastore.api;
+
+import io.metastore.api.error.MetastoreException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Registry of the live instances of a service. Each instance has the key {@code name + "/" + id} on
+ * a lease. An instance that dies or is cut off disappears after the TTL, by default 10 seconds.
+ *
+ * <pre>{@code
+ * InstanceRegistry registry = store.registry("/services/billing");
+ * try (InstanceRegistry.Registration me = registry.register("host-1", "10.0.0.1:8080")) {
+ *   registry.instances().forEach((id, address) -> ...);
+ * }
+ * }</pre>
+ *
+ * <p>Thread-safe.
+ */
+public final class InstanceRegistry {
+  private static final Duration TTL = Duration.ofSeconds(10);
+
+  private final Metastore store;
+  private final String prefix;
+  private final Duration ttl;
+
+  InstanceRegistry(Metastore store, String name) {
+    this(store, Arguments.notEmpty(name, "name").endsWith("/") ? name : name + "/", TTL);
+  }
+
+  private InstanceRegistry(Metastore store, String prefix, Duration ttl) {
+    this.store = store;
+    this.prefix = prefix;
+    this.ttl = ttl;
+  }
+
+  /**
+   * Returns the same registry with another TTL for new registrations, rounded up to seconds.
+   *
+   * @throws IllegalArgumentException if the TTL is not positive, or too long for a lease
+   */
+  public InstanceRegistry withTtl(Duration ttl) {
+    return new InstanceRegistry(store, prefix, Arguments.ttl(ttl));
+  }
+
+  /**
+   * Registers an instance, and keeps it registered until the result or the store is closed. After a
+   * lost lease or a deleted key, the instance registers again as soon as the store answers.
+   *
+   * <p>A registration replaces an earlier one with the same id, so a restarted instance need not
+   * wait. To change the value, register again and then close the earlier registration.
+   *
+   * @param value text for other clients, for example an address
+   * @throws IllegalArgumentException if the id is empty
+   */
+  public Registration register(String id, String value) {
+    Put put = Put.of(prefix + Arguments.notEmpty(id, "id"), Arguments.present(value, "value"));
+    return new Registration(store, put, ttl);
+  }
+
+  /** Reads the values of the live instances, by their ids. */
+  public SortedMap<String, String> instances() {
+    SortedMap<String, String> instances = new TreeMap<>();
+    store.stream(Range.of(Keys.prefix(prefix)))
+        .forEach(
+            entry -> instances.put(entry.keyText().substring(prefix.length()), entry.valueText()));
+    return Collections.unmodifiableSortedMap(instances);
+  }
+
+  /** Opens a cache of the instances' keys, for frequent reads and for listeners. */
+  public PrefixCache cache() {
+    return store.cache(prefix);
+  }
+
+  /** Registration of one instance. Thread-safe. */
+  public static final class Registration implements AutoCloseable {
+    private record Entry(Lease lease, Tenure tenure) {}
+
+    private final Metastore store;
+    private final Put put;
+    private final Duration ttl;
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+    private final Thread thread;
+    // Written by the thread only, once that runs.
+    private volatile Entry entry;
+
+    private Registration(Metastore store, Put put, Duration ttl) {
+      this.store = store;
+      this.put = put;
+      this.ttl = ttl;
+      entry = enter(store, put, ttl);
+      thread = Background.start("registration", this::keep);
+    }
+
+    private static Entry enter(Metastore store, Put put, Duration ttl) {
+      Lease lease = store.lease(ttl);
+      try {
+        TxnResult result = store.txn(Txn.when().then(put.withLease(lease), Range.of(put.key())));
+        long created = result.range(1).first().orElseThrow().createRevision();
+        Place place = new Place(put.key(), created, lease);
+        return new Entry(lease, Tenure.begin(store, place, result.revision()));
+      } catch (RuntimeException e) {
+        Background.despiteInterrupt(lease::close);
+        throw e;
+      }
+    }
+
+    private void keep() {
+      try {
+        boolean open = true;
+        while (open && entry.tenure().awaitLost(Long.MAX_VALUE)) {
+          open = enterAgain();
+        }
+      } catch (InterruptedException e) {
+        // The registration is being closed.
+        Thread.currentThread().interrupt();
+      } finally {
+        stopped.complete(null);
+      }
+    }
+
+    /** Returns false if the registration or the store was closed before it succeeded. */
+    private boolean enterAgain() {
+      Lease former = entry.lease();
+      Backoff backoff = Backoff.forOutage();
+      boolean reported = false;
+      while (backoff.pause()) {
+        try {
+          entry = enter(store, put, ttl);
+          // Afterwards: the key may still be on the former lease, and would vanish for a moment.
+          former.close();
+          return true;
+        } catch (MetastoreException e) {
+          if (Backoff.isStopped(e) || Thread.currentThread().isInterrupted()) {
+            return false;
+          }
+          if (!reported) {
+            reported = true;
+            System.getLogger(InstanceRegistry.class.getName())
+                .log(
+                    System.Logger.Level.WARNING,
+                    () -> put.key() + " is not registered, trying on: " + e.getMessage());
+          }
+        }
+      }
+      return false;
+    }
+
+    /** Returns the key of the instance. */
+    public Bytes key() {
+      return put.key();
+    }
+
+    /** Returns false while the key is missing or may be missing, and after {@link #close()}. */
+    public boolean isRegistered() {
+      return entry.tenure().isHeld();
+    }
+
+    /**
+     * Removes the instance. If the store cannot be reached, the instance disappears after the TTL.
+     * Closing twice is harmless.
+     */
+    @Override
+    public void close() {
+      thread.interrupt();
+      stopped.join();
+      entry.tenure().release();
+      Background.despiteInterrupt(entry.lease()::close);
+    }
+  }
+}

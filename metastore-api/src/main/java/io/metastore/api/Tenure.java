@@ -1,0 +1,154 @@
+package io.metastore.api;
+
+import io.metastore.api.error.MetastoreException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Time during which a client has a {@link Place}. It ends once: the client releases the place, or
+ * loses it.
+ *
+ * <p>One thread watches the key. Another one waits for the end of the lease, which needs no answer
+ * from the store, so a call that hangs cannot delay the notice. Thread-safe.
+ */
+final class Tenure {
+  private enum State {
+    HELD,
+    RELEASED,
+    LOST
+  }
+
+  private final Metastore store;
+  private final Place place;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition ended = lock.newCondition();
+  // Guarded by lock, like the next field.
+  private final List<Runnable> listeners = new ArrayList<>();
+  private final List<Thread> threads = new ArrayList<>();
+  // Written under lock.
+  private volatile State state = State.HELD;
+
+  private Tenure(Metastore store, Place place) {
+    this.store = store;
+    this.place = place;
+  }
+
+  /**
+   * Begins to observe a place.
+   *
+   * @param seen a revision at which the key existed
+   */
+  static Tenure begin(Metastore store, Place place, long seen) {
+    Tenure tenure = new Tenure(store, place);
+    tenure.lock.lock();
+    try {
+      tenure.threads.add(Background.start("holder-lease", tenure::awaitLeaseEnd));
+      tenure.threads.add(Background.start("holder-key", () -> tenure.awaitDeletion(seen)));
+    } finally {
+      tenure.lock.unlock();
+    }
+    return tenure;
+  }
+
+  /** Asks the lease itself: after a pause of the JVM, the caller may run before the threads do. */
+  boolean isHeld() {
+    if (state == State.HELD && !place.lease().isAlive()) {
+      end(State.LOST);
+    }
+    return state == State.HELD;
+  }
+
+  /** Ends the tenure without a notice, unless it was lost before. */
+  void release() {
+    if (isHeld()) {
+      end(State.RELEASED);
+    }
+  }
+
+  void onLost(Runnable listener) {
+    lock.lock();
+    try {
+      if (state == State.HELD) {
+        listeners.add(listener);
+      } else if (state == State.LOST) {
+        tell(listener);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Waits for the end, for a limited time. Returns true if the place is lost. */
+  boolean awaitLost(long nanos) throws InterruptedException {
+    lock.lockInterruptibly();
+    try {
+      long left = nanos;
+      while (isHeld() && left > 0) {
+        left = ended.awaitNanos(left);
+      }
+      return state == State.LOST;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void end(State last) {
+    lock.lock();
+    try {
+      if (state != State.HELD) {
+        return;
+      }
+      state = last;
+      ended.signalAll();
+      threads.forEach(Thread::interrupt);
+      if (last == State.LOST) {
+        listeners.forEach(Tenure::tell);
+      }
+      listeners.clear();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private static void tell(Runnable listener) {
+    Background.start("holder-lost", listener);
+  }
+
+  private void awaitLeaseEnd() {
+    try {
+      place.lease().awaitEnd();
+      end(State.LOST);
+    } catch (InterruptedException e) {
+      // The tenure has ended in another way.
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void awaitDeletion(long seen) {
+    Backoff backoff = Backoff.forOutage();
+    long existed = seen;
+    do {
+      // Not from the next revision: ContenderQueue has the reason.
+      WatchOptions deletion = WatchOptions.of(Keys.one(place.key())).from(existed).deletesOnly();
+      try (Watch watch = store.watch(deletion)) {
+        if (watch.hasNext()) {
+          end(State.LOST);
+          return;
+        }
+        // The watch has ended, perhaps by a compaction of the deletion.
+        TxnResult now = store.txn(Txn.when(place.stillTaken()));
+        if (!now.succeeded()) {
+          end(State.LOST);
+          return;
+        }
+        existed = now.revision();
+      } catch (MetastoreException e) {
+        if (Backoff.isStopped(e)) {
+          end(State.LOST);
+        }
+      }
+    } while (state == State.HELD && backoff.pause());
+  }
+}

@@ -35,7 +35,10 @@
     <module>metastore-client</module>
     <module>metastore-tools</module>
     <module>metastore-app</module>
+    <module>relocated/client</module>
+    <module>relocated/embedded</module>
     <module>metastore-junit</module>
+    <module>metastore-bom</module>
     <module>build/client-it</module>
     <module>build/examples-it</module>
     <module>build/compatibility</module>
@@ -68,6 +71,7 @@
     <it.tags.excluded/>
     <!-- The start cache takes a minute to make, and the quick tests do not need it. -->
     <start.cache>${skipTests}</start.cache>
+    <relocation.skip>false</relocation.skip>
 
     <errorprone.version>2.52.0</errorprone.version>
     <protobuf.version>4.36.2</protobuf.version>
@@ -269,6 +273,142 @@
           <version>3.5.0</version>
         </plugin>
         <plugin>
+          <!-- For the modules in relocated/ (ADR 60). Their filters name the classes to keep, with all that these use. -->
+          <artifactId>maven-shade-plugin</artifactId>
+          <version>3.6.2</version>
+          <executions>
+            <execution>
+              <id>relocate</id>
+              <goals>
+                <goal>shade</goal>
+              </goals>
+              <configuration>
+                <skip>${relocation.skip}</skip>
+                <createDependencyReducedPom>false</createDependencyReducedPom>
+                <minimizeJar>true</minimizeJar>
+                <relocations>
+                  <relocation>
+                    <pattern>io.metastore.app</pattern>
+                    <shadedPattern>${relocation.package}.app</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>io.metastore.client</pattern>
+                    <shadedPattern>${relocation.package}.client</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>io.metastore.core</pattern>
+                    <shadedPattern>${relocation.package}.core</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>io.metastore.protocol</pattern>
+                    <shadedPattern>${relocation.package}.protocol</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>io.metastore.raft</pattern>
+                    <shadedPattern>${relocation.package}.raft</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>io.metastore.tools</pattern>
+                    <shadedPattern>${relocation.package}.tools</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>at.favre</pattern>
+                    <shadedPattern>${relocation.package}.at.favre</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>com.fasterxml</pattern>
+                    <shadedPattern>${relocation.package}.com.fasterxml</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>com.google</pattern>
+                    <shadedPattern>${relocation.package}.com.google</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>io.grpc</pattern>
+                    <shadedPattern>${relocation.package}.io.grpc</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>io.netty</pattern>
+                    <shadedPattern>${relocation.package}.io.netty</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>io.perfmark</pattern>
+                    <shadedPattern>${relocation.package}.io.perfmark</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>io.prometheus</pattern>
+                    <shadedPattern>${relocation.package}.io.prometheus</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>org.apache.ratis</pattern>
+                    <shadedPattern>${relocation.package}.org.apache.ratis</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>org.jose4j</pattern>
+                    <shadedPattern>${relocation.package}.org.jose4j</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>ratis-version</pattern>
+                    <shadedPattern>${project.artifactId}-ratis-version</shadedPattern>
+                  </relocation>
+                </relocations>
+                <transformers>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer"/>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                    <resource>META-INF/LICENSE</resource>
+                  </transformer>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                    <resource>META-INF/LICENSE.txt</resource>
+                  </transformer>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                    <resource>META-INF/NOTICE</resource>
+                  </transformer>
+                </transformers>
+                <filters>
+                  <filter>
+                    <artifact>*:*</artifact>
+                    <excludes>
+                      <exclude>module-info.class</exclude>
+                      <exclude>**/*.proto</exclude>
+                      <exclude>META-INF/DEPENDENCIES</exclude>
+                      <exclude>META-INF/io.netty.versions.properties</exclude>
+                      <exclude>META-INF/maven/**</exclude>
+                      <exclude>META-INF/native-image/**</exclude>
+                      <exclude>META-INF/proguard/**</exclude>
+                      <exclude>META-INF/services/ch.qos.logback.*</exclude>
+                      <exclude>META-INF/services/com.fasterxml.*</exclude>
+                      <exclude>META-INF/services/reactor.*</exclude>
+                      <exclude>META-INF/versions/**</exclude>
+                    </excludes>
+                  </filter>
+                </filters>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
+          <!-- Adds the descriptor of a relocated jar, which names packages that no compiler sees. -->
+          <groupId>org.moditect</groupId>
+          <artifactId>moditect-maven-plugin</artifactId>
+          <version>1.3.0.Final</version>
+          <executions>
+            <execution>
+              <phase>package</phase>
+              <goals>
+                <goal>add-module-info</goal>
+              </goals>
+              <configuration>
+                <skip>${relocation.skip}</skip>
+                <overwriteExistingFiles>true</overwriteExistingFiles>
+                <module>
+                  <moduleInfoFile>${project.basedir}/src/main/descriptor/module-info.java</moduleInfoFile>
+                </module>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
@@ -459,6 +599,7 @@
         <maven.compiler.proc>full</maven.compiler.proc>
         <assembly.skipAssembly>true</assembly.skipAssembly>
         <exec.skip>true</exec.skip>
+        <relocation.skip>true</relocation.skip>
       </properties>
       <build>
         <!-- A folder of its own: Maven takes what was compiled without these checks for up to date. -->

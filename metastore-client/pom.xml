@@ -8,9 +8,9 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
 
-  <artifactId>metastore-client</artifactId>
-  <name>MetaStore :: Client</name>
-  <description>The API of metastore-api over a network, against any server that answers the etcd v3 API.</description>
+  <artifactId>metastore-client-plain</artifactId>
+  <name>MetaStore :: Plain client</name>
+  <description>The gRPC client with its libraries under their own names, for the tools and the server. Programs use metastore-client.</description>
 
   <properties>
     <!-- Tests run on the class path, as most programs that use this module do. -->
@@ -24,10 +24,9 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
-      <!-- Unused here, and may be excluded. Programs of earlier releases get it through this module (ADR 51). -->
-      <groupId>io.metastore</groupId>
-      <artifactId>metastore-core</artifactId>
-      <version>${project.version}</version>
+      <!-- Declared here, so that Maven prefers it to the older version of gRPC's pom. -->
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>

@@ -22,8 +22,9 @@
   <dependencies>
     <dependency>
       <groupId>io.metastore</groupId>
-      <artifactId>metastore-raft</artifactId>
+      <artifactId>metastore-embedded</artifactId>
       <version>${project.version}</version>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.metastore</groupId>
@@ -33,6 +34,12 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
+    </dependency>
+    <!-- Unused. Programs of earlier releases get the next three through this module; metastore-bom excludes them. -->
+    <dependency>
+      <groupId>io.metastore</groupId>
+      <artifactId>metastore-raft</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.metastore</groupId>

@@ -15,14 +15,8 @@
   <dependencies>
     <dependency>
       <groupId>io.metastore</groupId>
-      <artifactId>metastore-client</artifactId>
+      <artifactId>metastore-client-plain</artifactId>
       <version>${project.version}</version>
-      <exclusions>
-        <exclusion>
-          <groupId>io.metastore</groupId>
-          <artifactId>metastore-core</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.metastore</groupId>

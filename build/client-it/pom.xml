@@ -20,7 +20,7 @@
 
   <dependencies>
     <dependency>
-      <!-- Brings metastore-client, which for that reason cannot have these tests itself. -->
+      <!-- Brings metastore-client-plain, which for that reason cannot have these tests itself. -->
       <groupId>io.metastore</groupId>
       <artifactId>metastore-app</artifactId>
       <version>${project.version}</version>

@@ -10,15 +10,21 @@ module io.metastore.api {
 
   exports io.metastore.api;
   exports io.metastore.api.error;
+  exports io.metastore.api.hooks to
+      io.metastore.embedded,
+      io.metastore.junit;
   exports io.metastore.api.memory to
       io.metastore.app,
       io.metastore.backup,
       io.metastore.core,
+      io.metastore.embedded,
       io.metastore.raft,
       io.metastore.tools;
   exports io.metastore.api.net to
       io.metastore.app,
       io.metastore.client,
+      io.metastore.client.plain,
+      io.metastore.embedded,
       io.metastore.raft;
   exports io.metastore.api.provider;
   exports io.metastore.api.storage;

@@ -6,7 +6,7 @@
 module io.metastore.app {
   requires io.metastore.backup;
   requires io.metastore.bench;
-  requires io.metastore.client;
+  requires io.metastore.client.plain;
   requires io.metastore.raft;
   requires io.metastore.tools;
   requires bcrypt;

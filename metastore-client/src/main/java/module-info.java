@@ -4,7 +4,7 @@
  */
 // The qualified exports name modules that are built after this one.
 @SuppressWarnings("module")
-module io.metastore.client {
+module io.metastore.client.plain {
   requires io.metastore.protocol;
   requires com.google.common;
   requires io.grpc;

@@ -19,7 +19,7 @@ module io.metastore.protocol {
   exports io.metastore.core.task to
       io.metastore.app,
       io.metastore.bench,
-      io.metastore.client,
+      io.metastore.client.plain,
       io.metastore.core,
       io.metastore.raft,
       io.metastore.tools,
@@ -32,12 +32,11 @@ module io.metastore.protocol {
   exports io.metastore.core.tls to
       io.metastore.app,
       io.metastore.bench,
-      io.metastore.client,
-      io.metastore.junit,
+      io.metastore.client.plain,
       io.metastore.raft,
       io.metastore.transport.grpc;
   exports io.metastore.core.typed to
-      io.metastore.client,
+      io.metastore.client.plain,
       io.metastore.raft;
   exports io.metastore.protocol to
       io.metastore.app,

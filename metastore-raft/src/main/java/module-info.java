@@ -14,8 +14,6 @@ module io.metastore.raft {
   exports io.metastore.raft.options;
   exports io.metastore.raft.backup to
       io.metastore.app;
-  exports io.metastore.raft.testing to
-      io.metastore.junit;
   exports io.metastore.raft.transport to
       io.metastore.transport.grpc;
 

@@ -3,7 +3,7 @@
 @SuppressWarnings("module")
 module io.metastore.tools {
   requires io.metastore.backup;
-  requires io.metastore.client;
+  requires io.metastore.client.plain;
   requires info.picocli;
   requires io.github.javadiffutils;
   requires io.grpc;

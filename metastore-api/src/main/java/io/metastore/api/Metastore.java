@@ -46,7 +46,8 @@ import java.util.stream.Stream;
  */
 public interface Metastore extends AutoCloseable {
   /**
-   * Opens a store in this JVM. Needs the module {@code metastore-raft} and a storage engine.
+   * Opens a store in this JVM. Needs the module {@code metastore-embedded}, or {@code
+   * metastore-raft}, and a storage engine. With both modules, the first is used.
    *
    * @return the store. A single member is ready to answer; in a cluster, calls may still wait until
    *     a majority of the members has started
@@ -55,7 +56,7 @@ public interface Metastore extends AutoCloseable {
    * @throws UnknownOutcomeException if the calling thread is interrupted; nothing is left running
    */
   static Metastore open(OpenOptions options) {
-    return Providers.find(EmbeddedProvider.class, "metastore-raft").open(options);
+    return Providers.open(options);
   }
 
   /**
@@ -77,7 +78,7 @@ public interface Metastore extends AutoCloseable {
    * @throws RefusedException if {@code metastore-client} is missing
    */
   static Metastore connect(ConnectOptions options) {
-    return Providers.find(RemoteProvider.class, "metastore-client").connect(options);
+    return Providers.connect(options);
   }
 
   /**

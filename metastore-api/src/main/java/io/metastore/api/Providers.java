@@ -2,41 +2,115 @@ package io.metastore.api;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
+import java.util.Iterator;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * Lookup of the service providers behind {@link Metastore}. It asks the calling thread's class
  * loader first, then the one of this library.
+ *
+ * <p>The first provider that is found is used. But MetaStore's own providers exist twice, plain and
+ * relocated, and between these two the order of the class path does not decide (ADR 60).
  */
 final class Providers {
+  private static final Predicate<String> PLAIN =
+      Pattern.compile("io\\.metastore\\.(raft\\.embedded|client)\\.\\w+").asMatchPredicate();
+  private static final Predicate<String> RELOCATED =
+      Pattern.compile("io\\.metastore\\.\\w+\\.shaded\\..*").asMatchPredicate();
+
+  /** Number of entries after which a search ends: a broken loader may fail for ever. */
+  private static final int ENTRIES_MAX = 100;
+
   private Providers() {}
+
+  /** Opens a store, as described for {@link Metastore#open}. */
+  static Metastore open(OpenOptions options) {
+    // Other transports are plug-ins of the plain provider.
+    boolean builtIn =
+        options.member().peerTransport().equals(OpenOptions.Member.alone().peerTransport());
+    try {
+      return find(EmbeddedProvider.class, builtIn ? RELOCATED : PLAIN, "metastore-embedded")
+          .open(options);
+    } catch (LinkageError e) {
+      throw LibraryClash.refusal(e, "metastore-embedded in place of metastore-raft and -app");
+    }
+  }
+
+  /** Connects to servers, as described for {@link Metastore#connect(ConnectOptions)}. */
+  static Metastore connect(ConnectOptions options) {
+    try {
+      return find(RemoteProvider.class, RELOCATED, "metastore-client").connect(options);
+    } catch (LinkageError e) {
+      throw LibraryClash.refusal(e, "metastore-client");
+    }
+  }
 
   /**
    * Returns the provider of a service.
    *
+   * @param preferred accepts the class names of those of MetaStore's providers that win
    * @param module name of the module that contains the provider, for the message
    * @throws RefusedException if no provider is installed, or if it cannot be loaded
    */
-  static <T> T find(Class<T> service, String module) {
+  private static <T> T find(Class<T> service, Predicate<String> preferred, String module) {
     try {
-      return load(service)
-          .or(() -> load(FormerProviders.of(service)))
+      return load(service, preferred)
+          .or(() -> load(FormerProviders.of(service), preferred))
           .orElseThrow(
               () ->
                   new RefusedException(
                       ErrorCode.OTHER,
                       module + " is missing: add it to the module path or class path"));
     } catch (ServiceConfigurationError e) {
+      if (e.getCause() instanceof LinkageError cause) {
+        throw cause;
+      }
       throw new RefusedException(
           ErrorCode.OTHER, module + " cannot be loaded from the module path or class path: " + e);
     }
   }
 
-  private static <T> Optional<T> load(Class<T> service) {
-    return ServiceLoader.load(service)
-        .findFirst()
-        .or(() -> ServiceLoader.load(service, Providers.class.getClassLoader()).findFirst());
+  private static <T> Optional<T> load(Class<T> service, Predicate<String> preferred) {
+    return choose(ServiceLoader.load(service), preferred)
+        .or(() -> choose(ServiceLoader.load(service, Providers.class.getClassLoader()), preferred));
+  }
+
+  private static <T> Optional<T> choose(ServiceLoader<T> loader, Predicate<String> preferred) {
+    Iterator<T> providers = loader.iterator();
+    T first;
+    try {
+      if (!providers.hasNext()) {
+        return Optional.empty();
+      }
+      first = providers.next();
+    } catch (ServiceConfigurationError | LinkageError e) {
+      // A plain provider may not even load beside the program's libraries.
+      return Optional.of(next(providers, preferred).orElseThrow(() -> e));
+    }
+    String name = first.getClass().getName();
+    return PLAIN.or(RELOCATED).and(preferred.negate()).test(name)
+        ? next(providers, preferred).or(() -> Optional.of(first))
+        : Optional.of(first);
+  }
+
+  private static <T> Optional<T> next(Iterator<T> providers, Predicate<String> wanted) {
+    for (int i = 0; i < ENTRIES_MAX; i++) {
+      try {
+        if (!providers.hasNext()) {
+          break;
+        }
+        T provider = providers.next();
+        if (wanted.test(provider.getClass().getName())) {
+          return Optional.of(provider);
+        }
+      } catch (ServiceConfigurationError | LinkageError e) {
+        // Only the first provider's failure counts; the loader continues with the next one.
+      }
+    }
+    return Optional.empty();
   }
 }

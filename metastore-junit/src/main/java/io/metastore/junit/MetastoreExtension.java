@@ -21,7 +21,9 @@ final class MetastoreExtension implements BeforeAllCallback, AfterAllCallback, P
   private static final Namespace NAMESPACE = Namespace.create(MetastoreExtension.class);
 
   /** Stores that are closing. JUnit closes this object after all tests, which waits for them. */
-  private static final class ClosingStores implements AutoCloseable {
+  @SuppressWarnings("deprecation") // JUnit before 5.13 closes only a CloseableResource.
+  private static final class ClosingStores
+      implements AutoCloseable, ExtensionContext.Store.CloseableResource {
     private final Queue<FutureTask<Boolean>> stores = new ConcurrentLinkedQueue<>();
 
     void close(TestStore store) {
@@ -64,13 +66,14 @@ final class MetastoreExtension implements BeforeAllCallback, AfterAllCallback, P
   }
 
   @Override
+  @SuppressWarnings("deprecation") // JUnit 5 has no computeIfAbsent.
   public void afterAll(ExtensionContext context) {
     TestStore store = context.getStore(NAMESPACE).remove(TestStore.class, TestStore.class);
     if (store != null) {
       context
           .getRoot()
           .getStore(NAMESPACE)
-          .computeIfAbsent(ClosingStores.class, key -> new ClosingStores(), ClosingStores.class)
+          .getOrComputeIfAbsent(ClosingStores.class, key -> new ClosingStores(), ClosingStores.class)
           .close(store);
     }
   }

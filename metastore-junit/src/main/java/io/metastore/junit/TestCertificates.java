@@ -2,7 +2,7 @@ package io.metastore.junit;
 
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.OpenOptions;
-import io.metastore.core.tls.TrialCertificates;
+import io.metastore.api.hooks.HookedMemberProvider.Certificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,9 +16,9 @@ public final class TestCertificates {
   private static final String USER = "root";
 
   private final Path folder;
-  private final TrialCertificates files;
+  private final Certificates files;
 
-  private TestCertificates(Path folder, TrialCertificates files) {
+  private TestCertificates(Path folder, Certificates files) {
     this.folder = folder;
     this.files = files;
   }
@@ -27,7 +27,7 @@ public final class TestCertificates {
   static TestCertificates create(Path parent) {
     try {
       Path folder = Files.createTempDirectory(parent, "metastore-junit-tls-");
-      return new TestCertificates(folder, TrialCertificates.create(folder, USER));
+      return new TestCertificates(folder, InstalledHooks.find().createCertificates(folder, USER));
     } catch (IOException e) {
       throw new IllegalStateException("no certificates in " + parent, e);
     }
@@ -35,7 +35,7 @@ public final class TestCertificates {
 
   /** Returns the file of the authority that clients must trust. */
   public Path authority() {
-    return files.authority();
+    return files.client().authorities();
   }
 
   /** Returns the file of the certificate that clients must have. */
@@ -49,8 +49,7 @@ public final class TestCertificates {
   }
 
   OpenOptions.Tls ofMembers() {
-    return new OpenOptions.Tls(
-        files.member().certificate(), files.member().key(), files.authority());
+    return files.member();
   }
 
   ConnectOptions secure(ConnectOptions options) {

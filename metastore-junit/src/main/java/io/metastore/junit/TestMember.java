@@ -2,8 +2,7 @@ package io.metastore.junit;
 
 import io.metastore.api.Metastore;
 import io.metastore.api.OpenOptions;
-import io.metastore.raft.embedded.NodeProvider;
-import io.metastore.raft.testing.TestHooks;
+import io.metastore.api.hooks.HookedMember;
 import io.metastore.testkit.network.Link;
 import io.metastore.testkit.network.LinkFault;
 import java.io.IOException;
@@ -24,7 +23,7 @@ public final class TestMember {
   // Proxy in front of the member's client port, which holds back clients during a pause.
   private final Link clientLink;
   private final CallGate callGate = new CallGate();
-  private NodeProvider.@Nullable Member running;
+  private @Nullable HookedMember running;
   // Ids of the members that this one must not hear; kept here, so that they outlast a restart.
   private Set<Long> ignored = Set.of();
 
@@ -99,15 +98,15 @@ public final class TestMember {
   /** Starts the member with the data that it had; has no effect when it is running. */
   public void start() {
     if (running == null) {
-      NodeProvider.Member member = NodeProvider.openMember(options);
+      HookedMember member = InstalledHooks.find().open(options);
       running = member;
-      hooks(member).ignore(ignored);
+      member.ignore(ignored);
     }
   }
 
   /** Stops the member; has no effect when it is stopped. */
   public void stop() {
-    NodeProvider.Member stopping = running;
+    HookedMember stopping = running;
     running = null;
     if (stopping != null) {
       stopping.store().close();
@@ -122,14 +121,10 @@ public final class TestMember {
 
   /** Returns the member's id; fails when the member is stopped. */
   long id() {
-    return running().node().consensus().memberId();
+    return running().id();
   }
 
-  private static TestHooks hooks(NodeProvider.Member member) {
-    return (TestHooks) member.node();
-  }
-
-  private NodeProvider.Member running() {
+  private HookedMember running() {
     if (running == null) {
       throw new IllegalStateException(name() + " is stopped");
     }
@@ -140,7 +135,7 @@ public final class TestMember {
   void ignore(Set<Long> members) {
     ignored = members;
     if (running != null) {
-      hooks(running).ignore(members);
+      running.ignore(members);
     }
   }
 
@@ -157,7 +152,7 @@ public final class TestMember {
 
   void skipLeaseTime(Duration time) {
     if (running != null) {
-      hooks(running).skipLeaseTime(time);
+      running.skipLeaseTime(time);
     }
   }
 

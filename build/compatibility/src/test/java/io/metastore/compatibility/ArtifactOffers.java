@@ -15,8 +15,8 @@ final class ArtifactOffers {
     for (String module : elements("module", Files.readString(root.resolve("pom.xml")))) {
       String pom = Files.readString(root.resolve(module).resolve("pom.xml"));
       if (elements("maven.deploy.skip", pom).isEmpty()) {
-        // The first id is the parent's.
-        offers.add("artifact " + elements("artifactId", pom).get(1));
+        String own = pom.replaceFirst("(?s)<parent>.*</parent>", "");
+        offers.add("artifact " + elements("artifactId", own).getFirst());
       }
     }
   }

@@ -15,6 +15,12 @@ module io.metastore.protocol {
   exports io.metastore.core.history to
       io.metastore.app,
       io.metastore.tools;
+  exports io.metastore.core.logging to
+      io.metastore.app,
+      io.metastore.backup,
+      io.metastore.client.plain,
+      io.metastore.core,
+      io.metastore.raft;
   exports io.metastore.core.message;
   exports io.metastore.core.task to
       io.metastore.app,

@@ -150,6 +150,6 @@ public interface Administration {
     if (revisionBump < 0 || revisionBump > Long.MAX_VALUE / 2) {
       throw new IllegalArgumentException("revisionBump must be from 0 to 2^62: " + revisionBump);
     }
-    Providers.find(EmbeddedProvider.class, "metastore-raft").restore(file, member, revisionBump);
+    Providers.restore(file, member, revisionBump);
   }
 }

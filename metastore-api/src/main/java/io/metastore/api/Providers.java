@@ -2,6 +2,7 @@ package io.metastore.api;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
+import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
@@ -17,6 +18,7 @@ import java.util.regex.Pattern;
  * relocated, and between these two the order of the class path does not decide (ADR 60).
  */
 final class Providers {
+  private static final String EMBEDDED = "metastore-embedded";
   private static final Predicate<String> PLAIN =
       Pattern.compile("io\\.metastore\\.(raft\\.embedded|client)\\.\\w+").asMatchPredicate();
   private static final Predicate<String> RELOCATED =
@@ -29,15 +31,27 @@ final class Providers {
 
   /** Opens a store, as described for {@link Metastore#open}. */
   static Metastore open(OpenOptions options) {
+    try {
+      return embedded(options).open(options);
+    } catch (LinkageError e) {
+      throw LibraryClash.refusal(e, EMBEDDED);
+    }
+  }
+
+  /** Restores a snapshot, as described for {@link Administration#restoreSnapshot}. */
+  static void restore(Path file, OpenOptions member, long revisionBump) {
+    try {
+      embedded(member).restore(file, member, revisionBump);
+    } catch (LinkageError e) {
+      throw LibraryClash.refusal(e, EMBEDDED);
+    }
+  }
+
+  private static EmbeddedProvider embedded(OpenOptions options) {
     // Other transports are plug-ins of the plain provider.
     boolean builtIn =
         options.member().peerTransport().equals(OpenOptions.Member.alone().peerTransport());
-    try {
-      return find(EmbeddedProvider.class, builtIn ? RELOCATED : PLAIN, "metastore-embedded")
-          .open(options);
-    } catch (LinkageError e) {
-      throw LibraryClash.refusal(e, "metastore-embedded in place of metastore-raft and -app");
-    }
+    return find(EmbeddedProvider.class, builtIn ? RELOCATED : PLAIN, EMBEDDED);
   }
 
   /** Connects to servers, as described for {@link Metastore#connect(ConnectOptions)}. */

@@ -73,7 +73,8 @@ final class MetastoreExtension implements BeforeAllCallback, AfterAllCallback, P
       context
           .getRoot()
           .getStore(NAMESPACE)
-          .getOrComputeIfAbsent(ClosingStores.class, key -> new ClosingStores(), ClosingStores.class)
+          .getOrComputeIfAbsent(
+              ClosingStores.class, key -> new ClosingStores(), ClosingStores.class)
           .close(store);
     }
   }

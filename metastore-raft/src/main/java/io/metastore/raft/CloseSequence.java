@@ -1,5 +1,6 @@
 package io.metastore.raft;
 
+import io.metastore.core.logging.LogLine;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -82,7 +83,7 @@ final class CloseSequence {
     if (failure != null) {
       note(failure);
     }
-    LOG.atLevel(level)
+    LogLine.at(LOG, level)
         .addKeyValue("name", node)
         .addKeyValue("step", step.name())
         .addKeyValue("took-ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started))

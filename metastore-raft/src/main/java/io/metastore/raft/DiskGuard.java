@@ -1,5 +1,6 @@
 package io.metastore.raft;
 
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.disk.WatchedDisk;
 import java.time.Duration;
@@ -56,7 +57,7 @@ final class DiskGuard {
       case STALLS -> {
         long nanos = disk.stalledFor().toNanos();
         parts.metrics().diskStalled(disk.name(), nanos);
-        LOG.atWarn()
+        LogLine.warn(LOG)
             .addKeyValue("name", name)
             .addKeyValue("disk", disk.name())
             .addKeyValue("path", disk.path())
@@ -64,7 +65,7 @@ final class DiskGuard {
             .log("disk stalls, a write does not finish");
       }
       case WORKS_AGAIN ->
-          LOG.atInfo()
+          LogLine.info(LOG)
               .addKeyValue("name", name)
               .addKeyValue("disk", disk.name())
               .addKeyValue("path", disk.path())

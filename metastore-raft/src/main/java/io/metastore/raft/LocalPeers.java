@@ -1,5 +1,6 @@
 package io.metastore.raft;
 
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.tls.TlsException;
 import io.metastore.core.tls.TrustOptions;
 import io.metastore.raft.options.MemberOptions;
@@ -66,7 +67,7 @@ final class LocalPeers {
   }
 
   private static void warn(InetSocketAddress address) {
-    LOG.atWarn()
+    LogLine.warn(LOG)
         .addKeyValue("address", address)
         .log(
             "other members need no certificate: whoever can connect to this port can read and change"

@@ -1,5 +1,6 @@
 package io.metastore.raft;
 
+import io.metastore.core.logging.LogLine;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -8,7 +9,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * End of a node: one outcome and one close, however many threads close the node, and also while a
@@ -69,8 +69,8 @@ final class NodeEnd {
   }
 
   private void log(EndReason reason) {
-    LoggingEventBuilder line =
-        LOG.atError().addKeyValue("name", name).addKeyValue("because", reason.description());
+    LogLine line =
+        LogLine.error(LOG).addKeyValue("name", name).addKeyValue("because", reason.description());
     reason
         .disk()
         .map(
@@ -103,7 +103,7 @@ final class NodeEnd {
       close();
     } catch (IllegalStateException e) {
       // The owner's own close reports it.
-      LOG.atDebug().addKeyValue("name", name).setCause(e).log("closed after a failure");
+      LogLine.debug(LOG).addKeyValue("name", name).setCause(e).log("closed after a failure");
     }
   }
 
@@ -117,7 +117,7 @@ final class NodeEnd {
       try {
         Optional<Exception> failure = closeParts.get();
         closeFailure = failure.orElse(null);
-        LOG.atInfo()
+        LogLine.info(LOG)
             .addKeyValue("name", name)
             .addKeyValue("outcome", failure.map(Exception::toString).orElse("ok"))
             .log("member stopped");

@@ -1,6 +1,7 @@
 package io.metastore.raft;
 
 import io.metastore.api.storage.StorageException;
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.message.VersionRecord;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.raft.directory.DataDirectory;
@@ -83,7 +84,7 @@ final class NodeLogListener implements LogListener {
   @Override
   public void leaderChanged(long leader) {
     options.metrics().leaderChanged(true);
-    LOG.atInfo()
+    LogLine.info(LOG)
         .addKeyValue("name", options.member().name())
         .addKeyValue("leader", MemberIds.hex(leader))
         .log("leader elected");

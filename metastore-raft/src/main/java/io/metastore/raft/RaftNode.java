@@ -7,6 +7,7 @@ import io.metastore.core.auth.AuthStore;
 import io.metastore.core.consensus.Backlog;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.keyindex.KeyIndexer;
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.member.ClusterStore;
 import io.metastore.core.member.Upgrades;
 import io.metastore.core.message.PeerRequest;
@@ -225,7 +226,7 @@ final class RaftNode implements Node, TestHooks {
       long stored = node.parts.views.state().revision();
       VersionGuard.start(parts.views, directory);
       node.startParts();
-      LOG.atInfo()
+      LogLine.info(LOG)
           .addKeyValue("name", options.member().name())
           .addKeyValue("member-id", MemberIds.hex(directory.identity().memberId()))
           .addKeyValue("cluster-id", MemberIds.hex(directory.identity().clusterId()))

@@ -1,6 +1,7 @@
 package io.metastore.raft;
 
 import io.metastore.core.apply.PublishedStore;
+import io.metastore.core.logging.LogLine;
 import io.metastore.raft.ratis.RatisRaftLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +19,7 @@ final class ReplayReport {
     if (missing <= 0) {
       return;
     }
-    LOG.atInfo()
+    LogLine.info(LOG)
         .addKeyValue("name", name)
         .addKeyValue("entries", missing)
         .log("replaying the log; until then, clients wait");
@@ -26,7 +27,7 @@ final class ReplayReport {
         log.applied(last)
             .thenRun(
                 () ->
-                    LOG.atInfo()
+                    LogLine.info(LOG)
                         .addKeyValue("name", name)
                         .addKeyValue("revision", views.state().revision())
                         .log("log replayed"));

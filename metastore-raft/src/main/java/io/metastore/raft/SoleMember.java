@@ -1,6 +1,7 @@
 package io.metastore.raft;
 
 import io.metastore.api.storage.StorageEngine;
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.core.mvcc.StoreState;
@@ -58,7 +59,7 @@ final class SoleMember {
           Files.delete(done);
         }
       } else if (forced) {
-        LOG.atWarn()
+        LogLine.warn(LOG)
             .addKeyValue("name", options.member().name())
             .log(
                 "--force-new-cluster was done at an earlier start and has no effect, leave it out");
@@ -92,7 +93,7 @@ final class SoleMember {
       FoundingLog.create(directory, sole, state);
       directory.moveTo(sole);
     }
-    LOG.atWarn()
+    LogLine.warn(LOG)
         .addKeyValue("name", old.name())
         .addKeyValue("old-cluster-id", MemberIds.hex(old.clusterId()))
         .addKeyValue("cluster-id", MemberIds.hex(sole.clusterId()))

@@ -3,6 +3,7 @@ package io.metastore.raft;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.apply.PublishedViews;
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.member.MemberTable;
 import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.Member;
@@ -153,7 +154,7 @@ final class Startup implements AutoCloseable {
         Files.createFile(joined);
       }
     } catch (IOException e) {
-      LOG.atWarn()
+      LogLine.warn(LOG)
           .addKeyValue("name", options.member().name())
           .addKeyValue("because", e.toString())
           .log("cannot record whether this member has caught up");

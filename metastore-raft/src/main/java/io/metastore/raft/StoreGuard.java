@@ -2,6 +2,7 @@ package io.metastore.raft;
 
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.consensus.ConsensusStatus;
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.divergence.Divergence;
@@ -112,7 +113,7 @@ final class StoreGuard {
 
   /** Reports a difference. Returns true if this member's store is the wrong one. */
   private boolean report(Divergence found) {
-    LOG.atError()
+    LogLine.error(LOG)
         .addKeyValue("name", name)
         .addKeyValue("since", found.where())
         .addKeyValue("keyspaces", found.keyspaces())
@@ -144,7 +145,7 @@ final class StoreGuard {
       parts.tables.forget();
       Files.delete(mark);
       parts.views.distrust(false);
-      LOG.atInfo()
+      LogLine.info(LOG)
           .addKeyValue("name", name)
           .addKeyValue("revision", state.revision())
           .addKeyValue("wrong-store", mark.resolveSibling(StoreReplacement.WRONG_STORE))
@@ -152,7 +153,7 @@ final class StoreGuard {
       return true;
     } catch (ExecutionException e) {
       // The node closes, and the file remembers what is left to do.
-      LOG.atInfo().addKeyValue("name", name).log("rebuild of the store given up");
+      LogLine.info(LOG).addKeyValue("name", name).log("rebuild of the store given up");
       return false;
     } catch (IOException | StorageException e) {
       failed.accept(e);

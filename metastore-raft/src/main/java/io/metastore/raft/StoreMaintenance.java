@@ -7,6 +7,7 @@ import io.metastore.core.compact.AutoCompaction;
 import io.metastore.core.compact.PeriodicCompaction;
 import io.metastore.core.compact.RevisionCompaction;
 import io.metastore.core.consensus.ConsensusStatus;
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.AlarmType;
@@ -95,9 +96,9 @@ final class StoreMaintenance {
                 CompactionRequest.newBuilder().setRevision(compactRevision).build(), TIMEOUT));
     if (error.isEmpty() || error.get() == ErrorCode.COMPACTED) {
       policy.compacted(compactRevision, System.nanoTime());
-      LOG.atInfo().addKeyValue("revision", compactRevision).log("automatic compaction done");
+      LogLine.info(LOG).addKeyValue("revision", compactRevision).log("automatic compaction done");
     } else if (error.get() != ErrorCode.MIRROR) { // a mirror is compacted with its source
-      LOG.atWarn()
+      LogLine.warn(LOG)
           .addKeyValue("revision", compactRevision)
           .addKeyValue("code", error.get())
           .log("automatic compaction failed, will be retried");
@@ -118,7 +119,7 @@ final class StoreMaintenance {
             .setAlarm(AlarmType.NOSPACE)
             .build();
     Optional<ErrorCode> error = error(store.alarm(disarm, TIMEOUT));
-    LOG.atInfo()
+    LogLine.info(LOG)
         .addKeyValue("outcome", error.map(ErrorCode::name).orElse("ok"))
         .log("store below its quota, disarming the NOSPACE alarm");
   }

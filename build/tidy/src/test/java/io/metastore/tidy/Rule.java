@@ -36,6 +36,10 @@ record Rule(
   static final int METHOD_LINES_MAX = 70;
   static final int PARAMETERS_MAX = 7;
 
+  /** Packages that only the server program runs, and the one that chooses by SLF4J's version. */
+  private static final String SLF4J_2_PACKAGES =
+      "io.metastore.(app.(cli|logging|snapshot|systemd)|core.logging)";
+
   /** Packages whose code every member runs on the same entries with the same result. */
   static final Set<String> APPLY_PACKAGES =
       Set.of(
@@ -168,6 +172,12 @@ record Rule(
               "a machine that reads the log as JSON gets keys from addKeyValue, not from a message",
               source -> true,
               source -> lines(source, Pattern.compile("=(\\\\\")?[{][}]"))),
+          new Rule(
+              "librariesLogWithAnySlf4j",
+              "a program may have SLF4J 1.7: write LogLine.info(LOG) for LOG.atInfo()",
+              source -> !source.packageName().matches(SLF4J_2_PACKAGES),
+              source ->
+                  lines(source, Pattern.compile("[.]at(Trace|Debug|Info|Warn|Error|Level)[(]"))),
           new Rule(
               "applyReadsNoClock",
               "two members apply the same entry at different times and must get the same result",

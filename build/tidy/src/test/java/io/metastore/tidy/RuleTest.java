@@ -44,6 +44,7 @@ class RuleTest {
         "nothingIsLeftToDo|// TODO: later",
         "logKeysAreKeys|void f() { LOG.info(\"done name={}\", name); }",
         "logKeysAreKeys|void f() { LOG.info(\"done because=\\\"{}\\\"\", cause); }",
+        "librariesLogWithAnySlf4j|void f() { LOG.atInfo().log(); }",
         "applyReadsNoClock|long f() { return System.nanoTime(); }",
         "applyReadsNoClock|java.util.function.LongSupplier f = System::currentTimeMillis;",
         "applyDrawsNoLots|Object f() { return java.util.UUID.randomUUID(); }",

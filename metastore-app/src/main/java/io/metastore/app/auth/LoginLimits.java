@@ -9,6 +9,7 @@ import com.google.common.cache.LoadingCache;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.app.metrics.LoginMetrics;
+import io.metastore.core.logging.LogLine;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -128,7 +129,7 @@ public final class LoginLimits {
   private MetastoreException refusal(String key) {
     metrics.refused();
     if (warned.asMap().putIfAbsent(key, true) == null) {
-      LOG.atWarn()
+      LogLine.warn(LOG)
           .addKeyValue("for", key)
           .log("too many failed logins, refusing further ones for up to a minute");
     }

@@ -9,6 +9,7 @@ import io.metastore.core.auth.AuthStore;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.auth.Tokens;
 import io.metastore.core.auth.token.TokenDigest;
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.message.AuthStatusResponse;
 import io.metastore.core.message.AuthenticateResponse;
 import java.time.Duration;
@@ -70,7 +71,7 @@ public final class SignedTokens implements Tokens {
       try {
         claims = verify(token);
       } catch (JoseException | InvalidJwtException | MalformedClaimException e) {
-        LOG.atDebug().addKeyValue("because", e.getMessage()).log("refusing a token");
+        LogLine.debug(LOG).addKeyValue("because", e.getMessage()).log("refusing a token");
         return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.INVALID_AUTH_TOKEN));
       }
       verified.put(digest, claims);

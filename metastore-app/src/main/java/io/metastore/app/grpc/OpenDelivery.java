@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.grpc.Grpc;
 import io.grpc.ServerCall;
 import io.metastore.app.port.Disconnection;
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.reply.OpenResponse;
 import io.metastore.core.task.TaskScope;
 import java.util.concurrent.CompletableFuture;
@@ -74,7 +75,7 @@ final class OpenDelivery<R extends Message> implements UnaryMethod.Delivery<Open
   private void disconnect() {
     Runnable connection = call.getAttributes().get(Disconnection.KEY);
     if (connection != null && !ended) {
-      LOG.atWarn()
+      LogLine.warn(LOG)
           .addKeyValue("client", call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR))
           .addKeyValue("method", method.name())
           .log("client disconnected, it has not received its reply in time");

@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.StorageException;
+import io.metastore.core.logging.LogLine;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
@@ -53,13 +54,13 @@ final class Statuses {
     }
     if (cause instanceof StorageException) {
       // The message names the file and the remedy, so a stack trace would add nothing.
-      LOG.atError()
+      LogLine.error(LOG)
           .addKeyValue("method", method)
           .addKeyValue("because", cause.getMessage())
           .log("storage fails a call, answering INTERNAL");
       return Status.INTERNAL.withDescription("storage failure, see the server's log");
     }
-    LOG.atError()
+    LogLine.error(LOG)
         .addKeyValue("method", method)
         .setCause(cause)
         .log("call failed unexpectedly, answering INTERNAL");

@@ -10,6 +10,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.metastore.app.port.Disconnection;
 import io.metastore.core.consensus.Backlog;
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.task.ScopeTimer;
 import java.time.Duration;
 import java.util.HashSet;
@@ -134,7 +135,7 @@ final class UntakenResponses implements ServerInterceptor {
     void disconnect() {
       Runnable connection = getAttributes().get(Disconnection.KEY);
       if (connection != null) {
-        LOG.atWarn()
+        LogLine.warn(LOG)
             .addKeyValue("client", getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR))
             .addKeyValue("method", getMethodDescriptor().getFullMethodName())
             .log("client disconnected, it takes no responses and their memory is needed");

@@ -1,6 +1,7 @@
 package io.metastore.app.http;
 
 import io.metastore.api.error.ErrorCode;
+import io.metastore.core.logging.LogLine;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -209,7 +210,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     // An I/O error is a reset by the client, or a failure of TLS: no problem of the server.
     if (!(cause instanceof IOException) && !(cause.getCause() instanceof SSLException)) {
-      LOG.atWarn().addKeyValue("cause", cause.toString()).log("HTTP connection failed, closing it");
+      LogLine.warn(LOG)
+          .addKeyValue("cause", cause.toString())
+          .log("HTTP connection failed, closing it");
     }
     close(ctx);
   }

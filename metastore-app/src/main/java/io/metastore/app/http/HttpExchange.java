@@ -1,6 +1,7 @@
 package io.metastore.app.http;
 
 import io.metastore.api.error.ErrorCode;
+import io.metastore.core.logging.LogLine;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -116,7 +117,7 @@ public final class HttpExchange {
   }
 
   private HttpReply failed(@Nullable Throwable failure) {
-    LOG.atError()
+    LogLine.error(LOG)
         .addKeyValue("uri", call.target())
         .setCause(failure)
         .log("HTTP request failed unexpectedly, answering 500");

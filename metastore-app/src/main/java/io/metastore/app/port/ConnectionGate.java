@@ -1,5 +1,6 @@
 package io.metastore.app.port;
 
+import io.metastore.core.logging.LogLine;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
@@ -141,7 +142,7 @@ final class ConnectionGate extends ChannelInboundHandlerAdapter {
     long now = System.nanoTime();
     long next = nextWarningNanos.get();
     if (now - next >= 0 && nextWarningNanos.compareAndSet(next, now + WARNING_INTERVAL.toNanos())) {
-      LOG.atWarn()
+      LogLine.warn(LOG)
           .addKeyValue("addresses", listening.stream().map(Channel::localAddress).toList())
           .addKeyValue("connections", open)
           .addKeyValue("connections-max", connectionsMax)

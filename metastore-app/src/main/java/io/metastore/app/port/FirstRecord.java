@@ -1,5 +1,6 @@
 package io.metastore.app.port;
 
+import io.metastore.core.logging.LogLine;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -41,7 +42,7 @@ final class FirstRecord extends ByteToMessageDecoder {
       ctx.pipeline().remove(this); // passes the bytes that were read to the next handler
       return;
     }
-    LOG.atWarn()
+    LogLine.warn(LOG)
         .addKeyValue("client", ctx.channel().remoteAddress())
         .addKeyValue("address", ctx.channel().localAddress())
         .log("client refused, it uses no TLS on an address with TLS");

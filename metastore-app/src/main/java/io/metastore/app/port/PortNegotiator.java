@@ -12,6 +12,7 @@ import io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.InternalWriteBufferingAndExceptionHandlerUtils;
 import io.metastore.app.auth.CertificateUser;
+import io.metastore.core.logging.LogLine;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -162,7 +163,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
 
     /** Closes a connection whose client expects TLS, which the address does not have. */
     private void refuseTls(ChannelHandlerContext ctx, ByteBuf in) {
-      LOG.atWarn()
+      LogLine.warn(LOG)
           .addKeyValue("client", ctx.channel().remoteAddress())
           .addKeyValue("address", ctx.channel().localAddress())
           .log("client refused, it uses TLS on an address without TLS");

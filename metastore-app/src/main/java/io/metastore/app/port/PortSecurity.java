@@ -1,5 +1,6 @@
 package io.metastore.app.port;
 
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.task.ThreadPool;
 import io.metastore.core.tls.CertificateNames;
 import io.metastore.core.tls.TlsConnection;
@@ -95,7 +96,7 @@ public final class PortSecurity implements AutoCloseable {
   }
 
   private static void warn(Channel connection, Throwable cause) {
-    LOG.atWarn()
+    LogLine.warn(LOG)
         .addKeyValue("client", connection.remoteAddress())
         .addKeyValue("because", cause.getMessage())
         .log("no TLS connection with a client");

@@ -15,6 +15,7 @@ import io.metastore.app.port.PortAddresses;
 import io.metastore.app.port.PortSecurity;
 import io.metastore.app.snapshot.ScheduledSnapshots;
 import io.metastore.app.version.Versions;
+import io.metastore.core.logging.LogLine;
 import io.metastore.raft.Node;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.MemberOptions;
@@ -167,7 +168,7 @@ public final class Server implements AutoCloseable {
   /** Logs the memory budget, that the ports are open, and later that the member is ready. */
   private void started(ServerConfig config) {
     MemoryBudget memory = new MemoryBudget(node.memoryBytes());
-    LOG.atInfo()
+    LogLine.info(LOG)
         .addKeyValue("name", name)
         .addKeyValue("budget-mib", memory.bytes() >> 20)
         .addKeyValue("heap-mib", memory.describe(MemoryShare.Area.HEAP))
@@ -182,7 +183,7 @@ public final class Server implements AutoCloseable {
   }
 
   private void log(ServerConfig config, String event) {
-    LOG.atInfo()
+    LogLine.info(LOG)
         .addKeyValue("name", name)
         .addKeyValue("client-urls", config.member().clientUrls())
         .addKeyValue("client-http-urls", config.service().http().urls())
@@ -242,18 +243,18 @@ public final class Server implements AutoCloseable {
       return;
     }
     try {
-      LOG.atInfo().addKeyValue("name", name).log("stopping");
+      LogLine.info(LOG).addKeyValue("name", name).log("stopping");
       if (snapshots != null) {
         snapshots.close();
       }
       frontEnd.drain();
-      LOG.atInfo().addKeyValue("name", name).log("client port drained");
+      LogLine.info(LOG).addKeyValue("name", name).log("client port drained");
       try {
         node.close();
       } finally {
         frontEnd.close();
       }
-      LOG.atInfo().addKeyValue("name", name).log("stopped");
+      LogLine.info(LOG).addKeyValue("name", name).log("stopped");
     } finally {
       closed.complete(null);
     }

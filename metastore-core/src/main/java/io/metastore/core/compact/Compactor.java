@@ -3,6 +3,7 @@ package io.metastore.core.compact;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.WriteBatch;
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.ReadState;
 import io.metastore.core.mvcc.StoreState;
@@ -258,7 +259,7 @@ public final class Compactor {
       entries += step.get().entries();
       PurgeProgress progress = step.get().progress();
       if (progress.done() == progress.target()) {
-        LOG.atInfo()
+        LogLine.info(LOG)
             .addKeyValue("revision", progress.done())
             .addKeyValue("entries", entries)
             .addKeyValue("took-ms", TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - started))

@@ -1,6 +1,7 @@
 package io.metastore.core.count;
 
 import io.metastore.core.compact.Compactor;
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.mvcc.Change;
 import io.metastore.core.mvcc.KnownCounts;
 import io.metastore.core.mvcc.PublishedView;
@@ -111,7 +112,7 @@ public final class CountIndexer {
       }
       complete = step.complete();
       if (building && exists && complete) {
-        LOG.atInfo().addKeyValue("keys", keys).log("count index built");
+        LogLine.info(LOG).addKeyValue("keys", keys).log("count index built");
       }
       building = !exists || (building && !complete);
       pause(step, stepNanos);

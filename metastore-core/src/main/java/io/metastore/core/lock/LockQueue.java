@@ -6,6 +6,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.auth.Identity;
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.message.Compare;
 import io.metastore.core.message.DeleteRangeRequest;
 import io.metastore.core.message.KeyValue;
@@ -260,7 +261,7 @@ record LockQueue(MetadataStore store, ScopeTimer timer, Duration timeout, ByteSt
   }
 
   private static void keep(Place place, Throwable failure) {
-    LOG.atWarn()
+    LogLine.warn(LOG)
         .addKeyValue("key", place.key().toStringUtf8())
         .addKeyValue("lease", Long.toHexString(place.lease()))
         .addKeyValue("because", failure.getMessage())

@@ -7,6 +7,7 @@ import io.metastore.core.apply.PublicationListener;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.auth.AuthState;
 import io.metastore.core.consensus.Backlog;
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.mvcc.Change;
 import io.metastore.core.mvcc.PublishedView;
@@ -165,7 +166,7 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
       try {
         stream.drain();
       } catch (RuntimeException e) {
-        LOG.atWarn()
+        LogLine.warn(LOG)
             .addKeyValue("because", e.toString())
             .log("watch stream closed after a failure");
         stream.close();

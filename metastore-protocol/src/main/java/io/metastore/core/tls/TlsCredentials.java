@@ -1,5 +1,6 @@
 package io.metastore.core.tls;
 
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.task.TaskScope;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -126,13 +127,13 @@ public final class TlsCredentials implements AutoCloseable {
       material = next;
       warnOfFlaws(known);
       nextWarning = Instant.MIN;
-      LOG.atInfo()
+      LogLine.info(LOG)
           .addKeyValue("for", purpose)
           .addKeyValue("expiries", material.expiries())
           .log("files for TLS have changed, new connections use them");
       endRevoked();
     } catch (TlsException e) {
-      LOG.atError()
+      LogLine.error(LOG)
           .addKeyValue("for", purpose)
           .addKeyValue("because", e.getMessage())
           .log("files for TLS have changed and cannot be used, going on with the earlier ones");
@@ -142,7 +143,7 @@ public final class TlsCredentials implements AutoCloseable {
   private void warnOfFlaws(Flaws known) {
     for (String flaw : material.flaws().all()) {
       if (!known.all().contains(flaw)) {
-        LOG.atWarn()
+        LogLine.warn(LOG)
             .addKeyValue("for", purpose)
             .addKeyValue("because", flaw)
             .log(
@@ -154,7 +155,7 @@ public final class TlsCredentials implements AutoCloseable {
   private void endRevoked() {
     int ended = connections.endRevoked(material.check()::isRevoked);
     if (ended > 0) {
-      LOG.atWarn()
+      LogLine.warn(LOG)
           .addKeyValue("for", purpose)
           .addKeyValue("connections", ended)
           .log("connections ended because their certificates were revoked");
@@ -193,7 +194,7 @@ public final class TlsCredentials implements AutoCloseable {
         .ifPresent(
             next -> {
               nextWarning = now.plus(Duration.ofDays(1));
-              LOG.atWarn()
+              LogLine.warn(LOG)
                   .addKeyValue("for", purpose)
                   .addKeyValue("file", next.getKey())
                   .addKeyValue("expiry", next.getValue())

@@ -5,6 +5,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.api.error.UnknownOutcomeException;
 import io.metastore.api.storage.StorageException;
+import io.metastore.core.logging.LogLine;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -51,7 +52,7 @@ final class Responses {
   private static MetastoreException unexpected(@Nullable Throwable failure) {
     if (failure instanceof StorageException) {
       // The message names the file and the remedy; a stack trace would add nothing.
-      LOG.atError()
+      LogLine.error(LOG)
           .addKeyValue("because", failure.getMessage())
           .log("call failed in the storage engine");
       return new UnknownOutcomeException(ErrorCode.OTHER, "storage: " + failure.getMessage());

@@ -3,6 +3,7 @@ package io.metastore.core.typed;
 import io.metastore.api.Lease;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.message.LeaseKeepAliveRequest;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -64,7 +65,7 @@ final class TypedLease implements Lease {
       }
     }
     if (expired) {
-      LOG.atWarn()
+      LogLine.warn(LOG)
           .addKeyValue("id", hex())
           .addKeyValue("because", "no renewal was answered in time for a TTL of " + ttl)
           .log("lease lost");
@@ -93,7 +94,7 @@ final class TypedLease implements Lease {
       if (Thread.interrupted()) {
         throw new InterruptedException();
       }
-      LOG.atDebug()
+      LogLine.debug(LOG)
           .addKeyValue("id", hex())
           .addKeyValue("because", e.getMessage())
           .log("lease not renewed");
@@ -152,7 +153,7 @@ final class TypedLease implements Lease {
       store.revokeLease(id);
     } catch (MetastoreException e) {
       if (e.code() != ErrorCode.STOPPED) {
-        LOG.atInfo()
+        LogLine.info(LOG)
             .addKeyValue("id", hex())
             .addKeyValue("because", "revoke failed: " + e.getMessage())
             .log("lease ends by its TTL");

@@ -2,6 +2,7 @@ package io.metastore.raft.apply;
 
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.core.apply.PublishedViews;
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.task.Pace;
 import io.metastore.core.task.TaskScope;
@@ -145,7 +146,7 @@ public final class Flusher {
     engine.flush();
     lastFlushNanos = System.nanoTime() - started;
     advance(reached);
-    LOG.atDebug()
+    LogLine.debug(LOG)
         .addKeyValue("applied-index", reached.appliedIndex())
         .addKeyValue("took-ms", TimeUnit.NANOSECONDS.toMillis(lastFlushNanos))
         .log("engine flushed");

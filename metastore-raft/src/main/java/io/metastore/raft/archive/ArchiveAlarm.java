@@ -1,6 +1,7 @@
 package io.metastore.raft.archive;
 
 import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.core.logging.LogLine;
 import io.metastore.raft.options.FileErrors;
 import java.io.IOException;
 import java.util.EnumSet;
@@ -36,7 +37,7 @@ final class ArchiveAlarm {
 
   void failed(Work work, IOException cause) {
     if (set(work, true)) {
-      LOG.atWarn()
+      LogLine.warn(LOG)
           .addKeyValue("name", name)
           .addKeyValue("part", work)
           .addKeyValue("because", FileErrors.describe(cause))
@@ -46,7 +47,7 @@ final class ArchiveAlarm {
 
   void succeeded(Work work) {
     if (set(work, false)) {
-      LOG.atInfo()
+      LogLine.info(LOG)
           .addKeyValue("name", name)
           .addKeyValue("part", work)
           .log("archive is written again");

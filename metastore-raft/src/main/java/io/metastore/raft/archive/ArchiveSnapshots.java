@@ -6,6 +6,7 @@ import io.metastore.core.archive.ArchiveSeries;
 import io.metastore.core.archive.SeriesRetention;
 import io.metastore.core.backup.store.SnapshotCopy;
 import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.task.Pace;
 import io.metastore.core.task.TaskScope;
@@ -124,7 +125,7 @@ final class ArchiveSnapshots {
     }
     metrics.archiveSnapshotWritten(bytes, time);
     int removed = SeriesRetention.removeOld(options.directory(), series, options.retention());
-    LOG.atInfo()
+    LogLine.info(LOG)
         .addKeyValue("name", member.name())
         .addKeyValue("series", series.name())
         .addKeyValue("bytes", bytes)

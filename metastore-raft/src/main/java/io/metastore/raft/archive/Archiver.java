@@ -4,6 +4,7 @@ import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.archive.ArchiveSeries;
 import io.metastore.core.archive.SeriesWriter;
 import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.message.ArchivedEntry;
 import io.metastore.core.message.LogPosition;
 import io.metastore.core.mvcc.StoreState;
@@ -330,7 +331,7 @@ public final class Archiver {
                 .setRevision(state.revision())
                 .setTimeMillis(now)
                 .build());
-    LOG.atLevel(known.isEmpty() ? Level.INFO : Level.WARN)
+    LogLine.at(LOG, known.isEmpty() ? Level.INFO : Level.WARN)
         .addKeyValue("name", member.name())
         .addKeyValue("series", begun.series().name())
         .addKeyValue("revision", state.revision())

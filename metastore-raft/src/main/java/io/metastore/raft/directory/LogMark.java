@@ -1,6 +1,7 @@
 package io.metastore.raft.directory;
 
 import io.metastore.api.storage.StorageException;
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.options.FileErrors;
 import java.io.IOException;
@@ -58,7 +59,7 @@ public final class LogMark implements AutoCloseable {
     byte[] content = Files.readAllBytes(file);
     if (content.length != BYTES
         || !Arrays.equals(content, encoded(ByteBuffer.wrap(content).getLong()))) {
-      LOG.atWarn().addKeyValue("file", file).log("damaged log mark ignored");
+      LogLine.warn(LOG).addKeyValue("file", file).log("damaged log mark ignored");
       return new LogMark(file, NONE);
     }
     return new LogMark(file, ByteBuffer.wrap(content).getLong());

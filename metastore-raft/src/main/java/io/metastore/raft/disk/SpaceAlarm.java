@@ -1,6 +1,7 @@
 package io.metastore.raft.disk;
 
 import io.metastore.core.consensus.ConsensusStatus;
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.AlarmRequest.AlarmAction;
@@ -12,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * Keeper of the {@link DiskAlarm}s. A voter raises its own when a disk has less than its reserve,
@@ -129,7 +129,7 @@ public final class SpaceAlarm {
         AlarmAction.ACTIVATE,
         alarm,
         () ->
-            SpaceWarning.describe(line(LOG.atError(), alarm), disk)
+            SpaceWarning.describe(line(LogLine.error(LOG), alarm), disk)
                 .addKeyValue("resume-mb", disk.resumeBytes() >> 20)
                 .log(
                     "the disk is nearly full, NOSPACE refuses puts until it has space again: "
@@ -137,10 +137,10 @@ public final class SpaceAlarm {
   }
 
   private void disarm(AlarmMember alarm, String message) {
-    propose(AlarmAction.DEACTIVATE, alarm, () -> line(LOG.atInfo(), alarm).log(message));
+    propose(AlarmAction.DEACTIVATE, alarm, () -> line(LogLine.info(LOG), alarm).log(message));
   }
 
-  private LoggingEventBuilder line(LoggingEventBuilder line, AlarmMember alarm) {
+  private LogLine line(LogLine line, AlarmMember alarm) {
     return line.addKeyValue("name", name)
         .addKeyValue("alarm-id", Long.toUnsignedString(alarm.getMemberID()));
   }

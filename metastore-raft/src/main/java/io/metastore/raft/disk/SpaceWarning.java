@@ -1,11 +1,11 @@
 package io.metastore.raft.disk;
 
+import io.metastore.core.logging.LogLine;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.spi.LoggingEventBuilder;
 
 /** Warning of a disk that is running out of space, repeated while it lasts. Belongs to one task. */
 public final class SpaceWarning {
@@ -34,12 +34,12 @@ public final class SpaceWarning {
       return false;
     }
     dueNanos = nowNanos + INTERVAL.toNanos();
-    describe(LOG.atWarn().addKeyValue("name", name), low.get())
+    describe(LogLine.warn(LOG).addKeyValue("name", name), low.get())
         .log("the disk is running out of space, puts are refused below the reserve: " + REMEDY);
     return true;
   }
 
-  static LoggingEventBuilder describe(LoggingEventBuilder line, DiskSpace disk) {
+  static LogLine describe(LogLine line, DiskSpace disk) {
     return line.addKeyValue("path", disk.path())
         .addKeyValue("free-mb", disk.freeBytes() >> 20)
         .addKeyValue("reserve-mb", disk.reserveBytes() >> 20)

@@ -1,6 +1,7 @@
 package io.metastore.raft.embedded;
 
 import io.metastore.api.OpenOptions;
+import io.metastore.core.logging.LogLine;
 import io.metastore.raft.directory.StoreFolders;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,7 +30,7 @@ record EmbeddedDirectory(Path path, boolean temporary) implements AutoCloseable 
       try {
         StoreFolders.delete(path);
       } catch (IOException e) {
-        LOG.atWarn()
+        LogLine.warn(LOG)
             .addKeyValue("path", path)
             .addKeyValue("because", e.toString())
             .log("temporary directory not deleted");

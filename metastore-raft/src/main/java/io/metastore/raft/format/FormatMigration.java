@@ -3,6 +3,7 @@ package io.metastore.raft.format;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageView;
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.mvcc.StoreFormat;
 import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.raft.directory.DataDirectory;
@@ -117,7 +118,7 @@ public final class FormatMigration {
   private void migrate() throws IOException, StartException {
     long began = System.nanoTime();
     boolean resumed = IdentityFile.in(directory.path()).migrating();
-    LOG.atInfo()
+    LogLine.info(LOG)
         .addKeyValue("name", options.member().name())
         .addKeyValue("data-dir", directory.path())
         .addKeyValue("resumed", resumed)
@@ -136,7 +137,7 @@ public final class FormatMigration {
     StoreFolders.delete(directory.path().resolve("images"));
     directory.raiseFormat(IdentityFile.INITIAL_FORMAT, "");
     disk.changed();
-    LOG.atInfo()
+    LogLine.info(LOG)
         .addKeyValue("name", options.member().name())
         .addKeyValue("took-ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began))
         .log("data directory migrated; releases of format 1 no longer open it");
@@ -218,7 +219,7 @@ public final class FormatMigration {
     }
     force(member);
     force(directory.log());
-    LOG.atInfo()
+    LogLine.info(LOG)
         .addKeyValue("name", options.member().name())
         .addKeyValue("entries", log.entries())
         .log("log converted");

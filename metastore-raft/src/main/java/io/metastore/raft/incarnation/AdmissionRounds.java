@@ -1,5 +1,6 @@
 package io.metastore.raft.incarnation;
 
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.message.IncarnationState;
 import io.metastore.core.message.Introduction;
 import io.metastore.core.message.LogStanding;
@@ -180,7 +181,7 @@ public final class AdmissionRounds {
     if (terms.isPresent()) {
       log.follow(terms.get().term());
       incarnation.admit(number, terms.get());
-      LOG.atLevel(terms.get().term() == 0 ? Level.DEBUG : Level.INFO)
+      LogLine.at(LOG, terms.get().term() == 0 ? Level.DEBUG : Level.INFO)
           .addKeyValue("name", identity.name())
           .addKeyValue("term", terms.get().term())
           .addKeyValue("last-index", terms.get().floor().getIndex())
@@ -224,7 +225,7 @@ public final class AdmissionRounds {
   }
 
   private void report(long waitedNanos, Map<String, String> outcomes) {
-    LOG.atInfo()
+    LogLine.info(LOG)
         .addKeyValue("name", identity.name())
         .addKeyValue("waited-s", TimeUnit.NANOSECONDS.toSeconds(waitedNanos))
         .addKeyValue("answers", new TreeMap<>(outcomes))

@@ -1,6 +1,7 @@
 package io.metastore.raft.incarnation;
 
 import io.metastore.api.error.ErrorCode;
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.ConfirmedEntries;
 import io.metastore.core.message.IncarnationState;
@@ -171,7 +172,7 @@ public final class Introductions implements Handshake {
       throws IOException {
     incarnation.renounce(own.getIncarnation(), above);
     if (own.getAdmitted()) {
-      LOG.atWarn()
+      LogLine.warn(LOG)
           .addKeyValue("member-id", MemberIds.hex(self))
           .addKeyValue("witness", MemberIds.hex(witness))
           .addKeyValue("because", because)

@@ -1,5 +1,6 @@
 package io.metastore.raft.membership;
 
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
@@ -103,7 +104,7 @@ final class Attendance {
       }
     }
     if (!questions.isEmpty() && !removed.isDone()) {
-      LOG.atInfo()
+      LogLine.info(LOG)
           .addKeyValue("name", options.member().name())
           .log("this member was removed, it stops when the others no longer need its vote");
       try {
@@ -111,7 +112,7 @@ final class Attendance {
             new Inquiry<>(options.member().name(), "the others to commit the removal", removed)
                 .put(questions);
       } catch (InterruptedException e) {
-        LOG.atWarn()
+        LogLine.warn(LOG)
             .addKeyValue("name", options.member().name())
             .log(
                 "stopped before its removal was committed: start it again if the others lack a"

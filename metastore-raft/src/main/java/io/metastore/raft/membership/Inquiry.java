@@ -1,5 +1,6 @@
 package io.metastore.raft.membership;
 
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.task.TaskScope;
 import java.io.IOException;
 import java.time.Duration;
@@ -79,7 +80,7 @@ final class Inquiry<T> {
           });
       Duration interval = LINE_INTERVAL;
       while (!isAnsweredWithin(interval)) {
-        LOG.atInfo()
+        LogLine.info(LOG)
             .addKeyValue("name", name)
             .addKeyValue("waited-s", TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun))
             .addKeyValue("answers", new TreeMap<>(failures))

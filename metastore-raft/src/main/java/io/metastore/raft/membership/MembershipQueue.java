@@ -2,6 +2,7 @@ package io.metastore.raft.membership;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.message.Member;
 import io.metastore.raft.log.HandoverQueue;
 import java.util.List;
@@ -77,7 +78,7 @@ final class MembershipQueue implements AutoCloseable {
     }
     try {
       change.outcome().complete(change.work().get().get(left, TimeUnit.NANOSECONDS));
-      LOG.atInfo().addKeyValue("change", number).log("members changed");
+      LogLine.info(LOG).addKeyValue("change", number).log("members changed");
     } catch (ExecutionException e) {
       change.outcome().completeExceptionally(e.getCause());
     } catch (TimeoutException e) {

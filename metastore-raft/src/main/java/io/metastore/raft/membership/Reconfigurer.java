@@ -1,5 +1,6 @@
 package io.metastore.raft.membership;
 
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.message.Member;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.log.Followers;
@@ -168,14 +169,14 @@ final class Reconfigurer {
   }
 
   private void change(ClusterLog.Configuration now, List<Member> step) throws InterruptedException {
-    LOG.atInfo()
+    LogLine.info(LOG)
         .addKeyValue("from", roles(now.members()))
         .addKeyValue("to", roles(step))
         .log("configuration changes");
     try {
       log.change(now, step);
     } catch (IOException e) {
-      LOG.atInfo()
+      LogLine.info(LOG)
           .addKeyValue("because", e.getMessage())
           .log("configuration not changed, trying again");
     }

@@ -1,5 +1,6 @@
 package io.metastore.raft.ratis;
 
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.message.ConfirmedEntries;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.log.RaftLog.RetryableException;
@@ -278,7 +279,7 @@ final class EntrySender extends LogAppenderBase {
   private void failed(Exception e) throws InterruptedException {
     boolean ours = e instanceof RaftLogIOException || e instanceof RuntimeException;
     if (ours && failures == 0 && isRunning()) {
-      LOG.atWarn()
+      LogLine.warn(LOG)
           .addKeyValue("follower", MemberIds.hex(RatisIds.member(getFollowerId())))
           .addKeyValue("because", e.toString())
           .log("log entries not sent, trying again");

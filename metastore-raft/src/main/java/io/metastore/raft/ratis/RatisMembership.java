@@ -1,5 +1,6 @@
 package io.metastore.raft.ratis;
 
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.message.Member;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.log.Followers;
@@ -217,7 +218,7 @@ public final class RatisMembership implements ClusterLog {
         (answer, failure) -> {
           boolean moved = failure == null && answer.isSuccess();
           if (!moved) {
-            LOG.atDebug()
+            LogLine.debug(LOG)
                 .addKeyValue("to", MemberIds.hex(transferee))
                 .addKeyValue("because", failure != null ? failure : answer.getException())
                 .log("leadership not transferred");

@@ -1,5 +1,6 @@
 package io.metastore.raft.snapshot;
 
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.transport.PeerAddress;
@@ -82,7 +83,7 @@ final class SnapshotFetches {
       }
     } catch (IOException | RuntimeException e) {
       if (fetch.snapshot.completeExceptionally(e)) {
-        LOG.atWarn()
+        LogLine.warn(LOG)
             .addKeyValue("from", from)
             .setCause(e)
             .log("snapshot not received, the leader will offer it again");

@@ -6,6 +6,7 @@ import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.api.storage.StorageOptions;
 import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.message.PeerNothing;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
@@ -133,7 +134,7 @@ public final class SnapshotInstaller {
       }
       Installed installed = new Installed(engine, state, store);
       ready.set(installed);
-      LOG.atInfo()
+      LogLine.info(LOG)
           .addKeyValue("from", from)
           .addKeyValue("applied-index", state.appliedIndex())
           .addKeyValue("revision", state.revision())

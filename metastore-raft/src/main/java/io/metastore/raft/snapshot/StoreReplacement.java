@@ -3,6 +3,7 @@ package io.metastore.raft.snapshot;
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.apply.StateMachine;
 import io.metastore.core.compact.Compactor;
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.apply.ApplyLoop;
@@ -195,7 +196,7 @@ public final class StoreReplacement {
     folder = snapshot.directory();
     // A platform thread: closing an engine is a long native call.
     scope.forkPlatform("retired-store", () -> remove(before, oldFolder, disposal));
-    LOG.atInfo()
+    LogLine.info(LOG)
         .addKeyValue("applied-index", snapshot.state().appliedIndex())
         .addKeyValue("revision", snapshot.state().revision())
         .log("store replaced by a snapshot");

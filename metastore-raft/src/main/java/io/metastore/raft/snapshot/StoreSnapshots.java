@@ -5,6 +5,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.core.consensus.Backlog;
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.SnapshotFile;
 import io.metastore.core.message.SnapshotPiece;
@@ -129,7 +130,7 @@ public final class StoreSnapshots implements AutoCloseable {
           }
           // The requests for its pieces begin now.
           snapshot.usedNanos().set(System.nanoTime());
-          LOG.atInfo()
+          LogLine.info(LOG)
               .addKeyValue("snapshot", number)
               .addKeyValue("files", response.getFilesCount())
               .addKeyValue("took-ms", (System.nanoTime() - started) / 1_000_000)

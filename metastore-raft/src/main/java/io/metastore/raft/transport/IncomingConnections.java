@@ -1,5 +1,6 @@
 package io.metastore.raft.transport;
 
+import io.metastore.core.logging.LogLine;
 import io.metastore.raft.options.DescriptorShares;
 import java.net.SocketAddress;
 import java.util.LinkedHashSet;
@@ -66,7 +67,7 @@ public final class IncomingConnections {
   private boolean makeRoom(SocketAddress local) {
     if (!crowded) {
       crowded = true;
-      LOG.atWarn()
+      LogLine.warn(LOG)
           .addKeyValue("address", local)
           .addKeyValue("connections-max", DescriptorShares.PEERS)
           .log("peer port has too many connections, refusing more; is it used by clients?");

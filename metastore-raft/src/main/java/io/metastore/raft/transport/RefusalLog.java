@@ -1,5 +1,6 @@
 package io.metastore.raft.transport;
 
+import io.metastore.core.logging.LogLine;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -62,7 +63,7 @@ final class RefusalLog {
                 isDue(new Source(host(remote).getHostAddress(), connecting, kind(failure, reason))))
         .ifPresent(
             reason ->
-                LOG.atWarn()
+                LogLine.warn(LOG)
                     .addKeyValue(
                         "remote", remote instanceof InetSocketAddress ? remote : "Unix socket")
                     .addKeyValue("because", reason)
@@ -86,7 +87,7 @@ final class RefusalLog {
    */
   void unknownHost(String host, List<InetAddress> instead) {
     if (isDue(new Source(host, true, "unknown, replaced by " + instead.size()))) {
-      LOG.atWarn()
+      LogLine.warn(LOG)
           .addKeyValue("host", host)
           .log(
               instead.isEmpty()
@@ -102,7 +103,7 @@ final class RefusalLog {
     long now = System.nanoTime();
     long since = oneWayNanos.computeIfAbsent(member, first -> now);
     if (now - since >= ONE_WAY_MAX.toNanos() && isDue(new Source(member.address(), true, "gone"))) {
-      LOG.atWarn()
+      LogLine.warn(LOG)
           .addKeyValue("address", member)
           .addKeyValue("because", failure.getMessage())
           .log(

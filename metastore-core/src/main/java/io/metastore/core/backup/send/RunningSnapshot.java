@@ -5,6 +5,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.backup.store.StoreSource;
+import io.metastore.core.logging.LogLine;
 import io.metastore.core.message.SnapshotResponse;
 import io.metastore.core.mvcc.PublishedView;
 import java.io.IOException;
@@ -161,7 +162,7 @@ final class RunningSnapshot implements SnapshotStream {
         contents.close();
       }
       if (started != 0) {
-        LOG.atInfo()
+        LogLine.info(LOG)
             .addKeyValue("revision", revision)
             .addKeyValue("bytes", contents == null ? 0 : contents.fileBytes())
             .addKeyValue("took-ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started))

@@ -1,5 +1,6 @@
 package io.metastore.raft.ratis.file;
 
+import io.metastore.core.logging.LogLine;
 import io.metastore.raft.options.StartException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -281,7 +282,7 @@ public final class LogFiles {
       try (FileChannel channel = FileChannel.open(file.path(), StandardOpenOption.WRITE)) {
         if (content.torn()) {
           channel.truncate(content.end());
-          LOG.atInfo()
+          LogLine.info(LOG)
               .addKeyValue("file", file.path())
               .addKeyValue("at", content.end())
               .log("partly written entry removed from the end of the log");

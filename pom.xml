@@ -74,6 +74,9 @@
     <relocation.skip>false</relocation.skip>
 
     <errorprone.version>2.52.0</errorprone.version>
+    <htm.version>3.1.1</htm.version>
+    <!-- 10.26.5 to 10.26.9 accept JSON objects as elements. -->
+    <preact.version>10.26.4</preact.version>
     <protobuf.version>4.36.2</protobuf.version>
     <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
     <ratis.version>3.3.0</ratis.version>

@@ -147,6 +147,48 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>merge</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <!-- Three files for browsers. The jars are no dependencies, because they have no classes. -->
+            <id>console-libraries</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
+                  <artifactId>preact</artifactId>
+                  <version>${preact.version}</version>
+                  <includes>**/${preact.version}/dist/preact.umd.js,**/hooks/dist/hooks.umd.js</includes>
+                  <fileMappers>
+                    <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
+                  </fileMappers>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.mvnpm</groupId>
+                  <artifactId>htm</artifactId>
+                  <version>${htm.version}</version>
+                  <includes>**/${htm.version}/dist/htm.umd.js</includes>
+                  <fileMappers>
+                    <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
+                  </fileMappers>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.outputDirectory}/io/metastore/app/console/vendor</outputDirectory>
+              <!-- Otherwise the files stay missing after the classes were deleted. -->
+              <overWriteReleases>true</overWriteReleases>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The plug-in also writes the main class into the module descriptor, for java -m io.metastore.app. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>

@@ -42,6 +42,7 @@ module io.metastore.protocol {
       io.metastore.raft,
       io.metastore.transport.grpc;
   exports io.metastore.core.typed to
+      io.metastore.app,
       io.metastore.client.plain,
       io.metastore.raft;
   exports io.metastore.protocol to

@@ -53,7 +53,9 @@ final class ExhaustionIT {
   void descriptorsForLogAndEngineAreNotTakenByClients() throws Exception {
     List<String> fewFiles = List.of("sh", "-c", "ulimit -n 256; exec \"$@\"", "sh");
     List<Socket> idle = new ArrayList<>();
-    try (ServerProcess server = ServerProcess.launch(fewFiles, folder, FreePorts.next(), Map.of());
+    try (ServerProcess server =
+            ServerProcess.launch(
+                fewFiles, folder, FreePorts.next(), Map.of(), "--cors=http://localhost");
         TestClient client = TestClient.of(server)) {
       server.awaitServing();
       client.put("a", "1");

@@ -49,7 +49,8 @@ final class LoadIT {
   @ValueSource(strings = {"memory", "rocksdb"})
   void twoSignalsUnderLoadEndItCleanly(String engine) throws Exception {
     Path acked = folder.resolve("acked");
-    try (ServerProcess server = ServerProcess.start(folder, "--storage=" + engine)) {
+    try (ServerProcess server =
+        ServerProcess.start(folder, "--storage=" + engine, "--cors=http://localhost")) {
       Process load = load(server, acked);
       awaitAcked(acked, load);
       server.terminate();

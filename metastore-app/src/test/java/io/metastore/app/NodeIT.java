@@ -167,7 +167,7 @@ final class NodeIT {
 
   @Test
   void twoSignalsEndItCleanly() throws Exception {
-    try (ServerProcess server = ServerProcess.start(folder)) {
+    try (ServerProcess server = ServerProcess.start(folder, "--cors=http://localhost")) {
       assertEquals("OK", etcdctl(server, "put", "a", "b"));
       server.terminate();
       server.terminate();

@@ -76,7 +76,12 @@ final class SettingsIT {
             "ETCD_STORAGE", "rocksdb",
             "METASTORE_STORAGE", "memory");
     try (ServerProcess server =
-            ServerProcess.start(folder, environment, "--config-file=" + file, "--name=flag");
+            ServerProcess.start(
+                folder,
+                environment,
+                "--config-file=" + file,
+                "--name=flag",
+                "--cors=http://localhost");
         TestClient client = TestClient.of(server)) {
       assertTrue(server.output().contains("is serving as flag,"), server.output());
       assertTrue(server.output().contains("(memory engine)"), server.output());

@@ -110,6 +110,11 @@ public interface Node extends AutoCloseable {
    */
   Map<Path, Instant> peerCertificates();
 
+  /** Returns what this member tells others about its state. The default tells nothing. */
+  default OwnReport report() {
+    return OwnReport.empty();
+  }
+
   /**
    * Waits until a leader is known and a linearizable read succeeds.
    *

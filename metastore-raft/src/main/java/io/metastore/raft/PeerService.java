@@ -10,7 +10,6 @@ import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.MoveLeaderRequest;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
-import io.metastore.core.message.StatusResponse;
 import io.metastore.core.task.Failures;
 import io.metastore.raft.divergence.DivergenceCheck;
 import io.metastore.raft.divergence.TableHashes;
@@ -20,7 +19,6 @@ import io.metastore.raft.peer.PeerClient;
 import io.metastore.raft.snapshot.StoreSnapshots;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +36,7 @@ final class PeerService {
   private final StateMachine store;
   private final WholeHashes hashes;
   private final TableHashes tables;
-  private final Supplier<StatusResponse> status;
+  private final OwnReport report;
 
   /**
    * Creates the service.
@@ -52,8 +50,8 @@ final class PeerService {
       StateMachine store,
       WholeHashes hashes,
       TableHashes tables,
-      Supplier<StatusResponse> status) {
-    this.status = status;
+      OwnReport report) {
+    this.report = report;
     this.tables = tables;
     this.hashes = hashes;
     this.store = store;
@@ -63,7 +61,7 @@ final class PeerService {
   }
 
   /** Returns the service of a member. */
-  static PeerService of(NodeParts parts) {
+  static PeerService of(NodeParts parts, OwnReport report) {
     return new PeerService(
         new LeaseRenewer(
             parts.consensus, parts.leaseExpirer, LeasePeers.NONE, parts.timer, parts.metrics()),
@@ -72,7 +70,7 @@ final class PeerService {
         parts.stateMachine,
         parts.hashes,
         parts.tables,
-        parts.store::status);
+        report);
   }
 
   /** Answers an encoded {@link PeerRequest} with an encoded {@link PeerResponse}. */
@@ -114,7 +112,10 @@ final class PeerService {
       case MEMBERS -> membership.members(request, timeout);
       case JOIN -> CompletableFuture.completedFuture(membership.announced(request.getJoin()));
       case STATUS ->
-          CompletableFuture.completedFuture(PeerResponse.newBuilder().setStatus(status.get()));
+          report
+              .make()
+              .thenApply(
+                  own -> PeerResponse.newBuilder().setStatus(own.getStatus()).setReport(own));
       case MOVE_LEADER ->
           membership
               .facade()

@@ -64,6 +64,7 @@ final class RaftNode implements Node, TestHooks {
   private final CloseSequence closing;
   private final NodeParts parts;
   private final NodeEnd end;
+  private final OwnReport report;
 
   private RaftNode(
       NodeOptions options, DataDirectory directory, CloseSequence closing, NodeParts parts) {
@@ -71,6 +72,7 @@ final class RaftNode implements Node, TestHooks {
     this.directory = directory;
     this.closing = closing;
     this.parts = parts;
+    this.report = OwnReport.of(parts);
     this.end = new NodeEnd(options.member().name(), closing::run);
   }
 
@@ -142,7 +144,7 @@ final class RaftNode implements Node, TestHooks {
         options,
         directory,
         parts.membership,
-        PeerService.of(parts),
+        PeerService.of(parts, report),
         replacement,
         parts.leaseExpirer::wake,
         this::failed);
@@ -328,6 +330,11 @@ final class RaftNode implements Node, TestHooks {
   @Override
   public Map<Path, Instant> peerCertificates() {
     return parts.ratis.localPeer().tls().map(PeerTls::expiries).orElse(Map.of());
+  }
+
+  @Override
+  public OwnReport report() {
+    return report;
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.metastore.raft;
 
 import io.metastore.core.apply.StateMachine;
 import io.metastore.core.lease.LeaseRenewer;
-import io.metastore.core.message.StatusResponse;
 import io.metastore.raft.divergence.TableHashes;
 import io.metastore.raft.divergence.WholeHashes;
 import io.metastore.raft.membership.Membership;
@@ -19,14 +18,7 @@ public final class PeerServices {
       LeaseRenewer leases, Membership membership, StoreSnapshots snapshots, StateMachine store) {
     WholeHashes hashes = new WholeHashes(revision -> new CompletableFuture<>());
     TableHashes tables = new TableHashes(store, store.digests(), System::nanoTime);
-    return new PeerService(
-            leases,
-            membership,
-            snapshots,
-            store,
-            hashes,
-            tables,
-            StatusResponse::getDefaultInstance)
+    return new PeerService(leases, membership, snapshots, store, hashes, tables, OwnReport.empty())
         ::handle;
   }
 }

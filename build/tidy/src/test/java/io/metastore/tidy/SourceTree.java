@@ -14,7 +14,8 @@ import java.util.stream.Collectors;
 
 /** The project's files, build output and version control left out. */
 record SourceTree(Path root, List<Path> files) {
-  private static final Set<String> NOT_OURS = Set.of("target", ".git", ".idea", ".vscode");
+  private static final Set<String> NOT_OURS =
+      Set.of("target", "node_modules", ".git", ".idea", ".vscode");
 
   /** Finds the root upward from where the tests run: it is where {@code mvnw} is. */
   static SourceTree find() throws IOException {

@@ -29,6 +29,14 @@ final class HttpSettings {
           "true",
           Parsers.bool(),
           "Serve data over HTTP/1.1: etcd's JSON gateway, /v3/..., and /kv/..., /leases, ...");
+  static final Setting<Boolean> ENABLE_CONSOLE =
+      new Setting<>(
+          "enable-console",
+          HTTP,
+          Setting.BOOLEAN,
+          "true",
+          Parsers.bool(),
+          "Serve the web console at /ui/. It needs --enable-grpc-gateway.");
   static final Setting<Set<String>> HOST_WHITELIST =
       new Setting<>(
           "host-whitelist",
@@ -47,7 +55,7 @@ final class HttpSettings {
           "Origins of web pages that may read responses, such as https://example.org; * for all.");
 
   static final List<Setting<?>> ALL =
-      List.of(LISTEN_CLIENT_HTTP_URLS, ENABLE_GRPC_GATEWAY, HOST_WHITELIST, CORS);
+      List.of(LISTEN_CLIENT_HTTP_URLS, ENABLE_GRPC_GATEWAY, ENABLE_CONSOLE, HOST_WHITELIST, CORS);
 
   private HttpSettings() {}
 
@@ -60,7 +68,8 @@ final class HttpSettings {
   }
 
   static HttpOptions options(Resolution found, List<URI> urls) throws ConfigException {
-    return new HttpOptions(
-        urls, found.get(ENABLE_GRPC_GATEWAY), found.get(HOST_WHITELIST), found.get(CORS));
+    boolean data = found.get(ENABLE_GRPC_GATEWAY);
+    boolean console = found.get(ENABLE_CONSOLE);
+    return new HttpOptions(urls, data, data && console, found.get(HOST_WHITELIST), found.get(CORS));
   }
 }

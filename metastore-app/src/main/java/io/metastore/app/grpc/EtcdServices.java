@@ -70,13 +70,15 @@ public final class EtcdServices implements AutoCloseable {
    * @param upgrades the cluster version
    * @param logins users, their passwords and tokens
    * @param currency says when clients may be authorised against them
+   * @param reports the state of this member and of the others
    */
   public record Stores(
       MetadataStore store,
       ClusterStore cluster,
       Upgrades upgrades,
       Logins logins,
-      Currency currency) {}
+      Currency currency,
+      OverviewSource reports) {}
 
   /** Wait for stores that are new enough to authorise clients. */
   @FunctionalInterface
@@ -160,6 +162,7 @@ public final class EtcdServices implements AutoCloseable {
             cluster(),
             new AuthService(stores.logins()).definition(methods),
             locks.lock(),
+            new OverviewService(stores).definition(methods),
             mirror(),
             upgrade())) {
       all.add(ServerInterceptors.intercept(service, open));

@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.grpc.stub.MaintenanceGrpc;
+import io.metastore.app.grpc.stub.OverviewGrpc;
 import io.metastore.app.metrics.CallMetrics;
 import io.metastore.core.message.RangeRequest;
 import java.time.Duration;
@@ -51,6 +52,8 @@ record ServedMethod(
       Set.of(
           MaintenanceGrpc.getStatusMethod().getFullMethodName(),
           MaintenanceGrpc.getSnapshotMethod().getFullMethodName(),
+          OverviewGrpc.getCallerMethod().getFullMethodName(),
+          OverviewGrpc.getClusterMethod().getFullMethodName(),
           KVGrpc.getRangeMethod().getFullMethodName());
 
   /**

@@ -11,9 +11,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Table of endpoints by path. A path that ends in a slash stands for all paths that begin with it;
- * the longest one counts. As in etcd, a path with doubled slashes or with dot segments is
- * redirected to its normal form. Immutable.
+ * Table of endpoints by path. A path that ends in a slash, other than the root, stands for all
+ * paths that begin with it; the longest one counts. As in etcd, a path with doubled slashes or with
+ * dot segments is redirected to its normal form. Immutable.
  */
 public final class Router implements Endpoint {
   /** Target of a request that can be repeated in a header. */
@@ -27,7 +27,7 @@ public final class Router implements Endpoint {
     this.endpoints = Map.copyOf(endpoints);
     this.prefixes =
         endpoints.keySet().stream()
-            .filter(path -> path.endsWith("/"))
+            .filter(path -> path.endsWith("/") && path.length() > 1)
             .sorted(Comparator.comparingInt(String::length).reversed())
             .toList();
   }
@@ -99,7 +99,7 @@ public final class Router implements Endpoint {
   }
 
   /** Returns an endpoint that allows GET and HEAD only. */
-  static Endpoint readOnly(Endpoint endpoint) {
+  public static Endpoint readOnly(Endpoint endpoint) {
     return exchange -> {
       String method = exchange.call().method();
       if (method.equals("GET") || method.equals("HEAD")) {

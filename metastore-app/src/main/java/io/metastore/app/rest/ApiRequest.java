@@ -7,6 +7,8 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
+import io.metastore.api.Bytes;
+import io.metastore.api.error.ErrorCode;
 import io.metastore.app.auth.CertificateUser;
 import io.metastore.app.http.HttpCall;
 import io.metastore.app.http.HttpExchange;
@@ -48,10 +50,12 @@ final class ApiRequest implements HttpListener {
    *
    * @param methods gRPC methods by full name
    * @param certificateUser returns the user that a client's certificate names; empty if none
+   * @param workers runs the requests that take many calls
    */
   record Services(
       Map<String, ServerMethodDefinition<?, ?>> methods,
-      Function<SSLSession, Optional<String>> certificateUser) {}
+      Function<SSLSession, Optional<String>> certificateUser,
+      Workers workers) {}
 
   /**
    * Creates a request.
@@ -72,6 +76,19 @@ final class ApiRequest implements HttpListener {
   /** Returns the name of the resource. */
   ByteString name() {
     return ByteString.copyFrom(name, StandardCharsets.ISO_8859_1);
+  }
+
+  /** Returns the name of the resource as a key of the typed API. */
+  Bytes key() {
+    return Bytes.copyOf(name.getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  /** Returns the name of the resource as one key, which must not be empty. */
+  Bytes oneKey() {
+    if (name.isEmpty()) {
+      throw ProblemException.of(ErrorCode.EMPTY_KEY);
+    }
+    return key();
   }
 
   /** Returns the name of the resource as an id. */
@@ -104,12 +121,48 @@ final class ApiRequest implements HttpListener {
         .executor()
         .execute(
             () -> {
-              if (!ended) {
+              if (ended) {
+                call.end(false);
+              } else {
                 calls.add(call);
                 call.start(metadata());
               }
             });
     return call;
+  }
+
+  /** Ends a call before the request ends, which frees what the service keeps for it. */
+  void release(ServiceCall<?, ?> call) {
+    exchange
+        .executor()
+        .execute(
+            () -> {
+              if (calls.remove(call)) {
+                call.end(true);
+              }
+            });
+  }
+
+  /** Tells the service of a call that its receiver has become ready. */
+  void resume(ServiceCall<?, ?> call) {
+    exchange
+        .executor()
+        .execute(
+            () -> {
+              if (!call.hasEnded()) {
+                call.ready();
+              }
+            });
+  }
+
+  /** Calls a method whose response says nothing, and answers with a status. */
+  <Q, R> void change(int status, MethodDescriptor<Q, R> method, Q request) {
+    reply(call(method, request).thenApply(response -> HttpReply.empty(status)));
+  }
+
+  /** Answers with the result of work that blocks. */
+  void work(Function<CallerStore, HttpReply> work) {
+    reply(services.workers().start(this, work));
   }
 
   @SuppressWarnings("unchecked") // the full name determines the types of the messages
@@ -141,7 +194,9 @@ final class ApiRequest implements HttpListener {
    */
   private boolean isOfForeignPage() {
     String origin = http().header(HttpHeaderNames.ORIGIN);
-    return !origin.isEmpty() && !origin.equals("https://" + http().header(HttpHeaderNames.HOST));
+    // Requests for images and scripts have no Origin.
+    return http().header("sec-fetch-site").endsWith("-site")
+        || (!origin.isEmpty() && !origin.equals("https://" + http().header(HttpHeaderNames.HOST)));
   }
 
   private Metadata metadata() {
@@ -189,6 +244,7 @@ final class ApiRequest implements HttpListener {
   public void ended(boolean complete) {
     ended = true;
     calls.forEach(call -> call.end(complete));
+    calls.clear();
   }
 
   /** Receiver of the only response of a call. */

@@ -20,7 +20,11 @@ final class LeaseResource {
 
   /** Lists the leases. */
   static void list(ApiRequest request) {
-    request.parameters().only();
+    Parameters parameters = request.parameters().only("details", "limit");
+    if (parameters.flag("details", parameters.hasAny("limit"))) {
+      LeaseSurvey.list(request, parameters.limit());
+      return;
+    }
     request.reply(
         request
             .call(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance())

@@ -9,7 +9,6 @@ import io.metastore.core.message.MemberListRequest;
 import io.metastore.core.message.MemberPromoteRequest;
 import io.metastore.core.message.MemberRemoveRequest;
 import java.io.IOException;
-import java.util.List;
 
 /** Resources {@code /members} and {@code /members/{id}}. */
 final class MemberResource {
@@ -31,18 +30,10 @@ final class MemberResource {
     json.writeStartObject();
     json.writeStringField("id", ResponseJson.id(member.getID()));
     json.writeStringField("name", member.getName());
-    urls(json, "peer_urls", member.getPeerURLsList());
-    urls(json, "client_urls", member.getClientURLsList());
+    ResponseJson.texts(json, "peer_urls", member.getPeerURLsList());
+    ResponseJson.texts(json, "client_urls", member.getClientURLsList());
     json.writeBooleanField("learner", member.getIsLearner());
     json.writeEndObject();
-  }
-
-  private static void urls(JsonGenerator json, String name, List<String> urls) throws IOException {
-    json.writeArrayFieldStart(name);
-    for (String url : urls) {
-      json.writeString(url);
-    }
-    json.writeEndArray();
   }
 
   /** Adds a member, which can then be started. */

@@ -1,6 +1,7 @@
 package io.metastore.app.rest;
 
 import com.google.protobuf.ByteString;
+import io.metastore.api.Bytes;
 import io.metastore.app.http.HttpCall;
 import io.metastore.app.http.HttpReply;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -20,6 +21,11 @@ import java.util.TreeMap;
  */
 final class Parameters {
   private static final int HEX = 16;
+  private static final int LIMIT_DEFAULT = 100;
+  private static final int LIMIT_MAX = 1000;
+
+  /** Parameter for the names "." and "..", which browsers remove from a path however encoded. */
+  private static final String PATH = "path";
 
   private final Map<String, List<String>> values = new TreeMap<>();
 
@@ -29,6 +35,7 @@ final class Parameters {
   static Parameters of(HttpCall call) {
     Parameters parameters = new Parameters();
     parameters.add(call.target(), true);
+    parameters.values.remove(PATH);
     if (call.method().equals("POST") && call.body().length > 0) {
       String type = call.header(HttpHeaderNames.CONTENT_TYPE);
       if (!type.startsWith(HttpHeaderValues.APPLICATION_X_WWW_FORM_URLENCODED.toString())) {
@@ -42,6 +49,20 @@ final class Parameters {
       parameters.add(new String(call.body(), StandardCharsets.ISO_8859_1), false);
     }
     return parameters;
+  }
+
+  /** Returns the name of a resource: that in the path, or the parameter that takes its place. */
+  static String name(HttpCall call, String inPath) {
+    Parameters query = new Parameters();
+    query.add(call.target(), true);
+    if (!query.hasAny(PATH)) {
+      return inPath;
+    }
+    if (!inPath.isEmpty() || !call.rawPath().endsWith("/") || query.one(PATH).isEmpty()) {
+      throw ProblemException.invalid(
+          "parameter path takes the place of a name after the last slash, as in /kv/?path=..");
+    }
+    return query.one(PATH);
   }
 
   private void add(String encoded, boolean isTarget) {
@@ -122,6 +143,15 @@ final class Parameters {
         "parameter " + name + " must be a number from 1 to " + Long.MAX_VALUE);
   }
 
+  /** Returns the length of a list that takes several calls to make. */
+  int limit() {
+    long limit = number("limit");
+    if (limit > LIMIT_MAX) {
+      throw ProblemException.invalid("parameter limit must be at most " + LIMIT_MAX + " here");
+    }
+    return limit == 0 ? LIMIT_DEFAULT : (int) limit;
+  }
+
   /** Returns an id; 0 if the client did not send it. */
   long id(String name) {
     return values.containsKey(name) ? parseId("parameter " + name, one(name)) : 0;
@@ -143,6 +173,19 @@ final class Parameters {
   /** Returns bytes; none if the client did not send them. */
   ByteString bytes(String name) {
     return ByteString.copyFrom(one(name), StandardCharsets.ISO_8859_1);
+  }
+
+  /** Returns a key; empty if the client did not send it. */
+  Bytes key(String name) {
+    return Bytes.copyOf(bytes(name).toByteArray());
+  }
+
+  /** Returns text that a person wrote; empty if the client did not send it. */
+  String text(String name) {
+    if (!bytes(name).isValidUtf8()) {
+      throw ProblemException.invalid("parameter " + name + " must be UTF-8");
+    }
+    return bytes(name).toStringUtf8();
   }
 
   /** Returns all values of a parameter that may be there several times. */

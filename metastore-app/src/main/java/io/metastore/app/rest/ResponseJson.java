@@ -3,6 +3,7 @@ package io.metastore.app.rest;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
+import io.metastore.api.Bytes;
 import io.metastore.app.http.HttpReply;
 import io.metastore.core.message.KeyValue;
 import java.io.ByteArrayOutputStream;
@@ -58,6 +59,38 @@ final class ResponseJson {
     return new HttpReply(status, HttpReply.JSON, body, Map.of());
   }
 
+  /** Returns a response with an object, of which the content writes the members. */
+  static HttpReply object(Content members) {
+    return reply(
+        200,
+        json -> {
+          json.writeStartObject();
+          members.write(json);
+          json.writeEndObject();
+        });
+  }
+
+  /** Writes a member with an array of objects. The writer writes the members of each. */
+  static <T> void objects(JsonGenerator json, String name, List<T> items, Item<T> members)
+      throws IOException {
+    json.writeArrayFieldStart(name);
+    for (T item : items) {
+      json.writeStartObject();
+      members.write(json, item);
+      json.writeEndObject();
+    }
+    json.writeEndArray();
+  }
+
+  /** Writes a member with an array of texts. */
+  static void texts(JsonGenerator json, String name, List<String> texts) throws IOException {
+    json.writeArrayFieldStart(name);
+    for (String text : texts) {
+      json.writeString(text);
+    }
+    json.writeEndArray();
+  }
+
   /** Writer of one item of a list. */
   @FunctionalInterface
   interface Item<T> {
@@ -99,6 +132,11 @@ final class ResponseJson {
     } else {
       json.writeBinaryField(name + "_base64", value.toByteArray());
     }
+  }
+
+  /** Writes a member with bytes of the typed API. */
+  static void bytes(JsonGenerator json, String name, Bytes value) throws IOException {
+    bytes(json, name, ByteString.copyFrom(value.asByteBuffer()));
   }
 
   /** Returns the text of an id. */

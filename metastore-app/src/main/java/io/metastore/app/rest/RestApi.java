@@ -31,10 +31,20 @@ public final class RestApi implements Endpoint {
                   "GET", KeyResource::read,
                   "PUT", KeyResource::write,
                   "DELETE", KeyResource::delete)),
+          Route.of("/tree/{key}", Map.of("GET", TreeResource::read)),
+          Route.of("/usage/{key}", Map.of("GET", UsageResource::read)),
+          Route.of("/history/{key}", Map.of("GET", HistoryResource::versions)),
+          Route.of("/changes/{key}", Map.of("GET", HistoryResource::changes)),
+          Route.of("/diff/{key}", Map.of("GET", DiffResource::read, "POST", DiffResource::propose)),
+          Route.of(
+              "/restore/{key}",
+              Map.of("GET", RestoreResource::preview, "POST", RestoreResource::apply)),
+          Route.of("/search/{key}", Map.of("GET", SearchResource::read)),
           Route.of("/leases", Map.of("GET", LeaseResource::list, "POST", LeaseResource::grant)),
           Route.of(
               "/leases/{id}", Map.of("GET", LeaseResource::read, "DELETE", LeaseResource::revoke)),
           Route.of("/leases/{id}/renew", Map.of("POST", LeaseResource::renew)),
+          Route.of("/locks", Map.of("GET", LockSurvey::list)),
           Route.of(
               "/locks/{name}",
               Map.of(
@@ -44,6 +54,16 @@ public final class RestApi implements Endpoint {
           Route.of("/members", Map.of("GET", MemberResource::list, "POST", MemberResource::add)),
           Route.of("/members/{id}", Map.of("DELETE", MemberResource::remove)),
           Route.of("/members/{id}/promote", Map.of("POST", MemberResource::promote)),
+          Route.of("/cluster", Map.of("GET", ClusterResource::read)),
+          Route.of("/session", Map.of("GET", SessionResource::read)),
+          Route.of("/users", Map.of("GET", UserResource::list, "POST", UserResource::add)),
+          Route.of(
+              "/users/{name}",
+              Map.of("POST", UserResource::change, "DELETE", UserResource::delete)),
+          Route.of("/roles", Map.of("GET", RoleResource::list, "POST", RoleResource::add)),
+          Route.of(
+              "/roles/{name}",
+              Map.of("POST", RoleResource::change, "DELETE", RoleResource::delete)),
           Route.of("/openapi.json", Map.of("GET", RestApi::describe)));
 
   private static final HttpReply DESCRIPTION =
@@ -56,17 +76,19 @@ public final class RestApi implements Endpoint {
    *
    * @param definitions services of the client port
    * @param certificateUser returns the user that a client's certificate names; empty if none
+   * @param workers runs the requests that take many calls
    */
   public RestApi(
       List<ServerServiceDefinition> definitions,
-      Function<SSLSession, Optional<String>> certificateUser) {
+      Function<SSLSession, Optional<String>> certificateUser,
+      Workers workers) {
     Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
     for (ServerServiceDefinition service : definitions) {
       service
           .getMethods()
           .forEach(method -> methods.put(method.getMethodDescriptor().getFullMethodName(), method));
     }
-    services = new ApiRequest.Services(methods, certificateUser);
+    services = new ApiRequest.Services(methods, certificateUser, workers);
   }
 
   private static byte[] description() {
@@ -107,7 +129,8 @@ public final class RestApi implements Endpoint {
       for (Route route : ROUTES) {
         Matcher match = route.match(path);
         if (match.matches()) {
-          ApiRequest request = new ApiRequest(exchange, services, match.group(1));
+          String name = Parameters.name(exchange.call(), match.group(1));
+          ApiRequest request = new ApiRequest(exchange, services, name);
           exchange.listen(request);
           handler(route, exchange.call().method()).accept(request);
           return;

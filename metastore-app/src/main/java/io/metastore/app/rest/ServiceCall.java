@@ -35,6 +35,9 @@ final class ServiceCall<Q, R> extends ServerCall<Q, R> {
     /** Called after the last response. */
     void closed(Status status);
 
+    /** Called instead of {@link #closed}, or beside it, if the request ends before the call. */
+    default void abandoned() {}
+
     /** Returns true if a response can be taken now without piling up. */
     default boolean isReady() {
       return true;
@@ -127,6 +130,7 @@ final class ServiceCall<Q, R> extends ServerCall<Q, R> {
     } else {
       cancelled = true;
       service.onCancel();
+      receiver.abandoned();
     }
   }
 

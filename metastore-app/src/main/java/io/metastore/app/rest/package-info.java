@@ -1,5 +1,6 @@
 /**
- * HTTP API for people: keys, leases, locks and members as resources, without Base64.
+ * HTTP API for people: keys, their history, leases, locks, members and users as resources, without
+ * Base64.
  *
  * <pre>
  *   GET /kv/greeting                                  HttpCall
@@ -14,8 +15,10 @@
  * the status of a call into an HTTP status.
  *
  * <p>The file {@code openapi.json} describes the API for programs, and a test compares it with the
- * running server. Nothing here blocks: resources run on the event loop of the connection, and on
- * the threads that complete the calls.
+ * running server. Resources run on the event loop of the connection, and on the threads that
+ * complete the calls, so they must not block. A request that takes many calls runs on a thread of
+ * {@link io.metastore.app.rest.Workers}, where {@code CallerStore} has the typed API over the same
+ * gRPC methods.
  */
 @NullMarked
 package io.metastore.app.rest;

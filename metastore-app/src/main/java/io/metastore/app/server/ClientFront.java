@@ -10,6 +10,7 @@ import io.metastore.app.auth.SignedTokens;
 import io.metastore.app.config.AuthOptions;
 import io.metastore.app.config.ConnectionLimits;
 import io.metastore.app.config.HttpOptions;
+import io.metastore.app.console.ConsoleFiles;
 import io.metastore.app.gateway.JsonGateway;
 import io.metastore.app.grpc.EtcdServices;
 import io.metastore.app.grpc.ServiceLimits;
@@ -25,11 +26,13 @@ import io.metastore.app.metrics.CallTimes;
 import io.metastore.app.metrics.LoginMetrics;
 import io.metastore.app.metrics.NodeGauges;
 import io.metastore.app.metrics.ProcessGauges;
+import io.metastore.app.metrics.ReportFigures;
 import io.metastore.app.port.ClientPort;
 import io.metastore.app.port.HttpPort;
 import io.metastore.app.port.PortAddresses;
 import io.metastore.app.port.PortSecurity;
 import io.metastore.app.rest.RestApi;
+import io.metastore.app.rest.Workers;
 import io.metastore.core.auth.AuthStore;
 import io.metastore.core.auth.Tokens;
 import io.metastore.core.task.ScopeTimer;
@@ -148,6 +151,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
         node.auth().enabled().thenCompose(enabled -> passwords.prepare());
     try {
       NodeGauges.register(registry, node);
+      node.report().addDetails(() -> ReportFigures.of(registry, node.storeStatistics()));
       AtomicBoolean serving = new AtomicBoolean(true);
       Logins logins = logins(node.auth(), passwords, auth, new LoginMetrics(registry));
       EtcdServices services = services(node, logins, limits, timer, new CallMetrics(registry));
@@ -166,10 +170,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       int messageBytesMax = EtcdServices.messageBytesMax(limits.requestBytesMax());
       int textBytesMax = JSON_BYTES_PER_BYTE * messageBytesMax;
       long bodiesBytesMax = new MemoryBudget(node.memoryBytes()).bytes(MemoryShare.HTTP_BODIES);
-      if (limits.http().data()) {
-        all.putAll(new JsonGateway(definitions, textBytesMax).endpoints());
-        all.putAll(new RestApi(definitions, addresses.clients()::certificateUser).endpoints());
-      }
+      all.putAll(data(definitions, addresses.clients(), limits, textBytesMax, timer));
       AccessRules rules =
           new AccessRules(limits.http().hosts(), limits.http().origins(), new Router(all));
       HttpPort metrics =
@@ -206,6 +207,25 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
     }
   }
 
+  /** Returns the endpoints for data, and the console that uses them, as far as they are on. */
+  private static Map<String, Endpoint> data(
+      List<ServerServiceDefinition> definitions,
+      PortAddresses clients,
+      Limits limits,
+      int textBytesMax,
+      ScopeTimer timer) {
+    Map<String, Endpoint> endpoints = new HashMap<>();
+    if (limits.http().data()) {
+      Workers workers = new Workers(timer, limits.requestTimeout());
+      endpoints.putAll(new JsonGateway(definitions, textBytesMax).endpoints());
+      endpoints.putAll(new RestApi(definitions, clients::certificateUser, workers).endpoints());
+    }
+    if (limits.http().console()) {
+      endpoints.putAll(new ConsoleFiles(timer).endpoints());
+    }
+    return endpoints;
+  }
+
   private static HealthEndpoints health(
       Node node, AtomicBoolean serving, ProcessGauges process, Limits limits, ScopeTimer timer) {
     return new HealthEndpoints(
@@ -237,7 +257,12 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       Node node, Logins logins, Limits limits, ScopeTimer timer, CallMetrics metrics) {
     return new EtcdServices(
         new EtcdServices.Stores(
-            node.store(), node.cluster(), node.upgrades(), logins, node::whenCurrent),
+            node.store(),
+            node.cluster(),
+            node.upgrades(),
+            logins,
+            node::whenCurrent,
+            new NodeOverview(node)),
         () -> node.consensus().learner(),
         () -> node.consensus().hasLeader(),
         new ServiceLimits(

@@ -179,7 +179,25 @@ public final class Server implements AutoCloseable {
     if (!ready.isDone()) {
       log(config, "listening for clients, waiting for the cluster");
     }
-    var unused = ready.thenRun(() -> log(config, "ready to serve client requests"));
+    var unused =
+        ready.thenRun(
+            () -> {
+              warnOfWebPages(config);
+              log(config, "ready to serve client requests");
+            });
+  }
+
+  /**
+   * Needs a member that is ready, because an older store may not show that authentication is on.
+   */
+  private void warnOfWebPages(ServerConfig config) {
+    if (config.service().http().admitsEveryPage() && !node.auth().state().enabled()) {
+      LogLine.warn(LOG)
+          .addKeyValue("name", name)
+          .log(
+              "every web page in a browser that reaches this member can read and change all data;"
+                  + " set --cors and --host-whitelist, or enable authentication");
+    }
   }
 
   private void log(ServerConfig config, String event) {

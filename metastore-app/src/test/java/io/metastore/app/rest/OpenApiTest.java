@@ -9,6 +9,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -131,6 +132,8 @@ final class OpenApiTest {
       leases(document, server, none, value);
       locks(document, server, none);
       members(document, server, none);
+      history(document, server, none, value);
+      users(document, server, none);
       try (BufferedReader events = server.lines("/kv/a?watch")) {
         assertTrue(events.readLine().startsWith("id: "));
         seen.add("get /kv/{key} 200 text/event-stream");
@@ -210,6 +213,54 @@ final class OpenApiTest {
     check(document, server, 204, "DELETE /leases/a3", none);
     waiting.join();
     check(document, server, 204, "DELETE /locks/a?lease=a2", none);
+  }
+
+  private void history(OpenApi document, RestServer server, byte[] none, byte[] value)
+      throws IOException {
+    check(document, server, 201, "POST /leases?ttl=100&id=a4", none);
+    check(document, server, 200, "POST /locks/h/l?lease=a4", none);
+    check(document, server, 200, "POST /locks/h/m?lease=a4", none);
+    long at = Long.parseLong(server.send("PUT", "/kv/h/a", value).header("metastore-revision"));
+    server.send("DELETE", "/kv/h/a");
+    server.sendText("PUT", "/kv/h/a", "text");
+    for (String target :
+        List.of(
+            "/leases?details&limit=1",
+            "/locks?limit=1",
+            "/tree/h/?limit=2",
+            "/usage/",
+            "/search/?text=a&limit=1",
+            "/history/h/a?limit=2",
+            "/changes/h/?limit=1",
+            "/diff/h/a?from=" + at,
+            "/diff/h/?prefix&from=" + at,
+            "/restore/h/?prefix&revision=" + at,
+            "/cluster",
+            "/session")) {
+      check(document, server, 200, "GET " + target, none);
+    }
+    check(document, server, 200, "POST /diff/h/a?value=%ff", none);
+    check(document, server, 409, "POST /restore/h/a?revision=" + at + "&base=" + (at + 1), none);
+    check(document, server, 200, "POST /restore/h/a?revision=" + at, none);
+    check(document, server, 400, "GET /search/", none);
+    check(document, server, 400, "GET /history/", none);
+    check(document, server, 410, "GET /tree/?revision=1", none);
+    check(document, server, 410, "GET /diff/a?from=1", none);
+    check(document, server, 410, "GET /restore/a?revision=1", none);
+  }
+
+  private void users(OpenApi document, RestServer server, byte[] none) throws IOException {
+    check(document, server, 201, "POST /roles?name=r", none);
+    check(document, server, 204, "POST /roles/r?access=read&key=a&prefix", none);
+    check(document, server, 400, "POST /roles/r?access=all&key=a", none);
+    check(document, server, 201, "POST /users?name=u", none);
+    check(document, server, 409, "POST /users?name=u", none);
+    check(document, server, 400, "POST /users?name=v&password=p", none);
+    check(document, server, 204, "POST /users/u?grant=r", none);
+    check(document, server, 200, "GET /users", none);
+    check(document, server, 200, "GET /roles", none);
+    check(document, server, 204, "DELETE /users/u", none);
+    check(document, server, 204, "DELETE /roles/r", none);
   }
 
   private void members(OpenApi document, RestServer server, byte[] none) throws IOException {

@@ -56,6 +56,11 @@ final class KeySet {
     return interval.to().isEmpty() || Arrays.compareUnsigned(interval.to().get(), key) >= 0;
   }
 
+  /** Returns the intervals in key order. */
+  List<KeyRange> intervals() {
+    return intervals;
+  }
+
   /** Returns true if all keys of a range are in the set. */
   boolean covers(KeyRange range) {
     int low = 0;

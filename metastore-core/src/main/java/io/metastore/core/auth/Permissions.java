@@ -3,6 +3,7 @@ package io.metastore.core.auth;
 import com.google.protobuf.ByteString;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.StorageView;
 import io.metastore.core.message.Compare;
 import io.metastore.core.message.DeleteRangeRequest;
@@ -81,6 +82,23 @@ public final class Permissions {
             .rights(caller.user())
             .orElseThrow(() -> MetastoreException.of(ErrorCode.PERMISSION_DENIED));
     return rights.root() ? null : rights;
+  }
+
+  /** Returns true if the caller may do everything. Throws if it is no valid user. */
+  public boolean isAdmin() {
+    return checkedRights() == null;
+  }
+
+  /** Returns the keys that the caller may read, in order. Throws if it is no valid user. */
+  public List<KeyRange> readable() {
+    Rights rights = checkedRights();
+    return rights == null ? List.of(KeyRange.all()) : rights.readable().intervals();
+  }
+
+  /** Returns the keys that the caller may write, in order. Throws if it is no valid user. */
+  public List<KeyRange> writable() {
+    Rights rights = checkedRights();
+    return rights == null ? List.of(KeyRange.all()) : rights.writable().intervals();
   }
 
   private void requireRead(ByteString key, ByteString rangeEnd) {

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Page of the children of a prefix, as if {@code /} separated folders. Immutable.
@@ -52,12 +53,18 @@ public record KeyTree(long revision, List<Child> children, long keys, Optional<B
    * @param limit largest number of children, at least 1
    */
   public static KeyTree read(Metastore store, Bytes prefix, Bytes from, long revision, int limit) {
+    return readBy(store::range, prefix, from, revision, limit);
+  }
+
+  /** Reads a page like {@link #read}, by a function that may show only some of the keys. */
+  public static KeyTree readBy(
+      Function<Range, RangeResult> reader, Bytes prefix, Bytes from, long revision, int limit) {
     if (limit < 1 || !(from.isEmpty() || from.startsWith(prefix))) {
       throw new IllegalArgumentException("limit " + limit + ", " + from + " under " + prefix);
     }
     // Each read counts the keys from its start to the end of the prefix. A folder that goes beyond
     // a read is skipped: with 900 keys from /a/ on and 40 from /a0 on, /a/ has 860.
-    RangeResult read = store.range(rest(prefix, from.isEmpty() ? prefix : from).at(revision));
+    RangeResult read = reader.apply(rest(prefix, from.isEmpty() ? prefix : from).at(revision));
     long at = revision == 0 ? read.revision() : revision;
     long total = read.count();
     List<Child> children = new ArrayList<>();
@@ -76,7 +83,7 @@ public record KeyTree(long revision, List<Child> children, long keys, Optional<B
           && read.entries().get(index).key().startsWith(folder.get()));
       if (index == read.entries().size() && read.more()) {
         Bytes start = folder.map(KeyTree::after).orElseGet(() -> entry.key().concat(ZERO));
-        read = store.range(rest(prefix, start).at(at));
+        read = reader.apply(rest(prefix, start).at(at));
         index = 0;
       }
       children.add(

@@ -1,0 +1,66 @@
+package io.metastore.app.grpc;
+
+import com.google.protobuf.ByteString;
+import io.grpc.ServerServiceDefinition;
+import io.metastore.api.storage.KeyRange;
+import io.metastore.app.grpc.stub.OverviewGrpc;
+import io.metastore.core.auth.AuthState;
+import io.metastore.core.auth.Identity;
+import io.metastore.core.auth.Permissions;
+import io.metastore.core.message.CallerReport;
+import io.metastore.core.message.KeyInterval;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Overview service: the caller's permissions, and the state of all members. Thread-safe. */
+final class OverviewService {
+  private final EtcdServices.Stores stores;
+
+  OverviewService(EtcdServices.Stores stores) {
+    this.stores = stores;
+  }
+
+  /** Returns the service. */
+  ServerServiceDefinition definition(Methods methods) {
+    ServerServiceDefinition.Builder service =
+        ServerServiceDefinition.builder(OverviewGrpc.SERVICE_NAME);
+    methods.add(
+        service,
+        OverviewGrpc.getCallerMethod(),
+        (caller, request, timeout) -> CompletableFuture.completedFuture(describe(caller)));
+    methods.add(
+        service,
+        OverviewGrpc.getClusterMethod(),
+        methods
+            .callers()
+            .requiring(
+                Permissions::requireUser,
+                (caller, request, timeout) -> stores.reports().cluster(timeout)));
+    return service.build();
+  }
+
+  private CallerReport describe(Identity caller) {
+    AuthState state = stores.logins().auth().state();
+    Permissions permissions = Permissions.of(state, caller);
+    CallerReport.Builder report =
+        stores.reports().revisions().toBuilder()
+            .setAuthentication(state.enabled())
+            .setUser(caller.user())
+            .setAdmin(permissions.isAdmin())
+            .addAllReadable(intervals(permissions.readable()))
+            .addAllWritable(intervals(permissions.writable()));
+    state.user(caller.user()).ifPresent(user -> report.addAllRoles(user.getRolesList()));
+    return report.build();
+  }
+
+  private static List<KeyInterval> intervals(List<KeyRange> ranges) {
+    return ranges.stream()
+        .map(
+            range ->
+                KeyInterval.newBuilder()
+                    .setKey(ByteString.copyFrom(range.from()))
+                    .setEnd(range.to().map(ByteString::copyFrom).orElse(ByteString.EMPTY))
+                    .build())
+        .toList();
+  }
+}

@@ -1,0 +1,15 @@
+package io.metastore.app.grpc;
+
+import io.metastore.core.message.CallerReport;
+import io.metastore.core.message.ClusterReport;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** Source of the Overview service's figures. Thread-safe; no method blocks or needs a leader. */
+public interface OverviewSource {
+  /** Returns a report with only the newest and the compacted revision of this member. */
+  CallerReport revisions();
+
+  /** Asks each member for its state. */
+  CompletableFuture<ClusterReport> cluster(Duration timeout);
+}

@@ -1,0 +1,71 @@
+package io.metastore.app.rest;
+
+import io.grpc.MethodDescriptor;
+import io.metastore.api.Bytes;
+import io.metastore.api.Keys;
+import io.metastore.api.Metastore;
+import io.metastore.api.Range;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
+import io.metastore.app.grpc.stub.OverviewGrpc;
+import io.metastore.core.message.CallerReport;
+import io.metastore.core.message.OverviewRequest;
+import io.metastore.core.typed.TypedMetastore;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/**
+ * Store with the permissions of a request's client, for one thread that may block. Calls throw a
+ * {@link MetastoreException}.
+ */
+final class CallerStore implements AutoCloseable {
+  private final CallerPort port;
+  private final Metastore typed;
+
+  CallerStore(CallerPort port, Duration timeout) {
+    this.port = port;
+    typed = new TypedMetastore(port, timeout, List.of(), new CompletableFuture<>(), () -> {});
+  }
+
+  /** Returns the typed API. */
+  Metastore typed() {
+    return typed;
+  }
+
+  /** Calls a method. The wait ends with the server's request timeout, or with the request. */
+  <Q, R> R call(MethodDescriptor<Q, R> method, Q message) {
+    try {
+      return port.call(method, message).join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof MetastoreException refused ? refused : e;
+    }
+  }
+
+  /** Returns the client's permissions, and the revisions that this member has. */
+  CallerReport caller() {
+    return call(OverviewGrpc.getCallerMethod(), OverviewRequest.getDefaultInstance());
+  }
+
+  /**
+   * Returns the keys with a prefix that the client may read, and refuses the request if it may read
+   * none. This only selects what to ask for: each read is still checked.
+   *
+   * @param revision revision to read at; 0 for the newest
+   */
+  ReadableKeys readable(Bytes prefix, long revision) {
+    List<Keys> parts = ReadableKeys.within(caller().getReadableList(), prefix);
+    if (parts.isEmpty()) {
+      throw MetastoreException.of(ErrorCode.PERMISSION_DENIED);
+    }
+    long newest =
+        typed.range(Range.of(ReadableKeys.first(parts.getFirst())).countOnly()).revision();
+    return new ReadableKeys(parts, revision > 0 ? revision : newest);
+  }
+
+  @Override
+  public void close() {
+    typed.close();
+  }
+}

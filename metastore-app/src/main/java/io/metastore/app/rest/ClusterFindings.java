@@ -1,0 +1,243 @@
+package io.metastore.app.rest;
+
+import io.metastore.core.message.AlarmMember;
+import io.metastore.core.message.AlarmType;
+import io.metastore.core.message.ClusterReport;
+import io.metastore.core.message.ClusterReport.Entry;
+import io.metastore.core.message.MemberReport;
+import io.metastore.core.message.StatusResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Conclusions from the reports of a cluster's members: roles, lag, problems and their remedies. */
+final class ClusterFindings {
+  /** Lag that a healthy member does not reach between the answers of two members. */
+  private static final long LAG_ENTRIES_MAX = 5000;
+
+  private static final Duration CERTIFICATE_NOTICE = Duration.ofDays(30);
+  private static final Duration BACKUP_AGE_MAX = Duration.ofDays(8);
+  private static final double QUOTA_SHARE_MAX = 0.8;
+
+  private final ClusterReport cluster;
+  private final @Nullable Entry leader;
+
+  /**
+   * Problem of the cluster.
+   *
+   * @param critical true if clients or the safety of the data suffer now
+   */
+  record Finding(boolean critical, String summary, String remedy) {}
+
+  ClusterFindings(ClusterReport cluster) {
+    this.cluster = cluster;
+    // A deposed leader may not know it yet, so the member with the highest term is asked.
+    long id =
+        cluster.getMembersList().stream()
+            .map(entry -> entry.getReport().getStatus())
+            .filter(status -> status.getLeader() != 0)
+            .max(Comparator.comparingLong(StatusResponse::getRaftTerm))
+            .map(StatusResponse::getLeader)
+            .orElse(0L);
+    leader =
+        cluster.getMembersList().stream()
+            .filter(entry -> entry.getMember().getID() == id && entry.getAnswers())
+            .findFirst().orElse(null);
+  }
+
+  private static String name(Entry entry) {
+    String name = entry.getMember().getName();
+    return name.isEmpty() ? ResponseJson.id(entry.getMember().getID()) : name;
+  }
+
+  /** Returns {@code leader}, {@code follower} or {@code learner}. */
+  String role(Entry entry) {
+    if (entry.equals(leader)) {
+      return "leader";
+    }
+    return entry.getMember().getIsLearner() ? "learner" : "follower";
+  }
+
+  /** Returns the number of committed log entries that a member has not applied. */
+  long lag(Entry entry) {
+    long committed =
+        cluster.getMembersList().stream()
+            .mapToLong(each -> each.getReport().getStatus().getRaftIndex())
+            .max()
+            .orElse(0);
+    return Math.max(0, committed - entry.getReport().getStatus().getRaftAppliedIndex());
+  }
+
+  /** Returns {@code healthy}, {@code warning}, {@code critical} or {@code unreachable}. */
+  String health(Entry entry) {
+    if (!entry.getAnswers()) {
+      return "unreachable";
+    }
+    List<Finding> own = of(entry);
+    if (leader == null || own.stream().anyMatch(Finding::critical)) {
+      return "critical";
+    }
+    return own.isEmpty() ? "healthy" : "warning";
+  }
+
+  /** Returns all problems, the critical ones first. */
+  List<Finding> all() {
+    List<Finding> all = new ArrayList<>();
+    if (leader == null) {
+      all.add(noLeader());
+    }
+    cluster.getAlarmsList().forEach(alarm -> all.add(of(alarm)));
+    cluster.getMembersList().forEach(entry -> all.addAll(of(entry)));
+    all.sort(Comparator.comparing(finding -> !finding.critical()));
+    return all;
+  }
+
+  private Finding noLeader() {
+    List<Entry> voters =
+        cluster.getMembersList().stream().filter(each -> !each.getMember().getIsLearner()).toList();
+    long running = voters.stream().filter(Entry::getAnswers).count();
+    return running > voters.size() / 2
+        ? new Finding(
+            true,
+            "The cluster has no leader",
+            "An election takes a few seconds. If this lasts, check the network between the members.")
+        : new Finding(
+            true,
+            "The cluster has no quorum: %d of %d voters answer".formatted(running, voters.size()),
+            "Reads and writes fail. Start the missing members. If they are lost for good, restore"
+                + " the cluster from a backup or from the last member.");
+  }
+
+  private static Finding of(AlarmMember alarm) {
+    String summary =
+        "Alarm %s (id %s): ".formatted(alarm.getAlarm(), ResponseJson.id(alarm.getMemberID()));
+    return alarm.getAlarm() == AlarmType.NOSPACE
+        ? new Finding(
+            true,
+            summary + "puts are refused",
+            "Add disk space or raise the quota, or delete keys and compact. The alarm of a disk"
+                + " then ends by itself. End any other with etcdctl alarm disarm.")
+        : new Finding(
+            true,
+            summary + "a member's data may be damaged",
+            "Compare etcdctl endpoint hashkv, replace the wrong member by an empty one, then run"
+                + " etcdctl alarm disarm.");
+  }
+
+  private List<Finding> of(Entry entry) {
+    String name = name(entry);
+    if (!entry.getAnswers()) {
+      return List.of(
+          new Finding(
+              !entry.getMember().getIsLearner(),
+              "Member " + name + " does not answer",
+              "Start it, or check the network to "
+                  + String.join(", ", entry.getMember().getPeerURLsList())
+                  + ". If it is lost for good, remove it and add a new member."));
+    }
+    List<Finding> found = new ArrayList<>();
+    if (entry.hasReport()) {
+      store(entry, name, found);
+      disks(entry.getReport(), name, found);
+      backups(entry.getReport(), name, found);
+      certificates(entry.getReport(), name, found);
+    }
+    return found;
+  }
+
+  private void store(Entry entry, String name, List<Finding> found) {
+    StatusResponse status = entry.getReport().getStatus();
+    if (entry.getReport().getCorrupt()) {
+      found.add(
+          new Finding(
+              true,
+              "The store of " + name + " differs from that of the majority",
+              "It serves no clients until it has the leader's store. Check its memory and disks."));
+    }
+    if (leader != null && status.getLeader() == 0) {
+      found.add(
+          new Finding(
+              true,
+              "Member " + name + " knows no leader",
+              "Check the network between it and " + name(leader) + "."));
+    }
+    if (lag(entry) > LAG_ENTRIES_MAX) {
+      found.add(
+          new Finding(
+              false,
+              "Member " + name + " is " + lag(entry) + " log entries behind",
+              "It catches up after a start. If the lag grows, check its disk and network."));
+    }
+    if (status.getDbSizeQuota() > 0
+        && status.getDbSize() > QUOTA_SHARE_MAX * status.getDbSizeQuota()) {
+      found.add(
+          new Finding(
+              false,
+              "The store of " + name + " is near its quota",
+              "Compact the history, or raise --quota-backend-bytes."));
+    }
+  }
+
+  private static void disks(MemberReport report, String name, List<Finding> found) {
+    if (!report.getDiskTrouble().isEmpty()) {
+      found.add(
+          new Finding(
+              true,
+              "A disk of " + name + " stalls: " + report.getDiskTrouble(),
+              "Check the disk and what else uses it."));
+    }
+    if (report.getDisksList().stream()
+        .anyMatch(disk -> disk.getFreeBytes() < 2 * disk.getReserveBytes())) {
+      found.add(
+          new Finding(
+              false,
+              "A disk of " + name + " is running out of space",
+              "Add space, or delete keys and compact. --auto-compaction-retention bounds the history."));
+    }
+  }
+
+  private static void backups(MemberReport report, String name, List<Finding> found) {
+    MemberReport.Backup snapshots = report.getSnapshots();
+    if (snapshots.getAgeSeconds() < 0 && snapshots.getFailures() > 0) {
+      found.add(
+          new Finding(
+              false,
+              "Member " + name + " cannot save a snapshot",
+              "Its log has the reason. Check --snapshot-dir."));
+    } else if (snapshots.getAgeSeconds() > BACKUP_AGE_MAX.toSeconds()) {
+      found.add(
+          new Finding(
+              false,
+              "The newest snapshot of %s is %d days old"
+                  .formatted(name, Duration.ofSeconds(snapshots.getAgeSeconds()).toDays()),
+              "Check its log for failed snapshots, and --snapshot-schedule."));
+    }
+    if (report.getArchive().getFailures() > 0) {
+      found.add(
+          new Finding(
+              false,
+              "Member " + name + " cannot write to the archive",
+              "Its log has the reason. Check --archive-dir."));
+    }
+  }
+
+  private static void certificates(MemberReport report, String name, List<Finding> found) {
+    for (MemberReport.Certificate certificate : report.getCertificatesList()) {
+      Duration left = Duration.ofSeconds(certificate.getSecondsLeft());
+      if (left.compareTo(CERTIFICATE_NOTICE) < 0) {
+        String when = left.toDays() < 2 ? "in under two days" : "in " + left.toDays() + " days";
+        found.add(
+            new Finding(
+                left.isNegative(),
+                "The certificate of %s for %s %s"
+                    .formatted(
+                        name,
+                        certificate.getPurpose(),
+                        left.isNegative() ? "has expired" : "expires " + when),
+                "Replace " + certificate.getFile() + ". The member reads it without a restart."));
+      }
+    }
+  }
+}

@@ -1,0 +1,121 @@
+package io.metastore.app.rest;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Call with one request, whose responses the caller takes one at a time. The service makes the next
+ * response only when the previous one was taken. The call is released as soon as it is closed, so a
+ * request may make any number of them. Thread-safe.
+ */
+final class PulledCall<R> implements ServiceCall.Receiver<R> {
+  private final ApiRequest request;
+  private final CompletableFuture<Status> closed = new CompletableFuture<>();
+  // Set before the request is sent, and therefore before the first response.
+  private volatile @Nullable ServiceCall<?, R> call;
+  private final ReentrantLock lock = new ReentrantLock();
+  // Guarded by lock, like the field below.
+  private final Queue<R> untaken = new ArrayDeque<>();
+  private @Nullable CompletableFuture<R> wanted;
+
+  private PulledCall(ApiRequest request) {
+    this.request = request;
+  }
+
+  /** Starts a call. */
+  static <Q, R> PulledCall<R> start(ApiRequest request, MethodDescriptor<Q, R> method, Q message) {
+    PulledCall<R> pulled = new PulledCall<>(request);
+    ServiceCall<Q, R> call = request.open(method, pulled);
+    pulled.call = call;
+    call.sendLast(message);
+    return pulled;
+  }
+
+  /** Returns the response of a method that has only one, after the call has ended. */
+  CompletableFuture<R> only() {
+    return closed.thenCompose(status -> next());
+  }
+
+  /** Returns the next response. Fails with a {@link MetastoreException} if there is none. */
+  CompletableFuture<R> next() {
+    CompletableFuture<R> next = new CompletableFuture<>();
+    lock.lock();
+    try {
+      wanted = next;
+    } finally {
+      lock.unlock();
+    }
+    deliver();
+    if (!closed.isDone()) {
+      request.resume(call());
+    }
+    return next;
+  }
+
+  private ServiceCall<?, R> call() {
+    return Objects.requireNonNull(call, "call");
+  }
+
+  @Override
+  public boolean isReady() {
+    lock.lock();
+    try {
+      return untaken.isEmpty();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public void message(R message) {
+    lock.lock();
+    try {
+      untaken.add(message);
+    } finally {
+      lock.unlock();
+    }
+    deliver();
+  }
+
+  @Override
+  public void closed(Status status) {
+    request.release(call());
+    closed.complete(status);
+    deliver();
+  }
+
+  @Override
+  public void abandoned() {
+    closed.complete(Status.CANCELLED.withDescription(ErrorCode.CANCELED.text()));
+    deliver();
+  }
+
+  private void deliver() {
+    CompletableFuture<R> next;
+    R message;
+    lock.lock();
+    try {
+      next = wanted;
+      if (next == null || (untaken.isEmpty() && !closed.isDone())) {
+        return;
+      }
+      wanted = null;
+      message = untaken.poll();
+    } finally {
+      lock.unlock();
+    }
+    if (message == null) {
+      next.completeExceptionally(CallerPort.failure(closed.resultNow()));
+    } else {
+      next.complete(message);
+    }
+  }
+}

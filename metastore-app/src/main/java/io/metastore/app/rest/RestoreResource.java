@@ -1,0 +1,96 @@
+package io.metastore.app.rest;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.ByteString;
+import io.metastore.api.Bytes;
+import io.metastore.api.Keys;
+import io.metastore.app.http.HttpReply;
+import io.metastore.core.history.BatchedWrites.Written;
+import io.metastore.core.history.Restoration;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+
+/** Resource {@code /restore/{key}}: GET previews the way back to a revision, and POST takes it. */
+final class RestoreResource {
+  private RestoreResource() {}
+
+  /** Reads the parameters at once, and returns the step that needs the store. */
+  private static Function<CallerStore, Restoration> plan(
+      ApiRequest request, Parameters parameters) {
+    parameters.require("revision", "the revision to go back to");
+    Keys keys = parameters.flag("prefix") ? Keys.prefix(request.key()) : Keys.one(request.oneKey());
+    long revision = parameters.number("revision");
+    long base = parameters.number("base");
+    boolean keepNew = parameters.flag("keep_new");
+    boolean leased = parameters.flag("leased");
+    return store ->
+        base > 0
+            ? new Restoration(keys, revision, base, keepNew, leased)
+            : Restoration.of(store.typed(), keys, revision).with(keepNew, leased);
+  }
+
+  /** Answers GET. */
+  static void preview(ApiRequest request) {
+    Parameters parameters =
+        request.parameters().only("revision", "prefix", "keep_new", "leased", "limit");
+    Function<CallerStore, Restoration> plan = plan(request, parameters);
+    int limit = parameters.limit();
+    request.work(store -> preview(store, plan.apply(store), limit));
+  }
+
+  private static HttpReply preview(CallerStore store, Restoration plan, int limit) {
+    List<Map.Entry<Bytes, Restoration.Effect>> shown = new ArrayList<>();
+    Restoration.Preview preview =
+        plan.preview(
+            store.typed(),
+            step -> {
+              if (shown.size() < limit) {
+                shown.add(Map.entry(step.difference().key(), step.effect()));
+              }
+            });
+    return ResponseJson.object(
+        json -> {
+          json.writeNumberField("base", plan.base());
+          json.writeNumberField("create", preview.created());
+          json.writeNumberField("update", preview.updated());
+          json.writeNumberField("delete", preview.deleted());
+          json.writeNumberField("keep_new", preview.keptNew());
+          json.writeNumberField("skip_leased", preview.skippedLeased());
+          json.writeNumberField("transactions", preview.transactions());
+          ResponseJson.objects(json, "keys", shown, RestoreResource::write);
+        });
+  }
+
+  private static void write(JsonGenerator json, Map.Entry<Bytes, Restoration.Effect> step)
+      throws IOException {
+    ResponseJson.bytes(json, "key", step.getKey());
+    json.writeStringField("effect", step.getValue().name().toLowerCase(Locale.ROOT));
+  }
+
+  /** Answers POST. */
+  static void apply(ApiRequest request) {
+    Function<CallerStore, Restoration> plan =
+        plan(
+            request, request.parameters().only("revision", "prefix", "keep_new", "leased", "base"));
+    request.work(store -> result(plan.apply(store).apply(store.typed(), written -> {})));
+  }
+
+  private static HttpReply result(Written written) {
+    if (!written.conflicts().isEmpty()) {
+      ByteString key = ByteString.copyFrom(written.conflicts().getFirst().asByteBuffer());
+      throw ProblemException.conflict(
+          "the key %s has changed since the preview; %d keys were restored before that. Preview again"
+              .formatted(RequestedKeys.encode(key), written.written()));
+    }
+    return ResponseJson.object(
+        json -> {
+          json.writeNumberField("restored", written.written());
+          json.writeNumberField("transactions", written.transactions());
+          json.writeNumberField("revision", written.revision());
+        });
+  }
+}

@@ -1,0 +1,121 @@
+package io.metastore.app.rest;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
+import io.metastore.app.grpc.stub.AuthGrpc;
+import io.metastore.core.message.AuthRoleAddRequest;
+import io.metastore.core.message.AuthRoleDeleteRequest;
+import io.metastore.core.message.AuthRoleGetRequest;
+import io.metastore.core.message.AuthRoleGrantPermissionRequest;
+import io.metastore.core.message.AuthRoleListRequest;
+import io.metastore.core.message.AuthRoleRevokePermissionRequest;
+import io.metastore.core.message.Permission;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** Resources {@code /roles} and {@code /roles/{name}}. */
+final class RoleResource {
+  private RoleResource() {}
+
+  /** Lists the roles with their permissions. */
+  static void list(ApiRequest request) {
+    request.parameters().only();
+    request.work(
+        store ->
+            ResponseJson.list(
+                roles(store),
+                (json, role) -> {
+                  json.writeStartObject();
+                  json.writeStringField("name", role.getKey());
+                  ResponseJson.objects(json, "permissions", role.getValue(), RoleResource::write);
+                  json.writeEndObject();
+                }));
+  }
+
+  private static List<Map.Entry<String, List<Permission>>> roles(CallerStore store) {
+    List<Map.Entry<String, List<Permission>>> roles = new ArrayList<>();
+    AuthRoleListRequest all = AuthRoleListRequest.getDefaultInstance();
+    for (String name : store.call(AuthGrpc.getRoleListMethod(), all).getRolesList()) {
+      AuthRoleGetRequest one = AuthRoleGetRequest.newBuilder().setRole(name).build();
+      try {
+        roles.add(Map.entry(name, store.call(AuthGrpc.getRoleGetMethod(), one).getPermList()));
+      } catch (MetastoreException e) {
+        if (e.code() != ErrorCode.ROLE_NOT_FOUND) { // otherwise it was deleted meanwhile
+          throw e;
+        }
+      }
+    }
+    return roles;
+  }
+
+  private static void write(JsonGenerator json, Permission permission) throws IOException {
+    json.writeStringField("access", permission.getPermType().name().toLowerCase(Locale.ROOT));
+    ResponseJson.bytes(json, "key", permission.getKey());
+    ResponseJson.bytes(json, "range_end", permission.getRangeEnd());
+  }
+
+  /** Adds a role. */
+  static void add(ApiRequest request) {
+    Parameters parameters = request.parameters().only("name");
+    parameters.require("name", "the name of the new role");
+    request.change(
+        201,
+        AuthGrpc.getRoleAddMethod(),
+        AuthRoleAddRequest.newBuilder().setName(parameters.text("name")).build());
+  }
+
+  /** Sets the access of a role to a key, a prefix or a range; {@code none} revokes it. */
+  static void change(ApiRequest request) {
+    Parameters parameters = request.parameters().only("access", "key", "prefix", "range_end");
+    parameters.require("key", "the key, or the beginning of the keys");
+    RequestedKeys keys =
+        parameters.flag("prefix")
+            ? RequestedKeys.prefix(parameters.only("access", "key", "prefix").bytes("key"))
+            : new RequestedKeys(parameters.bytes("key"), parameters.bytes("range_end"));
+    String role = request.name().toStringUtf8();
+    String access = parameters.text("access");
+    if (access.equals("none")) {
+      request.change(
+          204,
+          AuthGrpc.getRoleRevokePermissionMethod(),
+          AuthRoleRevokePermissionRequest.newBuilder()
+              .setRole(role)
+              .setKey(keys.key())
+              .setRangeEnd(keys.end())
+              .build());
+      return;
+    }
+    Permission.Builder permission =
+        Permission.newBuilder()
+            .setPermType(type(access))
+            .setKey(keys.key())
+            .setRangeEnd(keys.end());
+    request.change(
+        204,
+        AuthGrpc.getRoleGrantPermissionMethod(),
+        AuthRoleGrantPermissionRequest.newBuilder().setName(role).setPerm(permission).build());
+  }
+
+  private static Permission.Type type(String access) {
+    return switch (access) {
+      case "read" -> Permission.Type.READ;
+      case "write" -> Permission.Type.WRITE;
+      case "readwrite" -> Permission.Type.READWRITE;
+      default ->
+          throw ProblemException.invalid("parameter access must be read, write, readwrite or none");
+    };
+  }
+
+  /** Deletes a role. */
+  static void delete(ApiRequest request) {
+    request.parameters().only();
+    request.change(
+        204,
+        AuthGrpc.getRoleDeleteMethod(),
+        AuthRoleDeleteRequest.newBuilder().setRole(request.name().toStringUtf8()).build());
+  }
+}

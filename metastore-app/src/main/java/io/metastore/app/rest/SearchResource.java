@@ -1,0 +1,69 @@
+package io.metastore.app.rest;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.metastore.api.Bytes;
+import io.metastore.api.KeyValue;
+import io.metastore.app.http.HttpReply;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Resource {@code /search/{key}}: the keys with a prefix that contain a text, in any case. One
+ * request reads a {@link ScanBudget} at most, and says where the next one continues.
+ */
+final class SearchResource {
+  private final String text;
+  private final boolean values;
+  private final int limit;
+  private final ScanBudget budget = new ScanBudget();
+  // The worker's thread owns both.
+  private final List<Bytes> found = new ArrayList<>();
+  private Bytes last = Bytes.EMPTY;
+
+  private SearchResource(Parameters parameters) {
+    parameters.require("text", "the text that the keys must contain");
+    text = parameters.bytes("text").toStringUtf8().toLowerCase(Locale.ROOT);
+    values = parameters.flag("values");
+    limit = parameters.limit();
+  }
+
+  /** Answers GET. */
+  static void read(ApiRequest request) {
+    Parameters parameters =
+        request.parameters().only("text", "values", "limit", "after", "revision");
+    SearchResource search = new SearchResource(parameters);
+    Bytes after = parameters.key("after");
+    long revision = parameters.number("revision");
+    request.work(store -> search.run(store, store.readable(request.key(), revision).after(after)));
+  }
+
+  private HttpReply run(CallerStore store, ReadableKeys keys) {
+    boolean complete =
+        keys.scan(store.typed(), range -> values ? range : range.keysOnly(), this::visit);
+    return ResponseJson.object(json -> write(json, keys.revision(), complete));
+  }
+
+  private boolean visit(KeyValue entry) {
+    budget.spend(entry);
+    last = entry.key();
+    if (contains(entry.key()) || contains(entry.value())) {
+      found.add(entry.key());
+    }
+    return found.size() < limit && budget.hasRoom();
+  }
+
+  private boolean contains(Bytes bytes) {
+    return bytes.utf8().toLowerCase(Locale.ROOT).contains(text);
+  }
+
+  private void write(JsonGenerator json, long revision, boolean complete) throws IOException {
+    json.writeNumberField("revision", revision);
+    json.writeNumberField("searched", budget.keys());
+    ResponseJson.objects(json, "keys", found, (out, key) -> ResponseJson.bytes(out, "key", key));
+    if (!complete) {
+      ResponseJson.bytes(json, "after", last);
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package io.metastore.app.rest;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.metastore.api.Bytes;
+import io.metastore.api.Metastore;
+import io.metastore.app.http.HttpReply;
+import io.metastore.core.history.KeyTree;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Resource {@code /usage/{key}}: the folders of a prefix with their keys and bytes.
+ *
+ * <p>The work is bounded whatever the size of the store. Numbers of keys come from the count index.
+ * The bytes of a folder are estimated from its first keys, and all samples share one {@link
+ * ScanBudget}. A folder with most of the keys, such as {@code /registry/}, is replaced by its own
+ * folders.
+ */
+final class UsageResource {
+  private static final int CHILDREN_MAX = 100;
+  private static final int DEPTH_MAX = 3;
+  private static final int SAMPLE_KEYS_MAX = 100;
+
+  private final Metastore store;
+  private final ReadableKeys keys;
+  private final ScanBudget budget = new ScanBudget();
+
+  /**
+   * Folder with its size.
+   *
+   * @param sampled number of keys that were read; 0 if the size is unknown
+   */
+  private record Measured(KeyTree.Child folder, long sampled, long bytes) {}
+
+  private UsageResource(Metastore store, ReadableKeys keys) {
+    this.store = store;
+    this.keys = keys;
+  }
+
+  /** Answers GET. */
+  static void read(ApiRequest request) {
+    request.parameters().only();
+    Bytes prefix = request.key();
+    request.work(store -> new UsageResource(store.typed(), store.readable(prefix, 0)).of(prefix));
+  }
+
+  private KeyTree children(Bytes prefix) {
+    return keys.tree(store, prefix, Bytes.EMPTY, CHILDREN_MAX);
+  }
+
+  private static List<KeyTree.Child> folders(KeyTree tree) {
+    return tree.children().stream().filter(KeyTree.Child::isFolder).toList();
+  }
+
+  private HttpReply of(Bytes prefix) {
+    KeyTree top = children(prefix);
+    List<KeyTree.Child> folders = new ArrayList<>(folders(top));
+    Comparator<KeyTree.Child> largestFirst = Comparator.comparingLong(folder -> -folder.keys());
+    folders.sort(largestFirst);
+    for (int depth = 0; depth < DEPTH_MAX; depth++) {
+      if (folders.isEmpty() || 2 * folders.getFirst().keys() <= top.keys()) {
+        break;
+      }
+      KeyTree inner = children(folders.getFirst().path());
+      if (inner.next().isPresent() || folders(inner).size() < inner.children().size()) {
+        break; // its folders would not add up to it
+      }
+      folders.removeFirst();
+      folders.addAll(folders(inner));
+      folders.sort(largestFirst);
+    }
+    List<Measured> sizes = folders.stream().map(this::measure).toList();
+    return ResponseJson.object(
+        json -> {
+          json.writeNumberField("keys", top.keys());
+          json.writeBooleanField("complete", top.next().isEmpty());
+          ResponseJson.objects(json, "prefixes", sizes, UsageResource::write);
+        });
+  }
+
+  private Measured measure(KeyTree.Child folder) {
+    int keysBefore = budget.keys();
+    long bytesBefore = budget.bytes();
+    if (budget.hasRoom()) {
+      keys.below(folder.path())
+          .scan(
+              store,
+              range -> range.limit(SAMPLE_KEYS_MAX),
+              entry -> {
+                budget.spend(entry);
+                return budget.hasRoom();
+              });
+    }
+    int sampled = budget.keys() - keysBefore;
+    double mean = (double) (budget.bytes() - bytesBefore) / Math.max(1, sampled);
+    return new Measured(folder, sampled, Math.round(mean * folder.keys()));
+  }
+
+  private static void write(JsonGenerator json, Measured size) throws IOException {
+    ResponseJson.bytes(json, "key", size.folder().path());
+    json.writeNumberField("keys", size.folder().keys());
+    if (size.sampled() > 0) {
+      json.writeNumberField("bytes", size.bytes());
+    }
+    json.writeBooleanField("exact", size.sampled() == size.folder().keys());
+  }
+}

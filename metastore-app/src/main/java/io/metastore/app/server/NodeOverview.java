@@ -1,0 +1,81 @@
+package io.metastore.app.server;
+
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
+import io.metastore.app.grpc.OverviewSource;
+import io.metastore.core.message.CallerReport;
+import io.metastore.core.message.ClusterReport;
+import io.metastore.core.message.Member;
+import io.metastore.core.message.MemberListRequest;
+import io.metastore.core.message.MemberReport;
+import io.metastore.core.message.PeerNothing;
+import io.metastore.core.message.PeerRequest;
+import io.metastore.core.message.PeerResponse;
+import io.metastore.core.task.Failures;
+import io.metastore.raft.Node;
+import io.metastore.raft.StoreStatistics;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Figures of a node and of its peers, for the Overview service. Thread-safe.
+ *
+ * @param node the member that asks the others
+ */
+record NodeOverview(Node node) implements OverviewSource {
+  /** Time after which a member counts as silent. */
+  private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
+
+  @Override
+  public CallerReport revisions() {
+    StoreStatistics store = node.storeStatistics();
+    return CallerReport.newBuilder()
+        .setRevision(store.revision())
+        .setCompactRevision(Math.max(0, store.compactedRevision()))
+        .build();
+  }
+
+  @Override
+  public CompletableFuture<ClusterReport> cluster(Duration timeout) {
+    // Not linearizable: the report is needed most when there is no leader.
+    return node.cluster()
+        .memberList(MemberListRequest.getDefaultInstance(), timeout)
+        .thenCompose(list -> ask(list.getMembersList()));
+  }
+
+  private CompletableFuture<ClusterReport> ask(List<Member> members) {
+    List<CompletableFuture<ClusterReport.Entry>> answers = members.stream().map(this::ask).toList();
+    return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+        .thenApply(
+            all ->
+                ClusterReport.newBuilder()
+                    .setReporter(node.consensus().memberId())
+                    .addAllMembers(answers.stream().map(CompletableFuture::join).toList())
+                    .addAllAlarms(node.store().alarms())
+                    .build());
+  }
+
+  private CompletableFuture<ClusterReport.Entry> ask(Member member) {
+    ClusterReport.Entry.Builder entry = ClusterReport.Entry.newBuilder().setMember(member);
+    return report(member.getID())
+        .handle(
+            (report, failure) ->
+                failure == null
+                    ? entry.setAnswers(true).setReport(report).build()
+                    : entry.setAnswers(isOfEarlierRelease(failure)).build());
+  }
+
+  private CompletableFuture<MemberReport> report(long member) {
+    PeerRequest.Builder question =
+        PeerRequest.newBuilder().setStatus(PeerNothing.getDefaultInstance());
+    return member == node.consensus().memberId()
+        ? node.report().make()
+        : node.ask(member, question, ANSWER_MAX).thenApply(PeerResponse::getReport);
+  }
+
+  private static boolean isOfEarlierRelease(Throwable failure) {
+    return Failures.cause(failure) instanceof MetastoreException refused
+        && refused.code() == ErrorCode.NOT_CAPABLE;
+  }
+}

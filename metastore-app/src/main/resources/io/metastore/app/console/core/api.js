@@ -1,0 +1,154 @@
+// Client of the member's HTTP API (openapi.json).
+
+import { encode, fromText, toArray } from './bytes.js';
+
+/** @import {Bytes} from './bytes.js' */
+/** @typedef {Record<string, Bytes | number | boolean | undefined>} Parameters */
+/**
+ * @typedef {object} Entry
+ * @property {Bytes} key
+ * @property {Bytes} value
+ * @property {string} [lease]
+ * @property {number} create_revision
+ * @property {number} mod_revision
+ * @property {number} version
+ */
+
+const TOKEN = 'metastore-token';
+const BYTE_FIELDS = new Set(['key', 'value', 'end', 'range_end', 'next', 'after', 'text', 'name']);
+
+/** Refusal by the member. The status is 0 if the member did not answer. */
+export class Refusal extends Error {
+  /** @param {number} status @param {string} detail */
+  constructor(status, detail) {
+    super(detail.replace(/^etcdserver: (mvcc: )?/, ''));
+    this.status = status;
+  }
+}
+
+/** @param {unknown} error @param {number} status */
+export const hasStatus = (error, status) => error instanceof Refusal && error.status === status;
+
+/** @param {Parameters} parameters */
+export const query = (parameters) =>
+  Object.entries(parameters)
+    .filter(([, value]) => value !== undefined && value !== false)
+    .map(([name, value]) => `${name}=${encode(String(value))}`)
+    .join('&');
+
+/**
+ * Returns the address of a resource.
+ *
+ * @param {string} route such as `kv/`
+ * @param {Bytes} [name]
+ * @param {Parameters} [parameters]
+ */
+export function address(route, name = '', parameters = {}) {
+  // A browser would take these two names for steps in the path.
+  const isDots = name === '.' || name === '..';
+  const search = query(isDots ? { ...parameters, path: name } : parameters);
+  return `../${route}${isDots ? '' : encode(name)}${search && '?'}${search}`;
+}
+
+/** Turns the fields with text or Base64 into bytes. @param {string} _ @param {any} json */
+function withBytes(_, json) {
+  if (typeof json !== 'object' || json === null || Array.isArray(json)) return json;
+  return Object.fromEntries(
+    Object.entries(json).map(([name, value]) => {
+      if (name.endsWith('_base64')) return [name.replace('_base64', ''), atob(value)];
+      return [name, BYTE_FIELDS.has(name) && typeof value === 'string' ? fromText(value) : value];
+    }),
+  );
+}
+
+/**
+ * Sends a request, and throws a Refusal unless it succeeds.
+ *
+ * @param {string} url
+ * @param {RequestInit & {headers?: Record<string, string>}} [options]
+ */
+export async function send(url, options = {}) {
+  const token = sessionStorage.getItem(TOKEN);
+  const headers = {
+    accept: 'application/json',
+    ...(token ? { authorization: `Bearer ${token}` } : {}),
+    ...options.headers,
+  };
+  // Without a cache, so that no value stays on the user's disk.
+  const response = await fetch(url, { ...options, headers, cache: 'no-store' }).catch(() => {
+    throw new Refusal(0, 'The member does not answer.');
+  });
+  if (response.ok) return response;
+  const isJson = response.headers.get('content-type')?.includes('json');
+  const problem = isJson ? await response.json() : { detail: await response.text() };
+  throw new Refusal(response.status, problem.detail || problem.message || response.statusText);
+}
+
+/** @param {Response} response @returns {Promise<any>} */
+export const json = async (response) => JSON.parse((await response.text()) || '{}', withBytes);
+
+/** @param {string} url @param {AbortSignal} [signal] */
+export const get = (url, signal) => send(url, { signal }).then(json);
+
+/** Reads a list that a limit may cut short. @param {string} url @param {AbortSignal} signal */
+export async function list(url, signal) {
+  const response = await send(url, { signal });
+  return { items: await json(response), complete: !response.headers.has('metastore-incomplete') };
+}
+
+/** @param {string} url @param {Parameters} form */
+export const post = (url, form) =>
+  send(url, {
+    method: 'POST',
+    headers: { 'content-type': 'application/x-www-form-urlencoded' },
+    body: query(form),
+  }).then(json);
+
+/** @param {string} url @param {Record<string, string>} [headers] */
+export const remove = (url, headers) => send(url, { method: 'DELETE', headers });
+
+/** Returns null for a resource that does not exist. @param {unknown} error */
+export function orNull(error) {
+  if (hasStatus(error, 404)) return null;
+  throw error;
+}
+
+/**
+ * Reads a key. The member sends no value if it is still that of a known entry.
+ *
+ * @param {Bytes} key
+ * @param {{revision?: number, signal?: AbortSignal, known?: Entry | null}} [options]
+ * @returns {Promise<Entry | null>}
+ */
+export function readKey(key, { revision, signal, known } = {}) {
+  const headers = known ? { 'if-none-match': `"${known.mod_revision}"` } : undefined;
+  return send(address('kv/', key, { revision }), { signal, headers }).then(json, (error) =>
+    hasStatus(error, 304) ? known : orNull(error),
+  );
+}
+
+/**
+ * Writes a value if the key still has a mod revision, and keeps its lease.
+ *
+ * @param {Bytes} key
+ * @param {Bytes} value
+ * @param {number} expected 0 if the key must not exist
+ */
+export async function compareAndSet(key, value, expected) {
+  const lease = expected ? (await readKey(key))?.lease : undefined;
+  await send(address('kv/', key, { lease }), {
+    method: 'PUT',
+    headers: expected ? { 'if-match': `"${expected}"` } : { 'if-none-match': '*' },
+    body: toArray(value),
+  });
+}
+
+export const hasToken = () => sessionStorage.getItem(TOKEN) !== null;
+export const dropToken = () => sessionStorage.removeItem(TOKEN);
+
+/** Keeps a token for this tab. @param {string} name @param {string} password */
+export async function logIn(name, password) {
+  const body = JSON.stringify({ name, password });
+  const { token } = await json(await send('../v3/auth/authenticate', { method: 'POST', body }));
+  sessionStorage.setItem(TOKEN, token);
+}

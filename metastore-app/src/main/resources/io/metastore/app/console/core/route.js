@@ -1,0 +1,43 @@
+// The state of the console is in the fragment of its address: #/keys?key=app/config&view=history.
+// An address only ever shows something. Changes need a click.
+
+import { query } from './api.js';
+import { decode } from './bytes.js';
+import { useEffect, useState } from './preact.js';
+
+/** @import {Parameters} from './api.js' */
+/** @typedef {Record<string, string | undefined>} Place */
+
+/** @param {string} page @param {Parameters} [place] */
+export function link(page, place = {}) {
+  const search = query(place).replaceAll('%2f', '/');
+  return `#/${page}${search && '?'}${search}`;
+}
+
+/** @param {string} page @param {Parameters} [place] */
+export function go(page, place) {
+  location.hash = link(page, place);
+}
+
+/** Returns the revision in a parameter, if it is one. @param {string | undefined} text */
+export const revisionOf = (text) => (/^[1-9]\d{0,14}$/.test(text ?? '') ? Number(text) : undefined);
+
+function current() {
+  const [, page = '', search = ''] = /^#\/?([^?]*)\??(.*)$/s.exec(location.hash) ?? [];
+  /** @type {Place} */
+  const place = Object.fromEntries(
+    [...search.matchAll(/([^&=]+)=([^&]*)/g)].map(([, name, value]) => [name, decode(value)]),
+  );
+  return { page: page || 'keys', place };
+}
+
+export function useRoute() {
+  const [route, setRoute] = useState(current);
+  useEffect(() => {
+    const update = () => setRoute(current());
+    update();
+    addEventListener('hashchange', update);
+    return () => removeEventListener('hashchange', update);
+  }, []);
+  return route;
+}

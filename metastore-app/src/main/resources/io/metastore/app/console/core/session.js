@@ -1,0 +1,61 @@
+// The user and the store's revision, for all pages. The permissions here only decide which buttons
+// are offered: the member checks every request.
+
+import { prefixEnd } from './bytes.js';
+import { createContext, useContext } from './preact.js';
+
+/** @import {Bytes} from './bytes.js' */
+/** @import {View} from './preact.js' */
+/** @typedef {{key: Bytes, end: Bytes}} Interval */
+/**
+ * @typedef {object} Session
+ * @property {boolean} authentication
+ * @property {string} user
+ * @property {boolean} admin
+ * @property {string[]} roles
+ * @property {Interval[]} readable
+ * @property {Interval[]} writable
+ * @property {number} revision
+ * @property {number} compact_revision
+ */
+/**
+ * @typedef {object} App
+ * @property {Session} session
+ * @property {string} pulse changes whenever the keys that the user sees may have changed
+ * @property {(message: View) => void} changed reports a change by the user, and reads again
+ */
+
+export const AppContext = createContext(/** @type {App} */ ({}));
+export const useApp = () => useContext(AppContext);
+
+/**
+ * Returns true if intervals contain a key, or all keys of a prefix.
+ *
+ * @param {Interval[]} intervals
+ * @param {Bytes} key
+ * @param {boolean} [isPrefix]
+ */
+export function covers(intervals, key, isPrefix) {
+  const end = isPrefix ? prefixEnd(key) : `${key}\0`;
+  return intervals.some(
+    (each) => each.key <= (key || '\0') && (each.end === '' || (end !== '' && end <= each.end)),
+  );
+}
+
+/**
+ * Returns true if the user may read and write, as every change in the console does both.
+ *
+ * @param {Session} session
+ * @param {Bytes} key
+ * @param {boolean} [isPrefix]
+ */
+export const mayChange = (session, key, isPrefix) =>
+  covers(session.readable, key, isPrefix) && covers(session.writable, key, isPrefix);
+
+/** Returns true if some key with a prefix is writable. @param {Session} session @param {Bytes} prefix */
+export function mayCreateIn(session, prefix) {
+  const end = prefixEnd(prefix);
+  return session.writable.some(
+    (each) => (end === '' || each.key < end) && (each.end === '' || prefix < each.end),
+  );
+}

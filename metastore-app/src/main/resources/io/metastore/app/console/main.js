@@ -1,0 +1,140 @@
+// Frame of the console: the session, the navigation, and the page that the address names.
+
+import { dropToken, get, hasStatus, hasToken } from './core/api.js';
+import { fromText, label } from './core/bytes.js';
+import { useLoad, useTick } from './core/load.js';
+import { html, render, useEffect, useRef, useState } from './core/preact.js';
+import { link, useRoute } from './core/route.js';
+import { AppContext } from './core/session.js';
+import { AccessPage } from './pages/access.js';
+import { ClusterPage } from './pages/cluster.js';
+import { KeysPage } from './pages/keys.js';
+import { LeasesPage } from './pages/leases.js';
+import { LocksPage } from './pages/locks.js';
+import { LoginPage } from './pages/login.js';
+import { Icon } from './parts/icon.js';
+import { Empty, Failure } from './parts/states.js';
+import { Name } from './parts/text.js';
+
+/** @import {View} from './core/preact.js' */
+/** @import {Session} from './core/session.js' */
+
+const THEME = 'metastore-theme';
+const SESSION_MILLIS = 1000;
+const SESSION_TIMEOUT_MILLIS = 10_000;
+const PAGES = [
+  { page: 'keys', title: 'Keys', icon: 'key', Page: KeysPage },
+  { page: 'cluster', title: 'Cluster', icon: 'cluster', Page: ClusterPage },
+  { page: 'leases', title: 'Leases', icon: 'clock', Page: LeasesPage },
+  { page: 'locks', title: 'Locks', icon: 'lock', Page: LocksPage },
+  { page: 'access', title: 'Access', icon: 'user', Page: AccessPage },
+];
+
+function switchTheme() {
+  const { dataset } = document.documentElement;
+  const system = matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light';
+  dataset.theme = (dataset.theme ?? system) === 'dark' ? 'light' : 'dark';
+  if (dataset.theme === system) localStorage.removeItem(THEME);
+  else localStorage.setItem(THEME, dataset.theme);
+}
+
+function signOut() {
+  dropToken();
+  location.reload();
+}
+
+/** @param {{session: Session, page: string, live: boolean}} props */
+function Header({ session, page, live }) {
+  const item = (/** @type {typeof PAGES[0]} */ each) => html`
+    <a href=${link(each.page)} aria-current=${each.page === page ? 'page' : undefined}>
+      <${Icon} name=${each.icon} />${each.title}
+    </a>
+  `;
+  return html`
+    <header>
+      <button class="skip" onClick=${() => document.querySelector('main')?.focus()}>Skip to content</button>
+      <a class="brand" href=${link('keys')}><img src="logo.svg" alt="" />MetaStore</a>
+      <nav aria-label="Pages">${PAGES.map(item)}</nav>
+      <div class="account">
+        <span class="state ${live ? 'healthy' : 'critical'}">
+          ${live ? `Revision ${session.revision}` : 'Not connected'}
+        </span>
+        ${session.user && html`<span class="badge"><${Name} of=${fromText(session.user)} /></span>`}
+        ${hasToken()
+          ? html`<button class="quiet" onClick=${signOut}>Sign out</button>`
+          : session.authentication && html`<a href=${link('login')}>Change user</a>`}
+        <button class="quiet" aria-label="Switch between light and dark" onClick=${switchTheme}>
+          <${Icon} name="theme" />
+        </button>
+      </div>
+    </header>
+  `;
+}
+
+const Missing = () => html`
+  <h1>Not found</h1>
+  <${Empty} icon="search" title="The console has no such page"><a href=${link('keys')}>Go to the keys</a><//>
+`;
+
+/** Reads the session each second. Its revision tells the pages when to read again. */
+function useSession() {
+  const [logins, setLogins] = useState(0);
+  const refused = useRef(false);
+  const tick = useTick(SESSION_MILLIS);
+  /** @type {{data?: Session, error?: Error, reload: () => void}} */
+  const { data, error, reload } = useLoad(
+    () => get('../session', AbortSignal.timeout(SESSION_TIMEOUT_MILLIS)),
+    [],
+    refused.current ? `login ${logins}` : tick,
+  );
+  refused.current = hasStatus(error, 401) || hasStatus(error, 403);
+  const signedIn = () => setLogins(logins + 1);
+  return { session: data, error, refused: refused.current, reload, signedIn };
+}
+
+function Console() {
+  const { page, place } = useRoute();
+  const { session, error, refused, reload, signedIn } = useSession();
+  const [report, setReport] = useState({ changes: 0, message: /** @type {View} */ (null) });
+  const { title = 'Not found', Page = Missing } = PAGES.find((each) => each.page === page) ?? {};
+  const needsLogin = refused || page === 'login';
+  const subject = label(place.key ?? place.prefix ?? '');
+  useEffect(() => {
+    document.title = [subject, needsLogin ? 'Sign in' : title, 'MetaStore'].filter(Boolean).join(' · ');
+  }, [subject, title, needsLogin]);
+
+  const login = needsLogin && html`<${LoginPage} error=${error} onDone=${signedIn} />`;
+  if (!session) return login || (error && html`<main class="login"><${Failure} error=${error} /></main>`);
+  const app = {
+    session,
+    pulse: JSON.stringify([session.revision, session.readable, report.changes, !error]),
+    changed(/** @type {View} */ message) {
+      setReport({ changes: report.changes + 1, message });
+      reload();
+    },
+  };
+  // The page stays behind the login, so that an expired token loses no edit.
+  return html`
+    <${AppContext.Provider} value=${app}>
+      ${login}
+      <div class="frame" key=${session.user} hidden=${needsLogin}>
+        <${Header} session=${session} page=${page} live=${!error} />
+        <main tabindex="-1">
+          ${!refused && html`<${Failure} error=${error} />`}
+          <${Page} place=${place} />
+          <div role="status">
+            ${report.message &&
+            html`<div class="toast">
+              <span>${report.message}</span>
+              <button class="quiet" onClick=${() => setReport({ ...report, message: null })}>Dismiss</button>
+            </div>`}
+          </div>
+        </main>
+      </div>
+    <//>
+  `;
+}
+
+const theme = localStorage.getItem(THEME);
+if (theme) document.documentElement.dataset.theme = theme;
+render(html`<${Console} />`, document.body);

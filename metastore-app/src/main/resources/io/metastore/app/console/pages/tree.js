@@ -1,0 +1,124 @@
+// Tree of the keys. A folder is read when it is opened, one page at a time.
+
+import { address, get } from '../core/api.js';
+import { label } from '../core/bytes.js';
+import { useLoad } from '../core/load.js';
+import { html, useEffect, useState } from '../core/preact.js';
+import { link } from '../core/route.js';
+import { useApp } from '../core/session.js';
+import { short } from '../core/units.js';
+import { Icon } from '../parts/icon.js';
+import { loaded } from '../parts/states.js';
+import { Name } from '../parts/text.js';
+
+/** @import {Bytes} from '../core/bytes.js' */
+/** @import {View} from '../core/preact.js' */
+/** @typedef {{key: Bytes, keys?: number}} Child */
+/** @typedef {{keys: number, children: Child[], next?: Bytes}} TreePage */
+/** @typedef {{path: Bytes, isPrefix: boolean, at?: number}} Selection */
+
+const PAGE = 50;
+/** Deeper folders open only by a click, because each takes a request. */
+const DEPTH_MAX = 12;
+
+/**
+ * @param {{child: Child, parent: Bytes, alone: boolean, selection: Selection}} props
+ * @returns {View}
+ */
+function Folder({ child, parent, alone, selection }) {
+  const prefix = child.key;
+  const depth = prefix.split('/').length - 1;
+  const leads = depth <= DEPTH_MAX && selection.path.startsWith(prefix);
+  const [open, setOpen] = useState(leads || (alone && depth <= 2));
+  useEffect(() => {
+    if (leads) setOpen(true);
+  }, [leads, selection.path]);
+  const current = selection.isPrefix && selection.path === prefix;
+  return html`
+    <li>
+      <div class="row">
+        <button class="toggle" tabindex="-1" aria-expanded=${open} aria-label="Folder ${label(prefix)}"
+          onClick=${() => setOpen(!open)}><${Icon} name="chevron" /></button>
+        <a href=${link('keys', { prefix, at: selection.at })} aria-current=${current ? 'true' : undefined}>
+          <${Icon} name="folder" /><${Name} of=${prefix.slice(parent.length)} />
+          <span class="tally">${short(child.keys ?? 0)}</span>
+        </a>
+      </div>
+      ${open && html`<ul><${Children} prefix=${prefix} selection=${selection} /></ul>`}
+    </li>
+  `;
+}
+
+/**
+ * @param {{prefix: Bytes, from?: Bytes, selection: Selection}} props
+ * @returns {View}
+ */
+function Children({ prefix, from, selection }) {
+  const { pulse } = useApp();
+  const [more, setMore] = useState(false);
+  const { at } = selection;
+  const load = useLoad(
+    /** @returns {Promise<TreePage>} */
+    (signal) => get(address('tree/', prefix, { from, revision: at, limit: PAGE }), signal),
+    [prefix, at],
+    `${from} ${at ?? pulse}`,
+  );
+  if (!load.data || load.error) return html`<li>${loaded(load, () => null)}</li>`;
+  const { children, next } = load.data;
+  const row = (/** @type {Child} */ child) => {
+    if (child.keys !== undefined) {
+      return html`<${Folder} key=${`/${child.key}`} child=${child} parent=${prefix}
+        alone=${children.length === 1} selection=${selection} />`;
+    }
+    const current = !selection.isPrefix && selection.path === child.key;
+    const name = child.key.slice(prefix.length);
+    return html`
+      <li key=${`-${child.key}`} class="row leaf">
+        <a href=${link('keys', { key: child.key, at })} aria-current=${current ? 'true' : undefined}>
+          <${Icon} name="file" />${name ? html`<${Name} of=${name} />` : html`<em>the folder's own key</em>`}
+        </a>
+      </li>
+    `;
+  };
+  return html`
+    ${children.map(row)}
+    ${children.length === 0 && !from && html`<li class="loading">No keys</li>`}
+    ${next !== undefined &&
+    (more
+      ? html`<${Children} prefix=${prefix} from=${next} selection=${selection} />`
+      : html`<li class="row leaf"><button class="quiet" onClick=${() => setMore(true)}>Show more</button></li>`)}
+  `;
+}
+
+/** Moves through the rows with the arrow keys, and opens and closes folders. @param {KeyboardEvent} event */
+export function navigate(event) {
+  const target = /** @type {HTMLElement} */ (event.target);
+  const list = /** @type {HTMLElement} */ (event.currentTarget);
+  const rows = /** @type {HTMLElement[]} */ ([...list.querySelectorAll('.row > :is(a, .quiet)')]);
+  const toggle = /** @type {HTMLElement | null} */ (target.previousElementSibling);
+  const open = toggle?.getAttribute('aria-expanded') === 'true';
+  /** @type {Record<string, () => void>} */
+  const moves = {
+    ArrowDown: () => rows[rows.indexOf(target) + 1]?.focus(),
+    ArrowUp: () => rows[rows.indexOf(target) - 1]?.focus(),
+    ArrowRight: () => (open ? moves.ArrowDown() : toggle?.click()),
+    ArrowLeft: () =>
+      open ? toggle?.click() : target.closest('ul')?.closest('li')?.querySelector('a')?.focus(),
+  };
+  if (event.key in moves && !event.altKey) {
+    event.preventDefault();
+    moves[event.key]();
+  }
+}
+
+/** @param {Selection} selection */
+export const Tree = (selection) => html`
+  <ul class="tree" onKeyDown=${navigate}>
+    <li class="row">
+      <a href=${link('keys', { at: selection.at })} aria-current=${selection.path ? undefined : 'true'}>
+        <${Icon} name="key" />All keys
+      </a>
+    </li>
+    <${Children} prefix="" selection=${selection} />
+  </ul>
+`;

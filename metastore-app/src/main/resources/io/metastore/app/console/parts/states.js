@@ -1,0 +1,69 @@
+// Notices, and the states of something that is read: loading, failed, empty.
+
+import { Refusal } from '../core/api.js';
+import { html } from '../core/preact.js';
+import { useApp } from '../core/session.js';
+import { Icon } from './icon.js';
+
+/** @import {View} from '../core/preact.js' */
+/** @import {IconName} from './icon.js' */
+
+/** @param {{tone?: 'info' | 'good' | 'warning' | 'critical', title: View, children?: View}} props */
+export function Notice({ tone = 'info', title, children }) {
+  const icon = { info: 'clock', good: 'check', warning: 'alert', critical: 'alert' }[tone];
+  return html`
+    <div class="notice ${tone}" role=${tone === 'critical' ? 'alert' : undefined}>
+      <${Icon} name=${icon} />
+      <div><strong>${title}</strong>${children && html`<div>${children}</div>`}</div>
+    </div>
+  `;
+}
+
+/** @param {{icon: IconName, title: string, children?: View}} props */
+export const Empty = ({ icon, title, children }) => html`
+  <div class="empty">
+    <${Icon} name=${icon} />
+    <strong>${title}</strong>
+    <div>${children}</div>
+  </div>
+`;
+
+/** @param {{error?: Error}} props */
+export function Failure({ error }) {
+  const oldest = useApp().session?.compact_revision;
+  if (!error) return null;
+  /** @type {Record<number, string[]>} */
+  const known = {
+    0: ['No connection', 'Check that it runs, or open the console of another member.'],
+    401: ['Not signed in', 'Sign in again.'],
+    403: ['Not permitted', 'An administrator can give your user a role with this permission.'],
+    409: ['Conflict'],
+    410: ['Compaction has removed this revision', `The oldest one left is ${oldest}.`],
+    412: ['Somebody has changed this key', 'Nothing was written. Look at it again.'],
+    414: ['The key is too long for an address', 'Use the command line client for it.'],
+    503: ['The member cannot serve this now', 'The Cluster page shows what is wrong.'],
+    504: ['No answer in time', 'A change may still happen. The Cluster page shows what is wrong.'],
+  };
+  const [title, remedy] = (error instanceof Refusal && known[error.status]) || ['That did not work'];
+  const detail = error.message.trim().replace(/^./, (first) => first.toUpperCase());
+  return html`<${Notice} tone="critical" title=${title}>${detail.replace(/\.?$/, '.')} ${remedy}<//>`;
+}
+
+/**
+ * Shows the result of a read, or its state. A result that the user may no longer have is removed.
+ *
+ * @template T
+ * @param {{data?: T, error?: Error, reload: () => void}} load
+ * @param {(data: T) => View} show
+ */
+export function loaded({ data, error, reload }, show) {
+  if (error) {
+    return html`
+      <div class="stack padded">
+        <${Failure} error=${error} />
+        <div><button onClick=${reload}>Try again</button></div>
+      </div>
+    `;
+  }
+  return data === undefined ? html`<p class="loading" role="status">Loading…</p>` : show(data);
+}

@@ -1,0 +1,188 @@
+package io.metastore.app.rest;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.app.rest.RestServer.Answer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Test of the routes that the console needs, and of its files. */
+final class BrowsingTest {
+  @TempDir Path folder;
+
+  /** Returns the status and the body, with single quotes and without the line feed. */
+  private static String text(Answer answer) {
+    return answer.text().strip().replace('"', '\'');
+  }
+
+  private static void put(RestServer server, String... keys) throws IOException {
+    for (String key : keys) {
+      assertEquals(204, server.sendText("PUT", "/kv/" + key, "value").status());
+    }
+  }
+
+  private static String[] login(RestServer server, String user) throws IOException {
+    String body = "{\"name\":\"" + user + "\",\"password\":\"p\"}";
+    String login = server.sendText("POST", "/v3/auth/authenticate", body).text();
+    return new String[] {
+      "authorization", login.replaceFirst("(?s).*\"token\":\"([^\"]*).*", "Bearer $1")
+    };
+  }
+
+  /** Enables authentication, with a user who may read app/a/ and app/c/1. */
+  private static void restrict(RestServer server) throws IOException {
+    for (String name : List.of("root", "ann")) {
+      assertEquals(201, server.send("POST", "/roles?name=" + name).status());
+      assertEquals(201, server.sendText("POST", "/users", "password=p&name=" + name).status());
+      assertEquals(204, server.send("POST", "/users/" + name + "?grant=" + name).status());
+    }
+    assertEquals(204, server.send("POST", "/roles/ann?access=read&key=app/a/&prefix").status());
+    assertEquals(204, server.send("POST", "/roles/ann?access=read&key=app/c/1").status());
+    assertEquals(200, server.sendText("POST", "/v3/auth/enable", "{}").status());
+  }
+
+  @Test
+  void aUserSeesOnlyTheKeysThatItMayRead() throws Exception {
+    try (RestServer server = new RestServer(folder)) {
+      server.send("POST", "/leases?ttl=600&id=a1");
+      server.send("POST", "/leases?ttl=600&id=a2");
+      put(
+          server,
+          "app/a/1?lease=a1",
+          "app/a/2",
+          "app/b/secret?lease=a1",
+          "app/c/1",
+          "app/c/secret");
+      put(server, "secret/lock/a2?lease=a2", "app/a/lock/a1?lease=a1");
+      restrict(server);
+      String[] ann = login(server, "ann");
+
+      assertEquals(
+          "200 {'revision':8,'keys':4,'children':[{'key':'app/','keys':4}]}",
+          text(server.send("GET", "/tree/", ann)));
+      assertEquals(
+          "200 {'revision':8,'keys':4,'children':[{'key':'app/a/','keys':3}],'next':'app/c/1'}",
+          text(server.send("GET", "/tree/app/?limit=1", ann)));
+      assertEquals(
+          "200 {'revision':8,'searched':4,'keys':[]}",
+          text(server.send("GET", "/search/?text=secret&values", ann)));
+      assertEquals(
+          "200 {'keys':4,'complete':true,'prefixes':[{'key':'app/a/','keys':3,'bytes':42,"
+              + "'exact':true},{'key':'app/c/','keys':1,'bytes':12,'exact':true}]}",
+          text(server.send("GET", "/usage/", ann)));
+      assertEquals(
+          "200 [{'name':'app/a/lock','queue':[{'lease':'a1','revision':8}]}]",
+          text(server.send("GET", "/locks", ann)));
+      String leases = text(server.send("GET", "/leases?details", ann));
+      assertTrue(leases.contains("'key_count':2") && !leases.matches(".*(secret|a2).*"), leases);
+      assertTrue(text(server.send("GET", "/session", ann)).contains("'admin':false"));
+
+      for (String request :
+          List.of(
+              "GET /tree/secret/",
+              "GET /search/secret/?text=a",
+              "GET /usage/secret/",
+              "GET /history/app/b/secret",
+              "GET /changes/app/",
+              "GET /diff/app/b/secret?from=2",
+              "GET /diff/app/?from=2&prefix",
+              "POST /diff/app/b/secret?value=x",
+              "GET /restore/app/?revision=2&prefix",
+              "POST /restore/app/a/2?revision=2",
+              "GET /users",
+              "GET /roles",
+              "POST /users/ann?grant=root",
+              "POST /roles/ann?access=read&key=secret")) {
+        String[] words = request.split(" ", -1);
+        assertEquals(403, server.send(words[0], words[1], ann).status(), request);
+        assertEquals(401, server.send(words[0], words[1]).status(), request);
+      }
+      for (String path : List.of("/session", "/cluster", "/locks", "/leases?details")) {
+        assertEquals(401, server.send("GET", path).status(), path);
+      }
+      assertTrue(text(server.send("GET", "/locks", login(server, "root"))).contains("secret/lock"));
+    }
+  }
+
+  @Test
+  void aDeletedPrefixIsFoundAndRestoredUnlessAKeyChangesAfterThePreview() throws Exception {
+    try (RestServer server = new RestServer(folder)) {
+      put(server, "a/1", "a/2");
+      server.send("DELETE", "/kv/a/?prefix");
+      for (int i = 0; i < 150; i++) { // more than the first window of the search for changes
+        put(server, "other");
+      }
+      assertEquals(
+          "200 {'changes':[{'revision':4,'puts':0,'deletes':2,'key':'a/1'},"
+              + "{'revision':3,'puts':1,'deletes':0,'key':'a/2'}],'next':2,'oldest_revision':1}",
+          text(server.send("GET", "/changes/a/?limit=2")));
+      assertEquals(
+          "200 {'versions':[{'revision':4,'deleted':true},"
+              + "{'revision':2,'deleted':false,'version':1,'bytes':5}],'oldest_revision':1}",
+          text(server.send("GET", "/history/a/1")));
+      String preview = text(server.send("GET", "/restore/a/?prefix&revision=3"));
+      assertTrue(preview.startsWith("200 {'base':154,'create':2,"), preview);
+
+      server.sendText("PUT", "/kv/a/2", "newer");
+      assertEquals(409, server.send("POST", "/restore/a/?prefix&revision=3&base=154").status());
+      assertEquals("200 a/2\n", server.send("GET", "/kv/a/?keys").text());
+      assertEquals(
+          "200 {'restored':2,'transactions':1,'revision':156}",
+          text(server.send("POST", "/restore/a/?prefix&revision=3&base=155")));
+      assertEquals("200 value", server.send("GET", "/kv/a/2").text());
+    }
+  }
+
+  @Test
+  void aSearchContinuesWhereItEndedAndDotsHaveAParameter() throws Exception {
+    try (RestServer server = new RestServer(folder)) {
+      put(server, "?path=..", "Xa", "b", "xc");
+      assertEquals(
+          "200 {'revision':5,'searched':2,'keys':[{'key':'Xa'}],'after':'Xa'}",
+          text(server.send("GET", "/search/?text=x&limit=1")));
+      assertEquals(
+          "200 {'revision':5,'searched':2,'keys':[{'key':'xc'}]}",
+          text(server.send("GET", "/search/?text=X&after=Xa")));
+      assertEquals("200 value", server.send("GET", "/kv/?path=..").text());
+      assertEquals(400, server.send("DELETE", "/kv/b?path=..").status());
+      assertEquals(400, server.send("DELETE", "/kv/?prefix&path=").status());
+      assertEquals(400, server.send("GET", "/tree/?limit=1001").status());
+    }
+  }
+
+  @Test
+  void theRootLeadsToTheConsoleWhoseFilesHaveAStrictPolicy() throws Exception {
+    try (RestServer server = new RestServer(folder)) {
+      Answer page = server.send("GET", "/");
+      assertEquals("text/html; charset=utf-8", page.header("content-type"));
+      String policy = page.header("content-security-policy");
+      assertTrue(policy.startsWith("default-src 'none'; script-src 'self';"), policy);
+      assertTrue(policy.contains("frame-ancestors 'none'"), policy);
+      assertFalse(policy.contains("unsafe"), policy);
+      assertEquals(304, server.send("GET", "/ui/", "if-none-match", page.header("etag")).status());
+      for (String library : List.of("preact", "hooks", "htm")) {
+        assertEquals(200, server.send("GET", "/ui/vendor/" + library + ".umd.js").status());
+      }
+      for (String path :
+          List.of(
+              "/other", "/ui/other.js", "/ui/ConsoleFiles.class", "/ui/..%2frest%2fopenapi.json")) {
+        assertEquals(404, server.send("GET", path).status(), path);
+      }
+    }
+  }
+
+  @Test
+  void aFlagTurnsTheConsoleOff() throws Exception {
+    try (RestServer server = new RestServer(folder, Map.of("enable-console", List.of("false")))) {
+      assertEquals(404, server.send("GET", "/").status());
+      assertEquals(404, server.send("GET", "/ui/").status());
+      assertEquals(200, server.send("GET", "/tree/").status());
+    }
+  }
+}

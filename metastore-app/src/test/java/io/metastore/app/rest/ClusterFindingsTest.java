@@ -1,0 +1,88 @@
+package io.metastore.app.rest;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.metastore.core.message.AlarmMember;
+import io.metastore.core.message.AlarmType;
+import io.metastore.core.message.ClusterReport;
+import io.metastore.core.message.ClusterReport.Entry;
+import io.metastore.core.message.Member;
+import io.metastore.core.message.MemberReport;
+import io.metastore.core.message.StatusResponse;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class ClusterFindingsTest {
+  private static Entry.Builder silent(long id) {
+    return Entry.newBuilder().setMember(Member.newBuilder().setID(id).setName("n" + id));
+  }
+
+  private static Entry.Builder member(long id, long leader, long term, long applied) {
+    StatusResponse.Builder status =
+        StatusResponse.newBuilder()
+            .setLeader(leader)
+            .setRaftTerm(term)
+            .setRaftIndex(applied)
+            .setRaftAppliedIndex(applied);
+    return silent(id).setAnswers(true).setReport(MemberReport.newBuilder().setStatus(status));
+  }
+
+  private static ClusterReport.Builder cluster(Entry.Builder... members) {
+    return ClusterReport.newBuilder()
+        .addAllMembers(Stream.of(members).map(Entry.Builder::build).toList());
+  }
+
+  private static List<String> summaries(ClusterReport.Builder cluster) {
+    return new ClusterFindings(cluster.build())
+        .all().stream().map(ClusterFindings.Finding::summary).toList();
+  }
+
+  @Test
+  void theNewestTermNamesTheLeaderAndAMemberWithoutReportsIsNoProblem() {
+    ClusterReport.Builder cluster =
+        cluster(member(1, 1, 4, 90), member(2, 2, 5, 100), silent(3).setAnswers(true));
+    ClusterFindings findings = new ClusterFindings(cluster.build());
+    assertEquals(
+        List.of("follower", "leader", "follower"),
+        cluster.getMembersList().stream().map(findings::role).toList());
+    assertEquals(10, findings.lag(cluster.getMembers(0)));
+    assertEquals(List.of(), summaries(cluster));
+  }
+
+  @Test
+  void aLostQuorumComesFirst() {
+    assertEquals(
+        List.of(
+            "The cluster has no quorum: 1 of 3 voters answer",
+            "Member n2 does not answer",
+            "Member n3 does not answer"),
+        summaries(cluster(member(1, 2, 4, 90), silent(2), silent(3))));
+  }
+
+  @Test
+  void criticalProblemsComeBeforeWarnings() {
+    Entry.Builder troubled = member(2, 1, 1, 10);
+    troubled
+        .getReportBuilder()
+        .addDisks(MemberReport.Disk.newBuilder().setFreeBytes(199).setReserveBytes(100))
+        .setSnapshots(MemberReport.Backup.newBuilder().setAgeSeconds(9 * 86_400))
+        .setArchive(MemberReport.Backup.newBuilder().setFailures(1))
+        .addCertificates(
+            MemberReport.Certificate.newBuilder().setPurpose("clients").setSecondsLeft(5 * 86_400))
+        .addCertificates(
+            MemberReport.Certificate.newBuilder().setPurpose("peers").setSecondsLeft(-1));
+    assertEquals(
+        List.of(
+            "Alarm NOSPACE (id 2): puts are refused",
+            "The certificate of n2 for peers has expired",
+            "Member n2 is 5990 log entries behind",
+            "A disk of n2 is running out of space",
+            "The newest snapshot of n2 is 9 days old",
+            "Member n2 cannot write to the archive",
+            "The certificate of n2 for clients expires in 5 days"),
+        summaries(
+            cluster(member(1, 1, 1, 6000), troubled)
+                .addAlarms(AlarmMember.newBuilder().setMemberID(2).setAlarm(AlarmType.NOSPACE))));
+  }
+}

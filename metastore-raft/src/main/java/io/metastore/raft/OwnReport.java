@@ -1,0 +1,47 @@
+package io.metastore.raft;
+
+import io.metastore.core.message.MemberReport;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/** Report of a member about its own state. Thread-safe; no method blocks. */
+public final class OwnReport {
+  private final Supplier<MemberReport> node;
+  private final Executor reading;
+  // Set by the front end, which opens after the node.
+  private volatile Supplier<MemberReport> details = MemberReport::getDefaultInstance;
+
+  OwnReport(Supplier<MemberReport> node, Executor reading) {
+    this.node = node;
+    this.reading = reading;
+  }
+
+  /** Returns the report of a node. */
+  static OwnReport of(NodeParts parts) {
+    return new OwnReport(
+        () ->
+            MemberReport.newBuilder()
+                .setStatus(parts.store.status())
+                .setDiskTrouble(parts.disks.trouble().orElse(""))
+                .setCorrupt(parts.views.isDistrusted())
+                .build(),
+        parts.timer);
+  }
+
+  /** Returns a report without content. */
+  static OwnReport empty() {
+    return new OwnReport(MemberReport::getDefaultInstance, Runnable::run);
+  }
+
+  /** Sets the source of the fields that only a front end knows. The source may block. */
+  public void addDetails(Supplier<MemberReport> source) {
+    details = source;
+  }
+
+  /** Makes the report. Needs no leader. */
+  public CompletableFuture<MemberReport> make() {
+    return CompletableFuture.supplyAsync(
+        () -> details.get().toBuilder().mergeFrom(node.get()).build(), reading);
+  }
+}

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Contract of the API on a real etcd server: the contract demands only what etcd does. */
 @Tag("long")
-final class ConnectEtcdTest extends LockAndElectionContract {
+final class ConnectEtcdTest extends RecipeContract {
   @TempDir private static Path directory;
   private static Optional<Etcd> etcd = Optional.empty();
   private static Optional<Metastore> connected = Optional.empty();

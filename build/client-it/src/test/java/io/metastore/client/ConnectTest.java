@@ -5,7 +5,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
 /** Contract of the API on our server, over the network. */
-final class ConnectTest extends LockAndElectionContract {
+final class ConnectTest extends RecipeContract {
   private static Metastore server;
   private static Metastore connected;
 

@@ -5,7 +5,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
 /** Contract of the API on an embedded store with the memory engine. */
-final class OpenMemoryTest extends LockAndElectionContract {
+final class OpenMemoryTest extends RecipeContract {
   private static Metastore opened;
 
   @BeforeAll

@@ -64,7 +64,7 @@ abstract class ClusterFaults {
             ? ProcessCluster.start(
                 folder, PeerCertificates.create(folder.resolve("certificates")), flags)
             : ProcessCluster.start(folder, flags);
-    FaultRun run = new FaultRun(cluster, random);
+    FaultRun run = new FaultRun(cluster, random, hasRecipes());
     return faults.stream()
         .map(fault -> DynamicTest.dynamicTest(fault.toString(), () -> check(run, fault)))
         .onClose(cluster::close);
@@ -77,6 +77,11 @@ abstract class ClusterFaults {
     failed = true;
     run.run(engine + " " + transport + " " + fault, fault);
     failed = false;
+  }
+
+  /** Returns true if clients of the recipes take part. They do not depend on the engine. */
+  private boolean hasRecipes() {
+    return engine.equals("memory") && transport.equals("builtin");
   }
 
   /** Returns the faults of a rotation. */

@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
  *       member;
  *   <li>the store has applied each acknowledged write exactly once, and no failed one;
  *   <li>no two clients had a lock at the same time;
+ *   <li>the histories of the {@linkplain RecipeLoad recipes} are correct, if the run has them;
  *   <li>all members have the same hash at the same revision.
  * </ul>
  *
@@ -37,11 +38,13 @@ final class FaultRun {
 
   private final ProcessCluster cluster;
   private final Random random;
+  private final boolean withRecipes;
   private int count;
   // Revision before the present load.
   private long revisionBefore;
 
-  FaultRun(ProcessCluster cluster, Random random) {
+  FaultRun(ProcessCluster cluster, Random random, boolean withRecipes) {
+    this.withRecipes = withRecipes;
     this.cluster = cluster;
     this.random = random;
   }
@@ -88,16 +91,34 @@ final class FaultRun {
   void run(String what, Trouble trouble) throws Exception {
     long from = System.nanoTime();
     trouble.prepare(this);
+    String name = "load" + ++count;
+    try (RecipeLoad recipes = new RecipeLoad(cluster, name + "-recipes-", random.nextLong())) {
+      if (withRecipes) {
+        recipes.prepare();
+      }
+      List<RecordedOperation> history = run(what, trouble, name, recipes);
+      say(what, history, System.nanoTime() - from);
+    }
+  }
+
+  private List<RecordedOperation> run(String what, Trouble trouble, String name, RecipeLoad recipes)
+      throws Exception {
     // The range must contain all revisions of the load. Its clients may already be ahead of this
     // one.
     revisionBefore = revision(cluster.leader());
-    ClientLoad load = ClientLoad.start(cluster, trouble::client, "load" + ++count, random);
+    ClientLoad load = ClientLoad.start(cluster, trouble::client, name, random);
     LockLoad locks = LockLoad.start(cluster, trouble::client, load.prefix() + "lock");
     List<RecordedOperation> history;
     try {
       load.awaitProgress(cluster.running(), SERVED);
+      if (withRecipes) {
+        recipes.start();
+      }
       trouble.happen(this, load);
       load.awaitProgress(cluster.names(), SERVED);
+      if (withRecipes) {
+        recipes.end();
+      }
     } catch (Exception | Error e) {
       var unused = load.stop();
       locks.stop();
@@ -111,8 +132,11 @@ final class FaultRun {
     List<Event> events = AppliedWrites.read(cluster, watched, load.prefix(), revisionBefore + 1);
     AppliedWrites.check(history, events);
     locks.check(events);
+    if (withRecipes) {
+      System.out.println(what + ": " + recipes.check(events));
+    }
     checkHashes(what, cluster.names());
-    say(what, history, System.nanoTime() - from);
+    return history;
   }
 
   /** Returns the newest revision of a member. Tries again while its leader changes. */

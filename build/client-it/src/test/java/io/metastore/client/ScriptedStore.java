@@ -1,0 +1,66 @@
+package io.metastore.client;
+
+import io.metastore.api.Metastore;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * Implementation of {@link Metastore} as a third party would have it: only the abstract methods,
+ * over a real store. A test can replace single calls. Thread-safe.
+ */
+final class ScriptedStore {
+  /** Replacement of one call, which may make the real call. */
+  interface Step {
+    Object run(Callable<Object> real) throws Exception;
+  }
+
+  private final Metastore real;
+  private final Map<String, Queue<Step>> steps = new ConcurrentHashMap<>();
+
+  ScriptedStore(Metastore real) {
+    this.real = real;
+  }
+
+  /** Replaces the first call of a method that has no replacement yet. */
+  void next(String method, Step step) {
+    stepsOf(method).add(step);
+  }
+
+  private Queue<Step> stepsOf(String method) {
+    return steps.computeIfAbsent(method, name -> new ConcurrentLinkedQueue<>());
+  }
+
+  Metastore store() {
+    return (Metastore)
+        Proxy.newProxyInstance(
+            Metastore.class.getClassLoader(),
+            new Class<?>[] {Metastore.class},
+            (proxy, method, arguments) -> {
+              if (method.isDefault()) {
+                return InvocationHandler.invokeDefault(proxy, method, arguments);
+              }
+              if (method.getName().equals("withTimeout")) {
+                return proxy;
+              }
+              Step step = stepsOf(method.getName()).poll();
+              return step == null
+                  ? call(method, arguments)
+                  : step.run(() -> call(method, arguments));
+            });
+  }
+
+  private Object call(Method method, Object[] arguments) throws Exception {
+    try {
+      return method.invoke(real, arguments);
+    } catch (InvocationTargetException e) {
+      throw e.getTargetException() instanceof Exception cause ? cause : e;
+    }
+  }
+}

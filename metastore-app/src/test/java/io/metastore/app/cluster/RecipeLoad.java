@@ -1,0 +1,319 @@
+package io.metastore.app.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.api.Compare;
+import io.metastore.api.ConnectOptions;
+import io.metastore.api.Delete;
+import io.metastore.api.FairSemaphore;
+import io.metastore.api.Keys;
+import io.metastore.api.Lock;
+import io.metastore.api.Metastore;
+import io.metastore.api.PrefixCache;
+import io.metastore.api.Put;
+import io.metastore.api.Txn;
+import io.metastore.api.TxnResult;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
+import io.metastore.api.error.UnknownOutcomeException;
+import io.metastore.core.message.Event;
+import io.metastore.testkit.Await;
+import io.metastore.testkit.TestThread;
+import io.metastore.testkit.network.Link;
+import io.metastore.testkit.network.LinkFault;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Clients of the typed API that use a lock, a semaphore, a counter and caches during one fault. Two
+ * further clients have troubles of their own. One misses changes that are compacted, and comes back
+ * when the fault begins. The other is cut off for good while it has the lock and a permit. Not
+ * thread-safe.
+ */
+final class RecipeLoad implements AutoCloseable {
+  private static final int CLIENTS = 3;
+  private static final int PERMITS = 2;
+  private static final int KEYS = 5;
+  private static final long PACE_MILLIS = 60;
+  private static final long HELD_MILLIS = 100;
+  private static final Duration TTL = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofMillis(1500);
+
+  private interface Step {
+    void run() throws InterruptedException;
+  }
+
+  private final ProcessCluster cluster;
+  private final String prefix;
+  private final String cached;
+  private final Random random;
+  private final HoldHistory locks;
+  private final HoldHistory permits;
+  private final List<Metastore> stores = new ArrayList<>();
+  private final List<Link> links = new ArrayList<>();
+  private final List<PrefixCache> caches = new ArrayList<>();
+  private final List<CacheHistory> views = new ArrayList<>();
+  private final List<Event> compacted = new ArrayList<>();
+  private final List<Thread> threads = new ArrayList<>();
+  private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
+  private final Queue<Long> counts = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger unknownCounts = new AtomicInteger();
+  private final CountDownLatch losses = new CountDownLatch(2);
+  private final CountDownLatch stop = new CountDownLatch(1);
+
+  /** Creates a load whose keys begin with a prefix. */
+  RecipeLoad(ProcessCluster cluster, String prefix, long seed) {
+    this.cluster = cluster;
+    this.prefix = prefix;
+    this.random = new Random(seed);
+    cached = prefix + "cache-keys/";
+    locks = new HoldHistory(prefix + "mutex", 1);
+    permits = new HoldHistory(prefix + "permits", PERMITS);
+  }
+
+  /** Opens the caches, and compacts changes that one of them has missed. */
+  void prepare() throws Exception {
+    List<Link> direct = cluster.running().stream().map(cluster::clientLink).toList();
+    List<Link> own = ownLinks();
+    for (int i = 0; i < CLIENTS; i++) {
+      connect(direct);
+    }
+    connect(own);
+    Metastore writer = stores.getFirst();
+    // AppliedWrites writes this key. A late copy of a write would be missing from its events.
+    Compare early = Compare.missing(prefix + "cache-end");
+    long from = Await.answer("a revision", () -> writer.txn(Txn.when(early))).revision() + 1;
+    Await.answer("a write", () -> write(writer, early));
+    stores.forEach(this::openCache);
+    own.forEach(link -> link.setFault(new LinkFault.Cut()));
+    for (int i = 0; i < KEYS; i++) {
+      Await.answer("a write", () -> write(writer, early));
+    }
+    compacted.addAll(AppliedWrites.read(cluster, cluster.leader(), prefix + "cache-", from));
+    cluster.await("a compaction", () -> compacts(writer));
+    own.forEach(link -> link.setFault(new LinkFault.None()));
+  }
+
+  private boolean compacts(Metastore store) {
+    try {
+      store.compact(compacted.getLast().getKv().getModRevision());
+      return true;
+    } catch (MetastoreException e) {
+      return e.code() == ErrorCode.COMPACTED;
+    }
+  }
+
+  private List<Link> ownLinks() throws IOException {
+    List<Link> own = new ArrayList<>();
+    for (String member : cluster.names()) {
+      InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+      own.add(Link.open(any, cluster.clientLink(member).address()));
+    }
+    links.addAll(own);
+    return own;
+  }
+
+  private Metastore connect(List<Link> through) {
+    String[] urls =
+        through.stream()
+            .map(link -> "http://127.0.0.1:" + link.address().getPort())
+            .toArray(String[]::new);
+    stores.add(Metastore.connect(ConnectOptions.to(urls).withRequestTimeout(TIMEOUT)));
+    return stores.getLast();
+  }
+
+  private void openCache(Metastore store) {
+    PrefixCache cache = Await.answer("a cache", () -> store.cache(Keys.prefix(cached), TTL));
+    caches.add(cache);
+    views.add(new CacheHistory(cached));
+    cache.addListener(views.getLast());
+  }
+
+  /** Starts the clients. */
+  void start() throws IOException {
+    holdAndVanish();
+    for (Metastore store : stores.subList(0, CLIENTS)) {
+      repeat(() -> lockOnce(store));
+      repeat(() -> permitOnce(store));
+      repeat(
+          () -> {
+            write(store);
+            count(store);
+          });
+    }
+    for (PrefixCache cache : caches) {
+      CacheHistory snapshots = new CacheHistory(cached);
+      views.add(snapshots);
+      repeat(() -> snapshots.add(cache.snapshot()));
+    }
+  }
+
+  private void holdAndVanish() throws IOException {
+    List<Link> own = ownLinks();
+    Metastore store = connect(own);
+    Lock.Held lock = Await.answer("the lock", () -> lock(store).acquire());
+    FairSemaphore.Permit permit = Await.answer("a permit", () -> semaphore(store).acquire());
+    lock.onLost(losses::countDown);
+    permit.onLost(losses::countDown);
+    own.forEach(link -> link.setFault(new LinkFault.Silence()));
+    run(() -> locks.add(observe(lock.fencingToken(), lock::isHeld, Long.MAX_VALUE, 0)));
+    run(() -> permits.add(observe(permit.fencingToken(), permit::isHeld, Long.MAX_VALUE, 0)));
+  }
+
+  private Lock lock(Metastore store) {
+    return store.lock(prefix + "mutex").withTtl(TTL);
+  }
+
+  private FairSemaphore semaphore(Metastore store) {
+    return store.semaphore(prefix + "permits", PERMITS).withTtl(TTL);
+  }
+
+  private void lockOnce(Metastore store) throws InterruptedException {
+    try (Lock.Held held = lock(store).acquire()) {
+      long written = fencedWrite(store, held.stillHeld());
+      locks.add(observe(held.fencingToken(), held::isHeld, HELD_MILLIS, written));
+    }
+  }
+
+  private void permitOnce(Metastore store) throws InterruptedException {
+    try (FairSemaphore.Permit held = semaphore(store).acquire()) {
+      long written = fencedWrite(store, held.stillHeld());
+      permits.add(observe(held.fencingToken(), held::isHeld, 2 * HELD_MILLIS, written));
+    }
+  }
+
+  private long fencedWrite(Metastore store, Compare stillHeld) {
+    TxnResult result = store.txn(Txn.when(stillHeld).then(Put.of(prefix + "fenced", "")));
+    return result.succeeded() ? result.revision() : 0;
+  }
+
+  /** Records how long a holder is told that it holds. A pause can only shorten the result. */
+  private HoldHistory.Hold observe(long token, BooleanSupplier isHeld, long millis, long written)
+      throws InterruptedException {
+    long from = System.nanoTime();
+    long until = from;
+    for (long now = from; isHeld.getAsBoolean(); now = System.nanoTime()) {
+      until = now;
+      if (TimeUnit.NANOSECONDS.toMillis(now - from) >= millis
+          || stop.await(PACE_MILLIS / 4, TimeUnit.MILLISECONDS)) {
+        break;
+      }
+    }
+    return new HoldHistory.Hold(token, from, until, written);
+  }
+
+  /** Writes two keys and deletes a third, in one transaction. */
+  private TxnResult write(Metastore store, Compare... conditions) {
+    int first = random.nextInt(KEYS);
+    String value = Long.toHexString(random.nextLong());
+    return store.txn(
+        Txn.when(conditions)
+            .then(
+                Put.of(cached + first, value),
+                Put.of(cached + (first + 1) % KEYS, value),
+                Delete.of(cached + (first + 2) % KEYS)));
+  }
+
+  private void count(Metastore store) {
+    try {
+      counts.add(store.counter(prefix + "counter").increment());
+    } catch (UnknownOutcomeException e) {
+      unknownCounts.incrementAndGet();
+    }
+  }
+
+  private void repeat(Step step) {
+    run(
+        () -> {
+          while (!stop.await(PACE_MILLIS, TimeUnit.MILLISECONDS)) {
+            try {
+              step.run();
+            } catch (MetastoreException e) {
+              // The member is down or has no leader, or the lease has ended.
+            }
+          }
+        });
+  }
+
+  private void run(Step step) {
+    threads.add(
+        TestThread.start(
+            () -> {
+              try {
+                step.run();
+              } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+              } catch (RuntimeException e) {
+                failures.add(e);
+              }
+            }));
+  }
+
+  /** Waits until all recipes work again after the fault, and stops the clients. */
+  void end() throws Exception {
+    cluster.await("the client that is cut off is told", () -> losses.getCount() == 0);
+    cluster.await(
+        "others get the lock, a permit and a number",
+        () -> locks.size() > 1 && permits.size() > 1 && !counts.isEmpty());
+    stop.countDown();
+    for (Thread thread : threads) {
+      thread.join();
+    }
+    long revision = Await.answer("a write", () -> write(stores.getFirst())).revision();
+    for (PrefixCache cache : caches) {
+      cluster.await("a cache catches up", () -> cache.awaitRevision(revision, TIMEOUT));
+    }
+    close();
+  }
+
+  /**
+   * Checks the histories, and returns their figures.
+   *
+   * @param events all events of the load's keys since {@link #prepare}, in order
+   */
+  String check(List<Event> events) {
+    assertEquals(List.of(), List.copyOf(failures));
+    locks.check(events);
+    permits.check(events);
+    List<Event> all = new ArrayList<>(compacted);
+    all.addAll(events);
+    views.forEach(view -> view.check(all));
+    long added =
+        events.stream()
+            .filter(event -> event.getKv().getKey().toStringUtf8().equals(prefix + "counter"))
+            .count();
+    assertEquals(counts.size(), Set.copyOf(counts).size(), "a number was returned twice");
+    assertTrue(
+        added >= counts.size() && added <= counts.size() + unknownCounts.get(),
+        () -> added + " increments, " + counts.size() + " done, " + unknownCounts + " unknown");
+    return "%d locks, %d permits, %d increments, %d unknown, %d states of caches, %d relists"
+        .formatted(
+            locks.size(),
+            permits.size(),
+            counts.size(),
+            unknownCounts.get(),
+            views.stream().mapToInt(CacheHistory::size).sum(),
+            views.stream().mapToInt(CacheHistory::relists).sum());
+  }
+
+  @Override
+  public void close() {
+    stop.countDown();
+    caches.forEach(PrefixCache::close);
+    stores.forEach(Metastore::close);
+    links.forEach(Link::close);
+  }
+}

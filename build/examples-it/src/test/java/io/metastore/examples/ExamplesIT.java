@@ -118,6 +118,19 @@ final class ExamplesIT {
   }
 
   @Test
+  void programOfTheRecipesUsesEachOnce() throws Exception {
+    List<String> expected =
+        List.of(
+            "limit 10",
+            "order 1",
+            "leading true",
+            "exporting true",
+            "/services/billing/host-1 is one of {host-1=10.0.0.1:8080}");
+    List<String> output = new Guide("docs/recipes.md").run(jobs.folder(), "example.Recipes");
+    assertEquals(expected, output.stream().filter(expected::contains).toList());
+  }
+
+  @Test
   void embeddingProgramRunsOnADirectoryAndFindsWhatItLeft() throws Exception {
     assertEquals(JOBS, withoutLog(EMBEDDING.run(jobs.folder(), "example.Jobs data")));
     assertTrue(EMBEDDING.run(jobs.folder(), "example.Jobs data").contains("/jobs/1 exists"));

@@ -50,7 +50,9 @@ class DocumentedProgramsTest {
             .map(Path::toString)
             .toList();
     assertTrue(project.size() > 3, project::toString);
-    assertEquals(project, List.copyOf(blocks("docs/embedding.md").keySet()));
+    Map<String, String> shown = blocks("docs/embedding.md");
+    shown.putAll(blocks("docs/recipes.md"));
+    assertEquals(project, List.copyOf(shown.keySet()));
   }
 
   @Test

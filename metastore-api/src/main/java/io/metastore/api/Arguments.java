@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 /** Checks of the recipes' arguments. Each error names the argument. */
 final class Arguments {
   /** Longest TTL that a store grants. */
-  private static final Duration TTL_MAX = Duration.ofSeconds(9_000_000_000L);
+  private static final long TTL_SECONDS_MAX = 9_000_000_000L;
 
   private Arguments() {}
 
@@ -31,11 +31,11 @@ final class Arguments {
 
   /** Returns a TTL rounded up to whole seconds, the unit of leases. */
   static Duration ttl(Duration ttl) {
-    if (positive(ttl, "ttl").compareTo(TTL_MAX) > 0) {
+    if (positive(ttl, "ttl").compareTo(Duration.ofSeconds(TTL_SECONDS_MAX)) > 0) {
       throw new IllegalArgumentException(
-          "ttl must be at most " + TTL_MAX.toSeconds() + " seconds: " + ttl);
+          "ttl must be at most " + TTL_SECONDS_MAX + " seconds: " + ttl);
     }
-    return Duration.ofSeconds(ttl.toSeconds() + (ttl.getNano() > 0 ? 1 : 0));
+    return Duration.ofSeconds(ttl.toSeconds() + (ttl.toNanosPart() > 0 ? 1 : 0));
   }
 
   /** Returns a timeout in nanoseconds. As in the JDK, a negative one means not to wait. */

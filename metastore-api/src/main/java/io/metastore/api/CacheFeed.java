@@ -152,11 +152,11 @@ final class CacheFeed {
         }
         Optional<WatchOutcome> outcome = watch.outcome();
         if (outcome.isPresent()) {
-          switch (outcome.get()) {
-            case WatchOutcome.Compacted compacted -> mustList = true;
+          mustList = switch (outcome.get()) {
+            case WatchOutcome.Compacted compacted -> true;
             case WatchOutcome.Closed closed -> throw MetastoreException.of(ErrorCode.STOPPED);
             case WatchOutcome.Failed(MetastoreException cause) -> throw cause;
-          }
+          };
         }
       }
     }

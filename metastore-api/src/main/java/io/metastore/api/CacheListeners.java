@@ -13,7 +13,8 @@ import java.util.function.Supplier;
  */
 final class CacheListeners {
   private final List<PrefixCache.Listener> listeners = new CopyOnWriteArrayList<>();
-  // Held during a change and its calls, so that a new listener misses nothing and gets nothing twice.
+  // Held during a change and its calls, so that a new listener misses nothing and gets nothing
+  // twice.
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock: the state that the listeners know.
   private boolean inTouch = true;

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * can see which one.
  *
  * <p>If the leader dies or is cut off, the next candidate wins when the leader's lease ends: after
- * 60 seconds, unless {@link #withTtl} sets another time. {@link Leadership#onLost} tells the leader.
+ * 60 seconds, unless {@link #withTtl} sets another time. {@link Leadership#onLost} tells the
+ * leader.
  *
  * <p>The keys are those of etcd's {@code etcdctl elect} and {@code concurrency.Election}, so
  * clients of etcd can take part. Thread-safe.
@@ -156,8 +157,7 @@ public final class Election {
 
   /**
    * Returns the same election with another TTL for the leases that it makes; the default is 60
-   * seconds. The TTL is the time of a failover, and about the longest outage that a live leader can
-   * survive. If the store's own leader fails too, the TTL begins again after the store's election.
+   * seconds. The TTL is the time of a failover. A live leader survives an outage of about half the TTL. If the store's own leader fails too, the TTL begins again after the store's election.
    *
    * @param ttl rounded up to seconds; the store raises a TTL that is too short
    * @throws IllegalArgumentException if the TTL is not positive, or too long for a lease
@@ -208,7 +208,9 @@ public final class Election {
    * @throws RefusedException if the lease ends, or the candidate's key is deleted, while waiting
    */
   public Optional<Leadership> tryCampaign(Lease lease, String value, Duration timeout) {
-    return queue.awaitFront(lease, bytes(value), Arguments.timeoutNanos(timeout)).map(Leadership::new);
+    return queue
+        .awaitFront(lease, bytes(value), Arguments.timeoutNanos(timeout))
+        .map(Leadership::new);
   }
 
   /**

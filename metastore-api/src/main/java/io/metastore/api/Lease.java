@@ -17,9 +17,9 @@ public interface Lease extends AutoCloseable {
   Duration ttl();
 
   /**
-   * Returns false once the lease has ended, or may end soon because no renewal was answered. That is
-   * nine tenths of the TTL after the last answered renewal was sent, by this JVM's monotonic clock,
-   * and so before the store can end the lease. The result never becomes true again.
+   * Returns false once the lease has ended, or may end soon because no renewal was answered. That
+   * is nine tenths of the TTL after the last answered renewal was sent, by this JVM's monotonic
+   * clock, and so before the store can end the lease. The result never becomes true again.
    */
   boolean isAlive();
 

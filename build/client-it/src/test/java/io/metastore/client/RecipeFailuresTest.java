@@ -272,7 +272,8 @@ final class RecipeFailuresTest {
   }
 
   private static void assertNamed(String argument, Executable call) {
-    String message = String.valueOf(assertThrows(IllegalArgumentException.class, call).getMessage());
+    String message =
+        String.valueOf(assertThrows(IllegalArgumentException.class, call).getMessage());
     assertTrue(message.startsWith(argument + " must"), message);
   }
 }

@@ -152,11 +152,12 @@ final class CacheFeed {
         }
         Optional<WatchOutcome> outcome = watch.outcome();
         if (outcome.isPresent()) {
-          mustList = switch (outcome.get()) {
-            case WatchOutcome.Compacted compacted -> true;
-            case WatchOutcome.Closed closed -> throw MetastoreException.of(ErrorCode.STOPPED);
-            case WatchOutcome.Failed(MetastoreException cause) -> throw cause;
-          };
+          mustList =
+              switch (outcome.get()) {
+                case WatchOutcome.Compacted compacted -> true;
+                case WatchOutcome.Closed closed -> throw MetastoreException.of(ErrorCode.STOPPED);
+                case WatchOutcome.Failed(MetastoreException cause) -> throw cause;
+              };
         }
       }
     }

@@ -157,7 +157,8 @@ public final class Election {
 
   /**
    * Returns the same election with another TTL for the leases that it makes; the default is 60
-   * seconds. The TTL is the time of a failover. A live leader survives an outage of about half the TTL. If the store's own leader fails too, the TTL begins again after the store's election.
+   * seconds. The TTL is the time of a failover. A live leader survives an outage of about half the
+   * TTL. If the store's own leader fails too, the TTL begins again after the store's election.
    *
    * @param ttl rounded up to seconds; the store raises a TTL that is too short
    * @throws IllegalArgumentException if the TTL is not positive, or too long for a lease

@@ -58,7 +58,8 @@ public final class Lock {
 
   /**
    * Returns the same lock with another TTL for the leases that it makes; the default is 60 seconds.
-   * The TTL is the time for which a dead holder blocks the others. A live holder survives an outage of about half the TTL.
+   * The TTL is the time for which a dead holder blocks the others. A live holder survives an outage
+   * of about half the TTL.
    *
    * @param ttl rounded up to seconds; the store raises a TTL that is too short
    * @throws IllegalArgumentException if the TTL is not positive, or too long for a lease

@@ -38,6 +38,8 @@ final class CacheFeed {
 
   // The fields below belong to the running thread.
   private long probedNanos;
+  // The store's revision at the last probe. A restore lowers it, perhaps not below the cache's.
+  private long storeRevision;
   private boolean mustList;
   // The oldest probe that found changes which the cache does not have yet.
   private @Nullable CacheProbe awaited;
@@ -129,6 +131,7 @@ final class CacheFeed {
       if (listeners.publish(() -> contents.replace(now.revision(), list))) {
         mustList = false;
         behindAt = -1;
+        storeRevision = now.revision();
         probedNanos = now.askedNanos();
         confirm(now);
         return;
@@ -186,7 +189,9 @@ final class CacheFeed {
     listeners.contact(isInTouch());
     try {
       CacheProbe now = CacheProbe.of(probed, keys, contents);
-      if (now.wentBack() || (!now.same() && now.mark().revision() == behindAt)) {
+      boolean restored = now.wentBack() || now.revision() < storeRevision;
+      storeRevision = now.revision();
+      if (restored || (!now.same() && now.mark().revision() == behindAt)) {
         mustList = true;
       } else if (now.same()) {
         confirm(now);

@@ -77,7 +77,8 @@ final class CacheListeners {
       if (!closed) {
         call.run();
       }
-    } catch (RuntimeException e) {
+    } catch (Exception | Error e) {
+      // Checked exceptions too: listeners in other languages throw them.
       if (!closed) {
         System.getLogger(PrefixCache.class.getName())
             .log(System.Logger.Level.WARNING, "a listener failed; the cache continues", e);

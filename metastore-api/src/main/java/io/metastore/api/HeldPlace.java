@@ -78,7 +78,13 @@ abstract sealed class HeldPlace implements AutoCloseable
     if (front.ownsLease()) {
       Background.despiteInterrupt(front.place().lease()::close);
     } else {
-      front.queue().leave(front.place());
+      try {
+        front.queue().leave(front.place());
+      } catch (RuntimeException e) {
+        // The key still blocks the queue, so the next call must try again.
+        closed.set(false);
+        throw e;
+      }
     }
   }
 }

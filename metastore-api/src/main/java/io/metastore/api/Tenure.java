@@ -3,7 +3,9 @@ package io.metastore.api;
 import io.metastore.api.error.MetastoreException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -14,6 +16,12 @@ import java.util.concurrent.locks.ReentrantLock;
  * from the store, so a call that hangs cannot delay the notice. Thread-safe.
  */
 final class Tenure {
+  /**
+   * Time after which the watch begins, with the history. It spares brief holders a watch, which
+   * costs a check of the password if the store has authentication.
+   */
+  private static final long WATCH_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   private enum State {
     HELD,
     RELEASED,
@@ -129,6 +137,10 @@ final class Tenure {
   private void awaitDeletion(long seen) {
     Backoff backoff = Backoff.forOutage();
     long existed = seen;
+    LockSupport.parkNanos(WATCH_DELAY_NANOS);
+    if (state != State.HELD) {
+      return;
+    }
     do {
       // Not from the next revision: ContenderQueue has the reason.
       WatchOptions deletion = WatchOptions.of(Keys.one(place.key())).from(existed).deletesOnly();
@@ -137,8 +149,10 @@ final class Tenure {
           end(State.LOST);
           return;
         }
-        // The watch has ended, perhaps by a compaction of the deletion.
-        TxnResult now = store.txn(Txn.when(place.stillTaken()));
+        // The watch has ended, perhaps by a compaction of the deletion. The read makes the check
+        // linearizable: without it, a member that lacks the key yet would report a loss.
+        TxnResult now =
+            store.txn(Txn.when(place.stillTaken()).then(Range.of(place.key()).countOnly()));
         if (!now.succeeded()) {
           end(State.LOST);
           return;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Bytes;
+import io.metastore.api.KeyValue;
 import io.metastore.api.Keys;
 import io.metastore.api.Lease;
 import io.metastore.api.Lock;
@@ -14,6 +15,8 @@ import io.metastore.api.PrefixCache;
 import io.metastore.api.Put;
 import io.metastore.api.Range;
 import io.metastore.api.RangeResult;
+import io.metastore.api.TxnResult;
+import io.metastore.api.Watch;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
@@ -24,6 +27,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -185,6 +190,41 @@ final class RecipeFailuresTest {
     }
   }
 
+  @Test
+  void holderDoesNotTakeTheViewOfALaggingMemberForALoss() throws Exception {
+    // As in etcd, a member answers a transaction without operations from its own state.
+    script.answerAll(txn -> txn.success().isEmpty(), new TxnResult(1, false, List.of()));
+    script.next("watch", call -> closed(real.watch(Keys.one("/never"))));
+    CountDownLatch decided = new CountDownLatch(1);
+    script.next("watch", after(decided::countDown, Callable::call));
+    try (Lock.Held held = store.lock("/lock").withTtl(LONG).acquire()) {
+      held.onLost(decided::countDown);
+      decided.await();
+      assertTrue(held.isHeld());
+    }
+  }
+
+  private static Watch closed(Watch watch) {
+    watch.close();
+    return watch;
+  }
+
+  @Test
+  void briefHolderOpensNoWatch() {
+    // Repeated, because no hold is brief during a pause of the machine.
+    Await.until(
+        "holds without a watch",
+        () -> {
+          ScriptedStore counted = new ScriptedStore(real);
+          AtomicBoolean watched = new AtomicBoolean();
+          counted.next("watch", after(() -> watched.set(true), Callable::call));
+          for (int i = 0; i < 5; i++) {
+            counted.store().lock("/lock").acquire().close();
+          }
+          return !watched.get();
+        });
+  }
+
   private static Object afterLatch(CountDownLatch latch, Callable<Object> call) throws Exception {
     latch.await();
     return call.call();
@@ -240,6 +280,51 @@ final class RecipeFailuresTest {
       assertEquals(ErrorCode.FUTURE_REV, cache.failure().orElseThrow().code());
       assertFalse(cache.isInTouch());
       assertTrue(cache.get("/c/a").isPresent());
+    }
+  }
+
+  @Test
+  void cacheListsAgainIfTheStoreWentBackToARevisionAfterItsOwn() throws Exception {
+    KeyValue restored = real.update("/c/a", old -> "backup");
+    real.put("/c/a", "lost");
+    try (PrefixCache cache = store.cache(Keys.prefix("/c/"), SHORT)) {
+      RecordedChanges changes = RecordedChanges.of(cache, "/c/");
+      assertEquals("listed a=lost", changes.nextChange());
+      script.next("stream", call -> Stream.of(restored));
+      // The last probe before the restore; the real store is the restored one.
+      script.next("range", call -> new RangeResult(1000, List.of(), false, 1));
+      assertEquals("listed a(lost)=backup", changes.nextChange());
+    }
+  }
+
+  @Test
+  void cacheSurvivesAnErrorInAListener() throws Exception {
+    try (PrefixCache cache = store.cache(Keys.prefix("/c/"), LONG)) {
+      cache.addListener(
+          change -> {
+            if (!change.listed()) {
+              throw new NoClassDefFoundError("a listener that fails on purpose");
+            }
+          });
+      RecordedChanges changes = RecordedChanges.of(cache, "/c/");
+      assertEquals("listed ", changes.next());
+      real.put("/c/a", "1");
+      assertEquals("a=1", changes.next());
+    }
+  }
+
+  @Test
+  void releaseThatWasRefusedCanBeRepeated() {
+    try (Lease lease = real.lease(LONG)) {
+      Lock.Held held = store.lock("/lock").acquire(lease);
+      script.next(
+          "txn",
+          call -> {
+            throw MetastoreException.of(ErrorCode.INVALID_AUTH_TOKEN);
+          });
+      assertThrows(RefusedException.class, held::close);
+      held.close();
+      assertEquals(0, queued());
     }
   }
 

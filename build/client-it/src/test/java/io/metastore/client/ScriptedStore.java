@@ -1,6 +1,8 @@
 package io.metastore.client;
 
 import io.metastore.api.Metastore;
+import io.metastore.api.Txn;
+import io.metastore.api.TxnResult;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -10,6 +12,7 @@ import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Predicate;
 
 /**
  * Implementation of {@link Metastore} as a third party would have it: only the abstract methods,
@@ -23,6 +26,7 @@ final class ScriptedStore {
 
   private final Metastore real;
   private final Map<String, Queue<Step>> steps = new ConcurrentHashMap<>();
+  private final Map<Predicate<Txn>, TxnResult> answers = new ConcurrentHashMap<>();
 
   ScriptedStore(Metastore real) {
     this.real = real;
@@ -31,6 +35,11 @@ final class ScriptedStore {
   /** Replaces the first call of a method that has no replacement yet. */
   void next(String method, Step step) {
     stepsOf(method).add(step);
+  }
+
+  /** Replaces the result of all transactions of a kind, which are not run. */
+  void answerAll(Predicate<Txn> kind, TxnResult result) {
+    answers.put(kind, result);
   }
 
   private Queue<Step> stepsOf(String method) {
@@ -57,6 +66,11 @@ final class ScriptedStore {
   }
 
   private Object call(Method method, Object[] arguments) throws Exception {
+    for (Map.Entry<Predicate<Txn>, TxnResult> answer : answers.entrySet()) {
+      if (method.getName().equals("txn") && answer.getKey().test((Txn) arguments[0])) {
+        return answer.getValue();
+      }
+    }
     try {
       return method.invoke(real, arguments);
     } catch (InvocationTargetException e) {

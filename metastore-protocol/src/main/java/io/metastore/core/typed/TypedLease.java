@@ -31,6 +31,7 @@ final class TypedLease implements Lease {
   private final StorePort port;
   private final long id;
   private final Duration ttl;
+  private final long asked;
   private final CountDownLatch ended = new CountDownLatch(1);
   private final AtomicBoolean closed = new AtomicBoolean();
   // In the time of System.nanoTime; written by the renewing thread only.
@@ -48,6 +49,7 @@ final class TypedLease implements Lease {
     this.port = port;
     this.id = id;
     this.ttl = ttl;
+    this.asked = asked;
     this.deadline = deadline(asked, ttl.toNanos());
   }
 
@@ -57,11 +59,15 @@ final class TypedLease implements Lease {
 
   /** Renews the lease until it ends or the calling thread is interrupted. */
   void renew() throws InterruptedException {
-    Duration interval = ttl.dividedBy(RENEWALS_PER_TTL);
-    Duration wait = interval;
-    while (!ended.await(Math.min(wait.toNanos(), left()), TimeUnit.NANOSECONDS)) {
+    long interval = ttl.toNanos() / RENEWALS_PER_TTL;
+    // From the time of sending, like the deadline: a slow answer must not delay the next renewal.
+    long due = asked + interval;
+    while (!ended.await(Math.min(due - System.nanoTime(), left()), TimeUnit.NANOSECONDS)) {
       if (isAlive()) {
-        wait = renewOnce() ? interval : RETRY;
+        long sent = System.nanoTime();
+        // One interval at most, so that a renewal without an answer leaves time for another.
+        Duration timeout = Duration.ofNanos(Math.max(1, Math.min(left(), interval)));
+        due = sent + (renewOnce(sent, timeout) ? interval : RETRY.toNanos());
       }
     }
     if (expired) {
@@ -72,9 +78,7 @@ final class TypedLease implements Lease {
     }
   }
 
-  private boolean renewOnce() throws InterruptedException {
-    long sent = System.nanoTime();
-    Duration timeout = Duration.ofNanos(Math.max(1, Math.min(left(), ttl.toNanos() / 2)));
+  private boolean renewOnce(long sent, Duration timeout) throws InterruptedException {
     try {
       long seconds =
           Responses.awaitRead(

@@ -14,5 +14,20 @@ public final class ExitCodes {
   /** Exit code if a disk is full or fails. */
   public static final int DISK = 5;
 
+  /** Exit code of a client command if a key, revision, lease, member, user or role is missing. */
+  public static final int NOT_FOUND = 6;
+
+  /** Exit code of a client command without an answer. A write may have happened. */
+  public static final int UNAVAILABLE = 7;
+
+  /** Exit code of a client command that another client's change or lock has stopped. */
+  public static final int CONFLICT = 8;
+
+  /** Exit code of a client command whose login or request is not permitted. */
+  public static final int DENIED = 9;
+
+  /** Exit code if the reader of the output has gone, as after the signal SIGPIPE. */
+  public static final int BROKEN_PIPE = 141;
+
   private ExitCodes() {}
 }

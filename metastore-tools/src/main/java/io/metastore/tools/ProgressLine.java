@@ -29,7 +29,12 @@ public final class ProgressLine implements RemoteSnapshot.Progress, AutoCloseabl
 
   /** Creates a line on standard error, which is empty at first. */
   public static ProgressLine on(PrintWriter standardError) {
-    return new ProgressLine(standardError, isTerminal());
+    return new ProgressLine(standardError, isTerminal(2));
+  }
+
+  /** Creates a line on standard error, which shows nothing unless that is a terminal. */
+  public static ProgressLine on(PrintWriter standardError, boolean terminal) {
+    return new ProgressLine(standardError, terminal);
   }
 
   /** Returns true if there is a terminal. */
@@ -45,10 +50,10 @@ public final class ProgressLine implements RemoteSnapshot.Progress, AutoCloseabl
     }
   }
 
-  /** Returns true if standard error is a terminal; {@code System.console} tells of the others. */
-  private static boolean isTerminal() {
+  /** Returns true if a file descriptor of this process is a terminal. Needs Linux. */
+  public static boolean isTerminal(int descriptor) {
     try {
-      return Files.readSymbolicLink(Path.of("/proc/self/fd/2"))
+      return Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor))
           .toString()
           .matches("/dev/(pts/\\d+|tty\\w*|console)");
     } catch (IOException e) {

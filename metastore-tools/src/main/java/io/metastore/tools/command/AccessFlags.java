@@ -1,0 +1,120 @@
+package io.metastore.tools.command;
+
+import io.metastore.tools.context.ClusterAccess;
+import io.metastore.tools.terminal.StandardStreams;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
+
+/** Flags for the cluster and the credentials, with the names of etcdctl. */
+final class AccessFlags {
+  private final Map<String, String> settings = new HashMap<>();
+
+  @Option(
+      names = "--context",
+      order = 101,
+      scope = ScopeType.INHERIT,
+      paramLabel = "<context>",
+      description = "Named context with endpoints and credentials.")
+  private @Nullable String context;
+
+  @Option(
+      names = "--endpoints",
+      order = 102,
+      scope = ScopeType.INHERIT,
+      paramLabel = "<urls>",
+      description = "Client URLs, separated by commas. Default: 127.0.0.1:2379")
+  void endpoints(@Nullable String value) {
+    set("endpoints", value);
+  }
+
+  @Option(
+      names = "--user",
+      order = 103,
+      scope = ScopeType.INHERIT,
+      paramLabel = "<name>",
+      description = "User to log in as. A terminal asks for the password.")
+  void user(@Nullable String value) {
+    set("user", value);
+  }
+
+  // Hidden, because other users of the machine can see a command line.
+  @Option(names = "--password", hidden = true, scope = ScopeType.INHERIT, paramLabel = "<text>")
+  void password(@Nullable String value) {
+    set("password", value);
+  }
+
+  @Option(
+      names = "--password-file",
+      order = 104,
+      scope = ScopeType.INHERIT,
+      paramLabel = "<file>",
+      description = "File whose first line is the user's password.")
+  void passwordFile(@Nullable String value) {
+    set("password-file", value);
+  }
+
+  @Option(
+      names = "--cacert",
+      order = 105,
+      scope = ScopeType.INHERIT,
+      paramLabel = "<file>",
+      description = "CA of the members' certificates, as PEM.")
+  void authorities(@Nullable String value) {
+    set("cacert", value);
+  }
+
+  @Option(
+      names = "--cert",
+      order = 106,
+      scope = ScopeType.INHERIT,
+      paramLabel = "<file>",
+      description = "Client certificate, as PEM.")
+  void certificate(@Nullable String value) {
+    set("cert", value);
+  }
+
+  @Option(
+      names = "--key",
+      order = 107,
+      scope = ScopeType.INHERIT,
+      paramLabel = "<file>",
+      description = "Key of the certificate, as PEM.")
+  void key(@Nullable String value) {
+    set("key", value);
+  }
+
+  @Option(
+      names = "--command-timeout",
+      order = 108,
+      scope = ScopeType.INHERIT,
+      paramLabel = "<duration>",
+      description = "Time limit of each request. Default: 7s")
+  void timeout(@Nullable String value) {
+    set("command-timeout", value);
+  }
+
+  private void set(String name, @Nullable String value) {
+    if (value != null) {
+      settings.put(name, value);
+    }
+  }
+
+  /** Returns the flags alone, with absolute paths. */
+  ClusterAccess typed() {
+    Map<String, String> all = new HashMap<>(settings);
+    for (String name : ClusterAccess.FILES) {
+      all.computeIfPresent(name, (same, file) -> Path.of(file).toAbsolutePath().toString());
+    }
+    return new ClusterAccess(all);
+  }
+
+  /** Returns the flags, completed from a context or from variables. */
+  ClusterAccess resolve(StandardStreams streams) throws IOException {
+    return typed().complete(context, streams);
+  }
+}

@@ -1,0 +1,38 @@
+package io.metastore.tools.command;
+
+import io.metastore.api.Alarm;
+import io.metastore.tools.terminal.OutputRow;
+import io.metastore.tools.terminal.OutputTable;
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/** Command {@code metastore alarm}. */
+@Command(name = "alarm", description = "List and disarm alarms.")
+final class AlarmCommand extends ClientCommand {
+  @Command(name = "list", description = "List the raised alarms.")
+  int list() throws IOException {
+    return connected(store -> print(store.admin().alarms()));
+  }
+
+  @Command(name = "disarm", description = "Disarm all alarms, and list them.")
+  int disarm() throws IOException {
+    return connected(
+        store -> print(store.admin().alarms().stream().filter(store.admin()::disarm).toList()));
+  }
+
+  private int print(List<Alarm> alarms) {
+    try (OutputTable table = out().table()) {
+      for (Alarm alarm : alarms) {
+        table.add(
+            new OutputRow()
+                .with("member", Notation.id(alarm.memberId()))
+                .with("alarm", alarm.kind().name().replace("_", "")));
+      }
+    }
+    if (alarms.isEmpty()) {
+      out().note("No alarm is raised.");
+    }
+    return 0;
+  }
+}

@@ -1,0 +1,65 @@
+package io.metastore.tools.command;
+
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
+import io.metastore.api.error.RefusedException;
+import io.metastore.api.error.UnknownOutcomeException;
+import io.metastore.tools.ExitCodes;
+import io.metastore.tools.terminal.CommandFailure;
+
+/** Exit codes and remedies for the failures of requests. Stateless. */
+final class ClusterFailures {
+  private ClusterFailures() {}
+
+  static CommandFailure explain(MetastoreException e, String endpoints) {
+    String reason = reason(e);
+    if (!(e instanceof RefusedException) && e.code() != ErrorCode.LEARNER_NOT_READY
+        && e.code() != ErrorCode.UNHEALTHY) {
+      String outcome = e instanceof UnknownOutcomeException ? "; a write may have happened" : "";
+      return new CommandFailure(ExitCodes.UNAVAILABLE, endpoints + ": " + reason + outcome);
+    }
+    String remedy = remedy(e.code());
+    return new CommandFailure(exitCode(e.code()), remedy.isEmpty() ? reason : reason + ": " + remedy);
+  }
+
+  /** Returns the first line of a failure, without etcd's prefixes. */
+  static String reason(MetastoreException e) {
+    return String.valueOf(e.getMessage())
+        .lines()
+        .findFirst()
+        .orElse("")
+        .replaceFirst("^(etcdserver: |metastore: )?(mvcc: )?", "");
+  }
+
+  static int exitCode(ErrorCode code) {
+    return switch (code) {
+      case KEY_NOT_FOUND,
+          COMPACTED,
+          FUTURE_REV,
+          LEASE_NOT_FOUND,
+          MEMBER_NOT_FOUND,
+          USER_NOT_FOUND,
+          ROLE_NOT_FOUND ->
+          ExitCodes.NOT_FOUND;
+      case AUTH_FAILED, NO_PASSWORD_USER, PERMISSION_DENIED, INVALID_AUTH_TOKEN, USER_EMPTY ->
+          ExitCodes.DENIED;
+      default -> ExitCodes.FAILED;
+    };
+  }
+
+  private static String remedy(ErrorCode code) {
+    return switch (code) {
+      case COMPACTED -> "`metastore history KEY` shows what is left";
+      case FUTURE_REV -> "`metastore status` shows the current revision";
+      case USER_EMPTY -> "authentication is on; log in with --user or a context";
+      case PERMISSION_DENIED -> "use another --user, or see `metastore role grant`";
+      case NO_SPACE -> "delete keys, run `metastore compact`, then `metastore alarm disarm`";
+      case ROOT_USER_NOT_EXIST -> "run `metastore user add root`";
+      case ROOT_ROLE_NOT_EXIST -> "run `metastore user grant root root`";
+      case LEARNER_NOT_READY -> "try again when `metastore status` shows no lag";
+      case MEMBER_NOT_ENOUGH_STARTED, UNHEALTHY -> "see `metastore status`";
+      case REQUEST_TOO_LARGE -> "the limit is the server's --max-request-bytes";
+      default -> "";
+    };
+  }
+}

@@ -1,0 +1,170 @@
+package io.metastore.tools.command;
+
+import io.metastore.api.Metastore;
+import io.metastore.api.error.MetastoreException;
+import io.metastore.core.history.BatchedWrites;
+import io.metastore.core.history.BatchedWrites.TxnCount;
+import io.metastore.core.history.BatchedWrites.Write;
+import io.metastore.core.history.BatchedWrites.Written;
+import io.metastore.tools.terminal.CommandFailure;
+import io.metastore.tools.terminal.OutputRow;
+import io.metastore.tools.terminal.OutputTable;
+import io.metastore.tools.terminal.ProgressBar;
+import io.metastore.tools.transfer.KeyFile;
+import io.metastore.tools.transfer.KeyFileFormat;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Command {@code metastore import}. */
+@Command(
+    name = "import",
+    description = {
+      "Write the keys of a JSON or YAML file.",
+      "The file is an export, or a mapping of keys to values. It is checked completely before the"
+          + " first write. Existing keys are overwritten, and other keys stay."
+    })
+final class ImportCommand extends ClientCommand {
+  /** Room in a request for everything but the key and the value. */
+  private static final int FRAMING_BYTES = 64;
+
+  @Mixin private KeySyntax syntax = new KeySyntax();
+
+  @Parameters(index = "0", paramLabel = "<file>", description = "The file; - for standard input.")
+  private String name = "";
+
+  @Option(names = "--prefix", paramLabel = "<prefix>", description = "Put this before each key.")
+  private String prefix = "";
+
+  @Option(
+      names = "--format",
+      paramLabel = "json|yaml",
+      description = "Default: by the name of the file, otherwise by its beginning.")
+  private @Nullable KeyFileFormat format;
+
+  @Option(names = "--dry-run", description = "Check the file and list its keys; write nothing.")
+  private boolean dryRun;
+
+  @Option(
+      names = "--max-request-bytes",
+      paramLabel = "<n>",
+      description = "The server's flag of this name, which limits an entry. Default: 1572864")
+  private int requestBytesMax = 1_572_864;
+
+  private long keys;
+
+  @Override
+  public Integer call() throws IOException {
+    return dryRun ? locally(() -> withFile(this::list)) : connected(store -> withFile(file -> write(store, file)));
+  }
+
+  /** Work with a checked file. */
+  @FunctionalInterface
+  private interface FileWork {
+    void run(KeyFile file) throws IOException;
+  }
+
+  private int withFile(FileWork work) throws IOException {
+    Notation.atLeast(1024, "--max-request-bytes", requestBytesMax);
+    String label = name.equals("-") ? "standard input" : name;
+    try (FileChannel channel = open()) {
+      KeyFileFormat chosen = format != null ? format : KeyFileFormat.of(name).orElse(null);
+      KeyFile file =
+          new KeyFile(
+              channel,
+              label,
+              chosen != null ? chosen : KeyFile.guessFormat(channel, label),
+              syntax.prefix(prefix),
+              requestBytesMax - FRAMING_BYTES);
+      TxnCount transactions = new TxnCount();
+      try (ProgressBar bar = out().progress("Checking", channel.size())) {
+        file.check(
+            entry -> {
+              keys++;
+              transactions.add(Write.put(entry.key(), entry.value()));
+            },
+            bar::show);
+      }
+      RestoreCommand.noteTransactions(out(), "import", transactions.transactions());
+      work.run(file);
+    }
+    return 0;
+  }
+
+  /** Opens the file. A pipe is copied into a temporary file, because it is read more than once. */
+  private FileChannel open() throws IOException {
+    Path path = Path.of(name);
+    boolean piped = name.equals("-");
+    if (!piped && Files.isDirectory(path)) {
+      throw CommandFailure.usage(name + " is a folder");
+    }
+    if (!piped && Files.isRegularFile(path)) {
+      return FileChannel.open(path);
+    }
+    try (InputStream in = piped ? streams().in() : Files.newInputStream(path)) {
+      FileChannel copy =
+          FileChannel.open(
+              Files.createTempFile("metastore-import", ""),
+              StandardOpenOption.READ,
+              StandardOpenOption.WRITE,
+              StandardOpenOption.DELETE_ON_CLOSE);
+      try {
+        in.transferTo(Channels.newOutputStream(copy));
+        return copy;
+      } catch (IOException e) {
+        copy.close();
+        throw e;
+      }
+    }
+  }
+
+  private void list(KeyFile file) throws IOException {
+    try (OutputTable table = out().table()) {
+      file.read(
+          entry -> table.add(new OutputRow().with("key", entry.key()).with("value", entry.value())),
+          bytes -> {});
+    }
+    out().note("Would write " + Notation.count(keys, "key") + ".");
+  }
+
+  private void write(Metastore store, KeyFile file) throws IOException {
+    Written written;
+    long[] done = {0};
+    try (ProgressBar bar = out().progress("Importing", keys)) {
+      BatchedWrites writes =
+          new BatchedWrites(
+              store,
+              count -> {
+                done[0] = count;
+                bar.show(count);
+              });
+      file.read(entry -> writes.add(Write.put(entry.key(), entry.value())), bytes -> {});
+      written = writes.finish();
+    } catch (MetastoreException e) {
+      CommandFailure cause = explain(e);
+      throw new CommandFailure(
+          cause.exitCode(),
+          "%s. The first %d of %d keys are written; the import can be run again"
+              .formatted(cause.getMessage(), done[0], keys));
+    }
+    out()
+        .result(
+            new OutputRow()
+                .with("keys", written.written())
+                .with("transactions", written.transactions())
+                .with("revision", written.revision()),
+            "Imported %s in %s."
+                .formatted(
+                    Notation.count(written.written(), "key"),
+                    Notation.count(written.transactions(), "transaction")));
+  }
+}

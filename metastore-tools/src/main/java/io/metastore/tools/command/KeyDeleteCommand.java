@@ -1,0 +1,84 @@
+package io.metastore.tools.command;
+
+import io.metastore.api.Compare;
+import io.metastore.api.Delete;
+import io.metastore.api.DeleteResult;
+import io.metastore.api.KeyValue;
+import io.metastore.api.Keys;
+import io.metastore.api.Metastore;
+import io.metastore.api.Range;
+import io.metastore.api.RangeResult;
+import io.metastore.api.Txn;
+import io.metastore.api.TxnResult;
+import io.metastore.tools.ExitCodes;
+import io.metastore.tools.terminal.CommandFailure;
+import io.metastore.tools.terminal.OutputRow;
+import io.metastore.tools.terminal.OutputTable;
+import io.metastore.tools.terminal.SafeText;
+import java.io.IOException;
+import java.util.Iterator;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Command {@code metastore del}. */
+@Command(name = "del", description = "Delete a key, or after a confirmation a prefix.")
+final class KeyDeleteCommand extends ClientCommand {
+  @Mixin private KeySelection selection = new KeySelection();
+  @Mixin private ConsentFlags consent = new ConsentFlags();
+
+  @Override
+  public Integer call() throws IOException {
+    return connected(store -> consent.isDryRun() ? list(store) : delete(store));
+  }
+
+  private int list(Metastore store) {
+    long count = 0;
+    try (OutputTable table = out().table()) {
+      for (Iterator<KeyValue> all = store.stream(Range.of(selection.keys()).keysOnly()).iterator();
+          all.hasNext();
+          count++) {
+        table.add(new OutputRow().with("key", all.next().key()));
+      }
+    }
+    out().note("Would delete " + Notation.count(count, "key") + ".");
+    return 0;
+  }
+
+  private int delete(Metastore store) throws IOException {
+    DeleteResult result =
+        selection.isPrefix() && !consent.isGiven()
+            ? deleteConfirmed(store)
+            : store.delete(Delete.of(selection.keys()));
+    String undo = " `metastore restore` with --rev " + (result.revision() - 1) + " undoes it.";
+    out()
+        .result(
+            new OutputRow().with("deleted", result.deleted()).with("revision", result.revision()),
+            "Deleted " + Notation.count(result.deleted(), "key") + "." + (result.deleted() == 0 ? "" : undo));
+    return 0;
+  }
+
+  private DeleteResult deleteConfirmed(Metastore store) throws IOException {
+    Keys keys = selection.keys();
+    RangeResult seen = store.range(Range.of(keys).keysOnly().limit(ConsentFlags.KEYS_SHOWN_MAX));
+    if (seen.count() == 0) {
+      return new DeleteResult(seen.revision(), 0, List.of());
+    }
+    if (streams().isInteractive()) {
+      seen.entries().forEach(entry -> out().note("  " + SafeText.key(entry.key())));
+      if (seen.more()) {
+        out().note("  and " + (seen.count() - seen.entries().size()) + " more");
+      }
+    }
+    consent.require(this, "Delete " + Notation.count(seen.count(), "key"));
+    TxnResult result =
+        store.txn(
+            Txn.when(Compare.createRevision(keys).lessThan(seen.revision() + 1))
+                .then(Delete.of(keys)));
+    if (!result.succeeded()) {
+      throw new CommandFailure(
+          ExitCodes.CONFLICT, "keys were created after the question; nothing was deleted");
+    }
+    return (DeleteResult) result.results().getFirst();
+  }
+}

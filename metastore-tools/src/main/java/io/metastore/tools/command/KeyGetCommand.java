@@ -1,0 +1,80 @@
+package io.metastore.tools.command;
+
+import io.metastore.api.Bytes;
+import io.metastore.api.KeyValue;
+import io.metastore.api.Metastore;
+import io.metastore.api.Range;
+import io.metastore.tools.terminal.OutputRow;
+import io.metastore.tools.terminal.OutputTable;
+import java.io.IOException;
+import java.util.Iterator;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Command {@code metastore get}. */
+@Command(
+    name = "get",
+    description = {
+      "Print the value of a key, or the keys and values of a prefix.",
+      "A pipe gets the exact value. For a prefix it gets each key and each value with a line feed."
+    })
+final class KeyGetCommand extends ClientCommand {
+  @Mixin private KeySelection selection = new KeySelection();
+
+  @Option(names = "--rev", paramLabel = "<revision>", description = "Read at an earlier revision.")
+  private long revision;
+
+  @Option(names = "--limit", paramLabel = "<n>", description = "Print at most so many keys.")
+  private long limit;
+
+  @Option(names = "--serializable", description = "Accept old data. Works without a leader.")
+  private boolean serializable;
+
+  @Option(
+      names = {"-0", "--null"},
+      description = "In a pipe, end keys and values of a prefix with a zero byte.")
+  private boolean zero;
+
+  @Override
+  public Integer call() throws IOException {
+    return connected(this::get);
+  }
+
+  private int get(Metastore store) {
+    Range all =
+        Range.of(selection.keys())
+            .at(Notation.atLeast(0, "--rev", revision))
+            .limit(Notation.atLeast(0, "--limit", limit));
+    Range range = serializable ? all.serializable() : all;
+    Iterator<KeyValue> entries =
+        selection.isPrefix()
+            ? store.stream(range).iterator()
+            : store.range(range).entries().iterator();
+    if (!entries.hasNext()) {
+      throw selection.notFound();
+    }
+    try (OutputTable table = out().table()) {
+      entries.forEachRemaining(entry -> print(entry, table));
+    }
+    return 0;
+  }
+
+  private void print(KeyValue entry, OutputTable table) {
+    Bytes value = entry.value();
+    if (out().isJson()) {
+      out().json(Notation.entry(new OutputRow(), entry));
+    } else if (!selection.isPrefix()) {
+      out().exact(value);
+      if (out().isTerminal() && !value.utf8().endsWith("\n")) {
+        out().line("");
+      }
+    } else if (out().isTerminal()) {
+      table.add(new OutputRow().with("key", entry.key()).with("value", value));
+    } else {
+      Bytes end = Bytes.of(zero ? "\0" : "\n");
+      List.of(entry.key(), end, value, end).forEach(out()::exact);
+    }
+  }
+}

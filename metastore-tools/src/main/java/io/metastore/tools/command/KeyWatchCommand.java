@@ -1,0 +1,87 @@
+package io.metastore.tools.command;
+
+import io.metastore.api.KeyValue;
+import io.metastore.api.Metastore;
+import io.metastore.api.Range;
+import io.metastore.api.Watch;
+import io.metastore.api.WatchEvent;
+import io.metastore.api.WatchOptions;
+import io.metastore.api.WatchOutcome;
+import io.metastore.tools.ExitCodes;
+import io.metastore.tools.terminal.CommandFailure;
+import io.metastore.tools.terminal.OutputRow;
+import io.metastore.tools.terminal.OutputTable;
+import io.metastore.tools.terminal.SafeText;
+import io.metastore.tools.terminal.TextStyle;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Command {@code metastore watch}. */
+@Command(name = "watch", description = "Print the changes of a key or a prefix as they happen.")
+final class KeyWatchCommand extends ClientCommand {
+  @Mixin private KeySelection selection = new KeySelection();
+
+  @Option(names = "--rev", paramLabel = "<revision>", description = "Begin at this revision.")
+  private long revision;
+
+  @Option(names = "--count", paramLabel = "<n>", description = "End after so many changes.")
+  private long count = Long.MAX_VALUE;
+
+  @Override
+  public Integer call() throws IOException {
+    return connected(this::watch);
+  }
+
+  private int watch(Metastore store) {
+    Notation.atLeast(0, "--rev", revision);
+    Notation.atLeast(1, "--count", count);
+    // A watch would wait for a cluster that does not answer, and say nothing.
+    long now = store.range(Range.of(selection.keys()).keysOnly().limit(1)).revision();
+    try (Watch watch =
+            store.watch(WatchOptions.of(selection.keys()).from(revision == 0 ? now + 1 : revision));
+        OutputTable table = out().table()) {
+      for (long seen = 0; seen < count; seen++) {
+        if (!watch.hasNext()) {
+          throw ended(watch.outcome().orElseThrow());
+        }
+        print(watch.next(), table);
+        out().flush();
+      }
+    }
+    return 0;
+  }
+
+  /** Returns the failure for a watch that has ended by itself. */
+  static RuntimeException ended(WatchOutcome outcome) {
+    return switch (outcome) {
+      case WatchOutcome.Compacted compacted ->
+          new CommandFailure(
+              ExitCodes.NOT_FOUND,
+              "the changes before revision " + compacted.revision() + " are compacted");
+      case WatchOutcome.Failed failed -> failed.cause();
+      case WatchOutcome.Closed unused -> new CommandFailure(ExitCodes.FAILED, "the watch has ended");
+    };
+  }
+
+  private void print(WatchEvent event, OutputTable table) {
+    KeyValue entry = event instanceof WatchEvent.Stored stored ? stored.entry() : null;
+    OutputRow row =
+        new OutputRow()
+            .with("revision", event.revision())
+            .with("type", entry == null ? "delete" : "put")
+            .with("key", event.key())
+            .with("value", entry == null ? null : entry.value());
+    if (out().isJson()) {
+      out().json(entry == null ? row : Notation.entry(row, entry));
+    } else if (out().isExact()) {
+      table.add(row);
+    } else if (entry == null) {
+      out().line(TextStyle.RED, event.revision() + "  delete  " + SafeText.key(event.key()));
+    } else {
+      String change = SafeText.key(event.key()) + "  " + OutputTable.beginning(entry.value());
+      out().line(TextStyle.GREEN, event.revision() + "  put     " + change);
+    }
+  }
+}

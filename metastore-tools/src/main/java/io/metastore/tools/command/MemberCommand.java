@@ -1,0 +1,140 @@
+package io.metastore.tools.command;
+
+import io.metastore.api.ClusterMember;
+import io.metastore.api.Metastore;
+import io.metastore.tools.ExitCodes;
+import io.metastore.tools.terminal.CommandFailure;
+import io.metastore.tools.terminal.OutputRow;
+import io.metastore.tools.terminal.OutputTable;
+import java.io.IOException;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Command {@code metastore member}. */
+@Command(name = "member", description = "List, add, promote, update and remove members.")
+final class MemberCommand extends ClientCommand {
+  private static final String MEMBER = "Name or id of the member.";
+  private static final String URLS = "URLs at which the others reach it, separated by commas.";
+
+  @Command(name = "list", description = "List the members.")
+  int list() throws IOException {
+    return connected(
+        store -> {
+          try (OutputTable table = out().table()) {
+            for (ClusterMember member : store.admin().members()) {
+              table.add(
+                  new OutputRow()
+                      .with("id", Notation.id(member.id()))
+                      .with("name", member.name())
+                      .with("role", member.learner() ? "learner" : "voter")
+                      .with("peer_urls", member.peerUrls())
+                      .with("client_urls", member.clientUrls()));
+            }
+          }
+          return 0;
+        });
+  }
+
+  @Command(name = "add", description = "Add a member, and print the flags to start it with.")
+  int add(
+      @Parameters(paramLabel = "<name>", description = "Name of the new member.") String name,
+      @Option(names = "--peer-urls", required = true, paramLabel = "<urls>", description = URLS)
+          String urls,
+      @Option(names = "--learner", description = "Add it without a vote.") boolean learner)
+      throws IOException {
+    return connected(
+        store -> {
+          // Read first: a cluster of one has no quorum once a second voter is added.
+          List<ClusterMember> others = store.admin().members();
+          if (others.stream().anyMatch(other -> other.name().equals(name))) {
+            throw CommandFailure.usage("there is a member with the name " + name);
+          }
+          ClusterMember added =
+              learner ? store.admin().addLearner(urls(urls)) : store.admin().addMember(urls(urls));
+          List<String> cluster = new ArrayList<>();
+          others.forEach(other -> other.peerUrls().forEach(url -> cluster.add(other.name() + "=" + url)));
+          added.peerUrls().forEach(url -> cluster.add(name + "=" + url));
+          String initial = String.join(",", cluster);
+          String id = Notation.id(added.id());
+          out()
+              .result(
+                  new OutputRow().with("id", id).with("initial_cluster", initial),
+                  "Added the member " + id + ". Start it with these flags:");
+          if (!out().isJson()) {
+            out().line("  --name=" + name + " --initial-cluster-state=existing");
+            out().line("  --initial-advertise-peer-urls=" + urls + " --initial-cluster=" + initial);
+          }
+          return 0;
+        });
+  }
+
+  @Command(name = "promote", description = "Give a learner its vote.")
+  int promote(@Parameters(paramLabel = "<member>", description = MEMBER) String member)
+      throws IOException {
+    return change(
+        store -> store.admin().promoteMember(find(store, member)), member + " is a voter now.");
+  }
+
+  @Command(name = "update", description = "Change the peer URLs of a member.")
+  int update(
+      @Parameters(paramLabel = "<member>", description = MEMBER) String member,
+      @Option(names = "--peer-urls", required = true, paramLabel = "<urls>", description = URLS)
+          String urls)
+      throws IOException {
+    return change(
+        store -> store.admin().updateMember(find(store, member), urls(urls)),
+        "Updated the member " + member + ".");
+  }
+
+  @Command(name = "remove", description = "Remove a member, after a confirmation.")
+  int remove(
+      @Parameters(paramLabel = "<member>", description = MEMBER) String member,
+      @Mixin ConsentFlags consent)
+      throws IOException {
+    return connected(
+        store -> {
+          long id = find(store, member);
+          if (consent.isDryRun()) {
+            return done("Would remove the member " + Notation.id(id) + ".");
+          }
+          consent.require(this, "Remove the member " + member);
+          store.admin().removeMember(id);
+          return done("Removed the member " + member + ".");
+        });
+  }
+
+  @Command(name = "move-leader", description = "Make a member the leader.")
+  int moveLeader(@Parameters(paramLabel = "<member>", description = MEMBER) String member)
+      throws IOException {
+    return change(store -> store.admin().moveLeader(find(store, member)), member + " is the leader.");
+  }
+
+  private static List<URI> urls(String text) {
+    return Stream.of(text.split(",", -1)).map(URI::create).toList();
+  }
+
+  private static long find(Metastore store, String nameOrId) {
+    String id = nameOrId.replaceFirst("^0+", "");
+    List<ClusterMember> found =
+        store.admin().members().stream()
+            .filter(
+                member ->
+                    (!nameOrId.isEmpty() && member.name().equals(nameOrId))
+                        || Notation.id(member.id()).equalsIgnoreCase(id))
+            .toList();
+    if (found.size() > 1) {
+      throw CommandFailure.usage("several members have the name " + nameOrId + ": use the id");
+    }
+    if (found.isEmpty()) {
+      throw new CommandFailure(
+          ExitCodes.NOT_FOUND, "there is no member " + nameOrId + ": see `metastore member list`");
+    }
+    return found.getFirst().id();
+  }
+}

@@ -1,0 +1,161 @@
+package io.metastore.tools.command;
+
+import io.metastore.api.Metastore;
+import io.metastore.core.history.BatchedWrites.Written;
+import io.metastore.core.history.Restoration;
+import io.metastore.core.history.Restoration.KeyStep;
+import io.metastore.core.history.Restoration.Preview;
+import io.metastore.tools.ExitCodes;
+import io.metastore.tools.terminal.CommandFailure;
+import io.metastore.tools.terminal.CommandOutput;
+import io.metastore.tools.terminal.OutputRow;
+import io.metastore.tools.terminal.OutputTable;
+import io.metastore.tools.terminal.ProgressBar;
+import io.metastore.tools.terminal.SafeText;
+import io.metastore.tools.terminal.TextStyle;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Command {@code metastore restore}. */
+@Command(
+    name = "restore",
+    description = {
+      "Give a key or a prefix the values of an earlier revision.",
+      "Deleted keys come back, and newer keys are deleted. A key that changes meanwhile is not"
+          + " overwritten. For backups see `metastore snapshot restore`."
+    })
+final class RestoreCommand extends ClientCommand {
+  @Mixin private KeySelection selection = new KeySelection();
+
+  @Option(
+      names = "--rev",
+      required = true,
+      paramLabel = "<revision>",
+      description = "The revision to go back to.")
+  private long revision;
+
+  @Option(names = "--keep-new", description = "Keep the keys that were created since.")
+  private boolean keepNew;
+
+  @Option(names = "--leased", description = "Also restore keys that had or have a lease.")
+  private boolean leased;
+
+  @Mixin private ConsentFlags consent = new ConsentFlags();
+
+  @Override
+  public Integer call() throws IOException {
+    return connected(this::restore);
+  }
+
+  private int restore(Metastore store) throws IOException {
+    Restoration plan =
+        Restoration.of(store, selection.keys(), Notation.atLeast(1, "--rev", revision))
+            .with(keepNew, leased);
+    Preview preview = consent.isDryRun() ? list(store, plan) : sample(store, plan);
+    if (preview.skippedLeased() > 0) {
+      out().note("Skipping " + Notation.count(preview.skippedLeased(), "key") + " with a lease; see --leased.");
+    }
+    noteTransactions(out(), "restore", preview.transactions());
+    String counts =
+        "%s (%d created, %d updated, %d deleted) to revision %d"
+            .formatted(
+                Notation.count(preview.writes(), "key"),
+                preview.created(),
+                preview.updated(),
+                preview.deleted(),
+                revision);
+    if (consent.isDryRun()) {
+      out().note("Would restore " + counts + ".");
+      return 0;
+    }
+    if (selection.isPrefix() && preview.writes() > 0) {
+      consent.require(this, "Restore " + counts);
+    }
+    Written written = apply(store, plan, preview.writes());
+    out()
+        .result(
+            new OutputRow()
+                .with("created", preview.created())
+                .with("updated", preview.updated())
+                .with("deleted", preview.deleted())
+                .with("skipped", preview.skippedLeased() + preview.keptNew())
+                .with("transactions", written.transactions())
+                .with("previous_revision", plan.base()),
+            preview.writes() == 0
+                ? "There is nothing to restore."
+                : "Restored " + counts + ". --rev " + plan.base() + " undoes it.");
+    return 0;
+  }
+
+  /** Says so if work is not atomic. */
+  static void noteTransactions(CommandOutput out, String work, long transactions) {
+    if (transactions > 1) {
+      out.note(
+          "This %s takes %d transactions, so clients can see it half done. If it stops, run it again."
+              .formatted(work, transactions));
+    }
+  }
+
+  private Preview list(Metastore store, Restoration plan) {
+    try (OutputTable table = out().table()) {
+      return plan.preview(
+          store,
+          step ->
+              table.add(
+                  new OutputRow()
+                      .with("action", action(step))
+                      .with("key", step.difference().key())
+                      .styled(
+                          step.effect().writes() ? DiffCommand.style(step.difference()) : TextStyle.DIM)));
+    }
+  }
+
+  private Preview sample(Metastore store, Restoration plan) {
+    List<String> shown = new ArrayList<>();
+    Preview preview;
+    try (ProgressBar bar = out().progress("Comparing", 0)) {
+      preview =
+          plan.preview(
+              store,
+              step -> {
+                bar.show(0);
+                if (step.effect().writes() && shown.size() < ConsentFlags.KEYS_SHOWN_MAX) {
+                  shown.add("  " + action(step) + "  " + SafeText.key(step.difference().key()));
+                }
+              });
+    }
+    if (selection.isPrefix() && !consent.isGiven() && streams().isInteractive()) {
+      shown.forEach(out()::note);
+      if (preview.writes() > shown.size()) {
+        out().note("  and " + (preview.writes() - shown.size()) + " more; --dry-run lists all");
+      }
+    }
+    return preview;
+  }
+
+  private static String action(KeyStep step) {
+    return step.effect().name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  private Written apply(Metastore store, Restoration plan, long writes) {
+    if (writes == 0) {
+      return new Written(0, 0, 0, List.of());
+    }
+    Written written;
+    try (ProgressBar bar = out().progress("Restoring", writes)) {
+      written = plan.apply(store, bar::show);
+    }
+    if (!written.conflicts().isEmpty()) {
+      throw new CommandFailure(
+          ExitCodes.CONFLICT,
+          "%s has changed since the preview; %d of %d keys are restored. Run the command again"
+              .formatted(SafeText.key(written.conflicts().getFirst()), written.written(), writes));
+    }
+    return written;
+  }
+}

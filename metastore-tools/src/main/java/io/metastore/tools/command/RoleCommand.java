@@ -1,0 +1,131 @@
+package io.metastore.tools.command;
+
+import io.metastore.api.Bytes;
+import io.metastore.api.KeyPermission;
+import io.metastore.api.KeyPermission.Access;
+import io.metastore.api.Keys;
+import io.metastore.tools.terminal.CommandFailure;
+import io.metastore.tools.terminal.OutputRow;
+import io.metastore.tools.terminal.OutputTable;
+import java.io.IOException;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Command {@code metastore role}. */
+@Command(name = "role", description = "Manage roles and their permissions.")
+final class RoleCommand extends ClientCommand {
+  private static final Map<Access, String> ACCESS =
+      Map.of(Access.READ, "read", Access.WRITE, "write", Access.READ_WRITE, "readwrite");
+
+  @Command(name = "list", description = "List the roles.")
+  int list() throws IOException {
+    return connected(
+        store -> {
+          try (OutputTable table = out().table()) {
+            store.admin().access().roles().forEach(role -> table.add(new OutputRow().with("role", role)));
+          }
+          return 0;
+        });
+  }
+
+  @Command(name = "get", description = "List the permissions of a role.")
+  int get(@Parameters(paramLabel = "<role>") String role) throws IOException {
+    return connected(
+        store -> {
+          try (OutputTable table = out().table()) {
+            store.admin().access().permissionsOf(role).forEach(permission -> table.add(row(permission)));
+          }
+          return 0;
+        });
+  }
+
+  private static OutputRow row(KeyPermission permission) {
+    OutputRow row = new OutputRow().with("access", ACCESS.get(permission.access()));
+    return switch (permission.keys()) {
+      case Keys.One(Bytes key) -> keys(row, "key", key, null);
+      case Keys.From(Bytes from) when from.compareTo(Bytes.of("\0")) <= 0 ->
+          keys(row, "prefix", Bytes.EMPTY, null);
+      case Keys.From(Bytes from) -> keys(row, "range", from, null);
+      case Keys.Between range when Keys.prefix(range.from()).equals(range) ->
+          keys(row, "prefix", range.from(), null);
+      case Keys.Between range -> keys(row, "range", range.from(), range.to());
+    };
+  }
+
+  private static OutputRow keys(OutputRow row, String type, Bytes key, @Nullable Bytes end) {
+    return row.with("type", type).with("key", key).with("end", end);
+  }
+
+  @Command(name = "add", description = "Add a role without permissions.")
+  int add(@Parameters(paramLabel = "<role>") String role) throws IOException {
+    return change(store -> store.admin().access().addRole(role), "Added the role " + role + ".");
+  }
+
+  @Command(name = "delete", description = "Delete a role, and take it from all users.")
+  int delete(@Parameters(paramLabel = "<role>") String role) throws IOException {
+    return change(store -> store.admin().access().deleteRole(role), "Deleted the role " + role + ".");
+  }
+
+  @Command(name = "grant", description = "Let a role read or write keys.")
+  int grant(
+      @Parameters(paramLabel = "<role>") String role,
+      @Parameters(paramLabel = "read|write|readwrite") String access,
+      @Parameters(paramLabel = "<key>") String key,
+      @Mixin Extent extent)
+      throws IOException {
+    return change(
+        store -> store.admin().access().grantPermission(role, new KeyPermission(parse(access), extent.of(key))),
+        "Granted the permission to " + role + ".");
+  }
+
+  private static Access parse(String access) {
+    return Stream.of(Access.values())
+        .filter(kind -> access.equals(ACCESS.get(kind)))
+        .findFirst()
+        .orElseThrow(() -> CommandFailure.usage(access + ": must be read, write or readwrite"));
+  }
+
+  @Command(name = "revoke", description = "Take the permission for exactly these keys from a role.")
+  int revoke(
+      @Parameters(paramLabel = "<role>") String role,
+      @Parameters(paramLabel = "<key>") String key,
+      @Mixin Extent extent)
+      throws IOException {
+    return change(
+        store -> store.admin().access().revokePermission(role, extent.of(key)),
+        "Revoked the permission of " + role + ".");
+  }
+
+  /** Flags for the keys of a permission. */
+  static final class Extent {
+    @Mixin private KeySyntax syntax = new KeySyntax();
+
+    @Option(
+        names = {"-p", "--prefix"},
+        description = "All keys that begin with <key>.")
+    private boolean prefix;
+
+    @Option(
+        names = "--end",
+        paramLabel = "<key>",
+        description = "All keys from <key> to this one, which is excluded; '' for no end.")
+    private @Nullable String end;
+
+    Keys of(String key) {
+      if (end == null) {
+        return prefix ? Keys.prefix(syntax.prefix(key)) : Keys.one(syntax.key(key));
+      }
+      if (prefix) {
+        throw CommandFailure.usage("--prefix and --end exclude each other");
+      }
+      return end.isEmpty()
+          ? new Keys.From(syntax.prefix(key))
+          : new Keys.Between(syntax.prefix(key), syntax.key(end));
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package io.metastore.tools.command;
+
+import io.metastore.api.error.MetastoreException;
+import io.metastore.tools.ExitCodes;
+import io.metastore.tools.terminal.CommandFailure;
+import java.io.IOException;
+import java.util.Map;
+import picocli.CommandLine.Command;
+
+/** Command {@code metastore status}. */
+@Command(
+    name = "status",
+    description = "Say whether the cluster is well, and what to do if not.",
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      "0:healthy",
+      "1:degraded: the cluster serves, but needs attention",
+      "2:critical: it refuses reads or writes, or does not answer; or an argument is wrong",
+      "9:the user is refused"
+    })
+final class StatusCommand extends ClientCommand {
+  @Override
+  public Integer call() throws IOException {
+    return connected(store -> print(ClusterHealth.of(store, endpoints())));
+  }
+
+  private int print(ClusterHealth health) {
+    if (out().isJson()) {
+      out().json(health.row());
+    } else {
+      health.print(out());
+    }
+    return health.level().exitCode;
+  }
+
+  /** Makes a login without an answer critical, like any other request. */
+  @Override
+  CommandFailure explain(MetastoreException e) {
+    CommandFailure failure = super.explain(e);
+    if (failure.exitCode() == ExitCodes.DENIED) {
+      return failure;
+    }
+    String reason = String.valueOf(failure.getMessage());
+    int exitCode = print(new ClusterHealth(Map.of(), reason));
+    out().flush();
+    return new CommandFailure(exitCode, reason);
+  }
+}

@@ -1,0 +1,106 @@
+package io.metastore.tools.command;
+
+import io.metastore.api.Metastore;
+import io.metastore.tools.terminal.CommandFailure;
+import io.metastore.tools.terminal.OutputRow;
+import io.metastore.tools.terminal.OutputTable;
+import io.metastore.tools.terminal.StandardStreams;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Command {@code metastore user}. */
+@Command(name = "user", description = "Manage users, their passwords and their roles.")
+final class UserCommand extends ClientCommand {
+  private static final String PASSWORD =
+      "A terminal asks for the password. Otherwise it is the first line of standard input.";
+
+  @Command(name = "list", description = "List the users with their roles.")
+  int list() throws IOException {
+    return connected(store -> print(store, store.admin().access().users()));
+  }
+
+  @Command(name = "get", description = "Show the roles of a user.")
+  int get(@Parameters(paramLabel = "<user>") String user) throws IOException {
+    return connected(store -> print(store, List.of(user)));
+  }
+
+  private int print(Metastore store, List<String> users) {
+    try (OutputTable table = out().table()) {
+      for (String user : users) {
+        table.add(new OutputRow().with("user", user).with("roles", store.admin().access().rolesOf(user)));
+      }
+    }
+    return 0;
+  }
+
+  @Command(
+      name = "add",
+      description = {"Add a user.", PASSWORD})
+  int add(
+      @Parameters(paramLabel = "<user>") String user,
+      @Option(names = "--no-password", description = "The user has only a client certificate.")
+          boolean noPassword)
+      throws IOException {
+    return connected(
+        store -> {
+          if (noPassword) {
+            store.admin().access().addUserWithoutPassword(user);
+          } else {
+            store.admin().access().addUser(user, newPassword(streams(), user));
+          }
+          return done("Added the user " + user + ".");
+        });
+  }
+
+  @Command(
+      name = "passwd",
+      description = {"Change the password of a user.", PASSWORD})
+  int passwd(@Parameters(paramLabel = "<user>") String user) throws IOException {
+    return connected(
+        store -> {
+          store.admin().access().changePassword(user, newPassword(streams(), user));
+          return done("Changed the password of " + user + ".");
+        });
+  }
+
+  @Command(name = "delete", description = "Delete a user.")
+  int delete(@Parameters(paramLabel = "<user>") String user) throws IOException {
+    return change(store -> store.admin().access().deleteUser(user), "Deleted the user " + user + ".");
+  }
+
+  @Command(name = "grant", description = "Give a role to a user.")
+  int grant(
+      @Parameters(paramLabel = "<user>") String user, @Parameters(paramLabel = "<role>") String role)
+      throws IOException {
+    return change(
+        store -> store.admin().access().grantRole(user, role), user + " has the role " + role + ".");
+  }
+
+  @Command(name = "revoke", description = "Take a role from a user.")
+  int revoke(
+      @Parameters(paramLabel = "<user>") String user, @Parameters(paramLabel = "<role>") String role)
+      throws IOException {
+    return change(
+        store -> store.admin().access().revokeRole(user, role),
+        user + " no longer has the role " + role + ".");
+  }
+
+  /** Asks twice for a password on a terminal, or reads it from a pipe. */
+  static String newPassword(StandardStreams streams, String user) throws IOException {
+    if (!streams.isInteractive()) {
+      return StandardStreams.firstLine(streams.in());
+    }
+    Optional<String> password = streams.askPassword("Password for " + user);
+    if (password.isEmpty()) {
+      throw CommandFailure.usage("no password: type it with the output on the terminal, or pipe it in");
+    }
+    if (!password.equals(streams.askPassword("Once more"))) {
+      throw CommandFailure.usage("the passwords differ; nothing was changed");
+    }
+    return password.get();
+  }
+}

@@ -1,0 +1,170 @@
+package io.metastore.tools.context;
+
+import io.metastore.api.ConnectOptions;
+import io.metastore.tools.terminal.CommandFailure;
+import io.metastore.tools.terminal.StandardStreams;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Endpoints and credentials of a cluster, as they were typed. Immutable.
+ *
+ * @param settings values by the names of their flags, without the dashes
+ */
+public record ClusterAccess(Map<String, String> settings) {
+  /** Settings that name a file. */
+  public static final List<String> FILES = List.of("password-file", "cacert", "cert", "key");
+
+  static final List<String> SETTINGS =
+      List.of(
+          "endpoints", "user", "password", "password-file", "cacert", "cert", "key", "command-timeout");
+
+  private static final ClusterAccess NONE = new ClusterAccess(Map.of());
+
+  /** Copies the settings, and splits a user of the form {@code name:password}. */
+  public ClusterAccess {
+    Map<String, String> all = new HashMap<>(settings);
+    String user = all.getOrDefault("user", "");
+    int colon = user.indexOf(':');
+    // As in etcdctl, a name may have a colon if the password is given separately.
+    if (colon >= 0 && !all.containsKey("password") && !all.containsKey("password-file")) {
+      all.put("user", user.substring(0, colon));
+      all.put("password", user.substring(colon + 1));
+    }
+    settings = Map.copyOf(all);
+  }
+
+  /**
+   * Returns these flags, completed from a context or from etcdctl's variables. Sources that name
+   * different clusters are never mixed, so that credentials reach only their own cluster.
+   *
+   * @param context the context that a flag names
+   */
+  public ClusterAccess complete(@Nullable String context, StandardStreams streams)
+      throws IOException {
+    String named = context != null ? context : streams.variable("METASTORE_CONTEXT").orElse(null);
+    if (context != null || (named != null && !settings.containsKey("endpoints"))) {
+      return over(ContextFile.read(streams).named(Objects.requireNonNull(named)), streams);
+    }
+    Map<String, String> variables = new HashMap<>();
+    for (String name : SETTINGS) {
+      streams
+          .variable("ETCDCTL_" + name.toUpperCase(Locale.ROOT).replace('-', '_'))
+          .ifPresent(value -> variables.put(name, value));
+    }
+    ClusterAccess given = over(new ClusterAccess(variables), streams);
+    if (given.settings.containsKey("endpoints")) {
+      return given;
+    }
+    ContextFile file = ContextFile.read(streams);
+    return given.over(file.current().map(file::named).orElse(NONE), streams);
+  }
+
+  private ClusterAccess over(ClusterAccess defaults, StandardStreams streams) {
+    ClusterAccess merged = over(defaults);
+    Optional<String> password = streams.variable("ETCDCTL_PASSWORD");
+    return password.isPresent() && merged.get("user").isPresent() && !merged.hasAnyPassword()
+        ? new ClusterAccess(Map.of("password", password.get())).over(merged)
+        : merged;
+  }
+
+  /** Returns these settings with defaults. A password belongs to the user beside it. */
+  public ClusterAccess over(ClusterAccess defaults) {
+    Map<String, String> all = new HashMap<>(defaults.settings);
+    boolean otherUser =
+        get("user").isPresent()
+            && defaults.get("user").isPresent()
+            && !get("user").equals(defaults.get("user"));
+    if (otherUser || hasAnyPassword()) {
+      all.remove("password");
+      all.remove("password-file");
+    }
+    all.putAll(settings);
+    return new ClusterAccess(all);
+  }
+
+  /** Returns a setting. */
+  public Optional<String> get(String name) {
+    return Optional.ofNullable(settings.get(name));
+  }
+
+  /** Returns true if the password itself is one of the settings. */
+  public boolean hasPassword() {
+    return settings.containsKey("password");
+  }
+
+  private boolean hasAnyPassword() {
+    return hasPassword() || settings.containsKey("password-file");
+  }
+
+  /** Returns the options of a connection. Asks for the user's password if there is none. */
+  public ConnectOptions connection(StandardStreams streams) throws IOException {
+    ConnectOptions options = anonymousConnection();
+    Optional<String> user = get("user");
+    return user.isEmpty() ? options : options.asUser(user.get(), password(user.get(), streams));
+  }
+
+  /** Returns the options of a connection without a user. */
+  public ConnectOptions anonymousConnection() {
+    Optional<Path> authorities = get("cacert").map(Path::of);
+    Optional<Path> certificate = get("cert").map(Path::of);
+    Optional<Path> key = get("key").map(Path::of);
+    if (certificate.isPresent() != key.isPresent()) {
+      throw CommandFailure.usage("--cert and --key belong together");
+    }
+    String scheme = authorities.isPresent() || certificate.isPresent() ? "https://" : "http://";
+    String endpoints = get("endpoints").orElse("127.0.0.1:2379");
+    try {
+      ConnectOptions options =
+          ConnectOptions.to(
+              Stream.of(endpoints.split(",", -1))
+                  .map(String::strip)
+                  .map(url -> url.contains("://") ? url : scheme + url)
+                  .toArray(String[]::new));
+      if (authorities.isPresent()) {
+        options = options.trusting(authorities.get());
+      }
+      if (certificate.isPresent() && key.isPresent()) {
+        options = options.identifiedBy(certificate.get(), key.get());
+      }
+      return get("command-timeout")
+          .map(text -> DurationText.parse("--command-timeout", text))
+          .map(options::withRequestTimeout)
+          .orElse(options);
+    } catch (IllegalArgumentException e) {
+      throw CommandFailure.usage("cannot connect to " + endpoints + ": " + e.getMessage());
+    }
+  }
+
+  private String password(String user, StandardStreams streams) throws IOException {
+    Optional<String> file = get("password-file");
+    if (file.isPresent() && !hasPassword()) {
+      try (InputStream in = Files.newInputStream(Path.of(file.get()))) {
+        return StandardStreams.firstLine(in);
+      }
+    }
+    return get("password")
+        .or(() -> streams.askPassword("Password of " + user))
+        .orElseThrow(
+            () ->
+                CommandFailure.usage(
+                    "the user "
+                        + user
+                        + " needs a password: use --password-file, ETCDCTL_PASSWORD or a context"));
+  }
+
+  @Override
+  public String toString() {
+    return "ClusterAccess" + settings.keySet();
+  }
+}

@@ -1,0 +1,221 @@
+package io.metastore.tools.context;
+
+import io.metastore.tools.terminal.CommandFailure;
+import io.metastore.tools.terminal.SafeText;
+import io.metastore.tools.terminal.StandardStreams;
+import io.metastore.tools.transfer.SavedText;
+import io.metastore.tools.transfer.WholeFile;
+import io.metastore.tools.transfer.YamlOutput;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
+
+/**
+ * File of named contexts. The settings of a context have the names of the flags.
+ *
+ * <pre>
+ * current: prod
+ * contexts:
+ *   prod:
+ *     endpoints: https://a:2379,https://b:2379
+ *     user: alice
+ * </pre>
+ */
+public final class ContextFile {
+  private static final int CHARS_MAX = 1 << 20;
+
+  private final Path path;
+  private final Map<String, ClusterAccess> contexts = new TreeMap<>();
+  private @Nullable String current;
+
+  private ContextFile(Path path) {
+    this.path = path;
+  }
+
+  /** Reads the user's file. If there is none, the result has no contexts. */
+  public static ContextFile read(StandardStreams streams) throws IOException {
+    Path home = Path.of(streams.variable("HOME").orElse(System.getProperty("user.home")));
+    Path folder = streams.variable("XDG_CONFIG_HOME").map(Path::of).orElse(home.resolve(".config"));
+    ContextFile file =
+        new ContextFile(
+            streams
+                .variable("METASTORE_CONTEXTS_FILE")
+                .map(Path::of)
+                .orElse(folder.resolve("metastore/contexts.yaml")));
+    if (Files.exists(file.path)) {
+      file.parse(home);
+      if (file.contexts.values().stream().anyMatch(ClusterAccess::hasPassword)
+          && !PosixFilePermissions.toString(Files.getPosixFilePermissions(file.path))
+              .endsWith("------")) {
+        streams
+            .err()
+            .println(
+                SafeText.of("metastore: others can read the passwords: chmod 600 " + file.path));
+      }
+    }
+    return file;
+  }
+
+  /** Returns the contexts by their names, sorted. */
+  public Map<String, ClusterAccess> contexts() {
+    return Collections.unmodifiableMap(contexts);
+  }
+
+  /** Returns the name of the context that commands use by default. */
+  public Optional<String> current() {
+    return Optional.ofNullable(current);
+  }
+
+  /** Returns a context, which must exist. */
+  public ClusterAccess named(String name) {
+    ClusterAccess context = contexts.get(name);
+    if (context == null) {
+      throw CommandFailure.usage(
+          "there is no context " + name + " in " + path + "; it has " + contexts.keySet());
+    }
+    return context;
+  }
+
+  /** Adds or replaces a context, and saves the file. */
+  public void set(String name, ClusterAccess context) throws IOException {
+    contexts.put(name, context);
+    save();
+  }
+
+  /** Makes a context the default, and saves the file. */
+  public void use(String name) throws IOException {
+    ClusterAccess unused = named(name);
+    current = name;
+    save();
+  }
+
+  /** Removes a context, and saves the file. */
+  public void delete(String name) throws IOException {
+    ClusterAccess unused = named(name);
+    contexts.remove(name);
+    if (name.equals(current)) {
+      current = null;
+    }
+    save();
+  }
+
+  private void save() throws IOException {
+    Map<String, Object> all = new LinkedHashMap<>();
+    current().ifPresent(name -> all.put("current", name));
+    Map<String, Object> settings = new LinkedHashMap<>();
+    contexts.forEach((name, context) -> settings.put(name, new TreeMap<>(context.settings())));
+    all.put("contexts", settings);
+    Files.createDirectories(
+        Objects.requireNonNull(path.toAbsolutePath().getParent()),
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    WholeFile.write(path, text -> text.write(YamlOutput.of(all)));
+  }
+
+  private void parse(Path home) throws IOException {
+    Optional<Node> top;
+    try (FileChannel file = FileChannel.open(path)) {
+      top =
+          new Compose(LoadSettings.builder().build())
+              .composeReader(new SavedText(file, path.toString(), true, CHARS_MAX));
+    } catch (MarkedYamlEngineException e) {
+      int line = e.getProblemMark().map(mark -> mark.getLine() + 1).orElse(1);
+      throw CommandFailure.usage(path + ":" + line + ": is not YAML: " + e.getProblem());
+    } catch (YamlEngineException | IllegalArgumentException e) {
+      throw CommandFailure.usage(path + ": is not YAML: " + e.getMessage());
+    }
+    Map<String, Node> fields =
+        top.map(node -> fields(node, List.of("current", "contexts"))).orElse(Map.of());
+    Node all = fields.get("contexts");
+    if (all != null) {
+      fields(all, List.of()).forEach((name, node) -> contexts.put(name, context(node, home)));
+    }
+    Node name = fields.get("current");
+    current = name == null || text(name).isEmpty() ? null : text(name);
+  }
+
+  private ClusterAccess context(Node node, Path home) {
+    Map<String, String> settings = new HashMap<>();
+    fields(node, ClusterAccess.SETTINGS)
+        .forEach(
+            (name, value) -> {
+              String text = text(value);
+              if (!text.isEmpty()) {
+                settings.put(name, ClusterAccess.FILES.contains(name) ? file(text, home) : text);
+              }
+            });
+    if (!settings.containsKey("endpoints")) {
+      throw mistake(node, "a context needs endpoints");
+    }
+    return new ClusterAccess(settings);
+  }
+
+  private String file(String name, Path home) {
+    return (name.startsWith("~/")
+            ? home.resolve(name.substring(2))
+            : path.toAbsolutePath().resolveSibling(name))
+        .toString();
+  }
+
+  /**
+   * Returns the fields of a mapping.
+   *
+   * @param known the allowed names; empty for any
+   */
+  private Map<String, Node> fields(Node node, List<String> known) {
+    Map<String, Node> fields = new LinkedHashMap<>();
+    if (node instanceof ScalarNode scalar && scalar.getValue().isEmpty()) {
+      return fields;
+    }
+    if (!(node instanceof MappingNode mapping)) {
+      throw mistake(node, "expected lines of the form name: value");
+    }
+    for (NodeTuple field : mapping.getValue()) {
+      String name = text(field.getKeyNode());
+      if (!known.isEmpty() && !known.contains(name)) {
+        throw mistake(field.getKeyNode(), "unknown setting " + name + "; there are " + known);
+      }
+      if (fields.put(name, field.getValueNode()) != null) {
+        throw mistake(field.getKeyNode(), name + " occurs twice: remove one");
+      }
+    }
+    return fields;
+  }
+
+  /** Returns a scalar as it was typed, or the scalars of a list with commas between them. */
+  private String text(Node node) {
+    List<String> texts = new ArrayList<>();
+    for (Node item : node instanceof SequenceNode list ? list.getValue() : List.of(node)) {
+      if (!(item instanceof ScalarNode scalar)) {
+        throw mistake(item, "expected a text: put it in quotes");
+      }
+      texts.add(scalar.getValue());
+    }
+    return String.join(",", texts);
+  }
+
+  private CommandFailure mistake(Node node, String reason) {
+    int line = node.getStartMark().map(mark -> mark.getLine() + 1).orElse(1);
+    return CommandFailure.usage(path + ":" + line + ": " + reason);
+  }
+}

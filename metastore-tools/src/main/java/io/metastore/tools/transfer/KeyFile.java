@@ -1,0 +1,136 @@
+package io.metastore.tools.transfer;
+
+import io.metastore.api.Bytes;
+import io.metastore.tools.ExitCodes;
+import io.metastore.tools.terminal.CommandFailure;
+import io.metastore.tools.terminal.OutputTable;
+import java.io.IOException;
+import java.nio.IntBuffer;
+import java.util.zip.CRC32C;
+import java.nio.channels.FileChannel;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/**
+ * File of keys that can be read several times: to check it, and then to write its keys. A mistake is
+ * a {@link CommandFailure} that names the line.
+ *
+ * @param file the open file, which the caller closes
+ * @param name its name in messages
+ * @param prefix bytes that are put before each key
+ * @param entryBytesMax largest size of a key and its value together
+ */
+public record KeyFile(
+    FileChannel file, String name, KeyFileFormat format, Bytes prefix, int entryBytesMax) {
+  /** A byte takes at most so many characters, as an escape of JSON. */
+  private static final int CHARS_PER_BYTE_MAX = 6;
+
+  /**
+   * Key with its value.
+   *
+   * @param line the line at which it begins, from 1
+   */
+  public record Entry(Bytes key, Bytes value, long line) {}
+
+  /** Returns JSON for a file that begins with a bracket or a brace, otherwise YAML. */
+  public static KeyFileFormat guessFormat(FileChannel file, String name) throws IOException {
+    char[] start = new char[1024];
+    int count = new SavedText(file, name, false, Long.MAX_VALUE).read(start);
+    String text = new String(start, 0, Math.max(0, count)).strip();
+    return text.startsWith("[") || text.startsWith("{") ? KeyFileFormat.JSON : KeyFileFormat.YAML;
+  }
+
+  /**
+   * Reads all entries.
+   *
+   * @param progress gets the number of bytes that are read
+   */
+  public void read(Consumer<Entry> entries, LongConsumer progress) throws IOException {
+    boolean yaml = format == KeyFileFormat.YAML;
+    SavedText text =
+        new SavedText(
+            file, name, yaml, (long) CHARS_PER_BYTE_MAX * entryBytesMax + 2 * SavedText.PIECE_CHARS);
+    Consumer<Entry> checked =
+        entry -> {
+          Bytes key = prefix.concat(entry.key());
+          long size = (long) key.size() + entry.value().size();
+          if (key.isEmpty()) {
+            throw text.mistake(entry.line(), "the key is empty");
+          }
+          if (size > entryBytesMax) {
+            throw text.mistake(
+                entry.line(),
+                "key and value have %d bytes, and a request holds %d; see --max-request-bytes"
+                    .formatted(size, entryBytesMax));
+          }
+          entries.accept(new Entry(key, entry.value(), entry.line()));
+          progress.accept(text.position());
+        };
+    new KeyFileParser(text, yaml ? new YamlTokens(text) : new JsonTokens(text), checked).parse();
+  }
+
+  /** Reads all entries like {@link #read}, and then refuses a key that occurs twice. */
+  public void check(Consumer<Entry> entries, LongConsumer progress) throws IOException {
+    KeyOrder order = new KeyOrder();
+    read(entries.andThen(order), progress);
+    if (!order.ascending) {
+      refuseDuplicates(order.count, progress);
+    }
+  }
+
+  /** Needs four bytes for each key: only keys with equal hashes are held and compared. */
+  private void refuseDuplicates(long count, LongConsumer progress) throws IOException {
+    IntBuffer hashes = IntBuffer.allocate(Math.toIntExact(count));
+    read(entry -> hashes.put(hash(entry.key())), progress);
+    int[] sorted = hashes.array();
+    Arrays.sort(sorted);
+    Set<Integer> repeated = new HashSet<>();
+    for (int i = 1; i < sorted.length; i++) {
+      if (sorted[i] == sorted[i - 1]) {
+        repeated.add(sorted[i]);
+      }
+    }
+    if (repeated.isEmpty()) {
+      return;
+    }
+    Map<Bytes, Long> lines = new TreeMap<>();
+    read(
+        entry -> {
+          Long first =
+              repeated.contains(hash(entry.key())) ? lines.put(entry.key(), entry.line()) : null;
+          if (first != null) {
+            throw new CommandFailure(
+                ExitCodes.DATA,
+                "%s:%d: the key %s is in line %d too: remove one"
+                    .formatted(name, entry.line(), OutputTable.beginning(entry.key()), first));
+          }
+        },
+        progress);
+  }
+
+  // Bytes.hashCode gives many similar keys the same hash.
+  private static int hash(Bytes key) {
+    CRC32C hash = new CRC32C();
+    hash.update(key.toByteArray());
+    return (int) hash.getValue();
+  }
+
+  /** Check that keys ascend, as in an export. Then none occurs twice. */
+  private static final class KeyOrder implements Consumer<Entry> {
+    private Bytes last = Bytes.EMPTY;
+    private boolean ascending = true;
+    private long count;
+
+    @Override
+    public void accept(Entry entry) {
+      ascending &= last.compareTo(entry.key()) < 0;
+      last = entry.key();
+      count++;
+    }
+  }
+}

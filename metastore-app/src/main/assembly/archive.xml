@@ -15,7 +15,8 @@
       <useDefaultExcludes>false</useDefaultExcludes>
       <excludes>
         <!-- Valid only for the path where it was created. -->
-        <exclude>cache/**</exclude>
+        <exclude>cache/start.aot</exclude>
+        <exclude>cache/made-for</exclude>
       </excludes>
     </fileSet>
   </fileSets>

@@ -12,7 +12,7 @@ set -eu
 folder=$1 kept=$2 make=$3
 rm -f "$folder.cache-postponed"
 
-made_from="$folder $(cat "$folder"/lib/*.jar "$folder/runtime/lib/modules" "$folder/conf/jvm.options" | cksum)"
+made_from="$folder $(cat "$folder"/lib/*.jar "$folder/runtime/lib/modules" "$folder"/conf/*.options | cksum)"
 if [ "$(cat "$kept/made-from" 2>/dev/null)" != "$made_from" ]; then
   if [ "$make" != true ]; then
     : >"$folder.cache-postponed"
@@ -27,4 +27,4 @@ if [ "$(cat "$kept/made-from" 2>/dev/null)" != "$made_from" ]; then
   exit 0
 fi
 mkdir "$folder/cache"
-cp -p "$kept/start.aot" "$kept/made-for" "$folder/cache"
+cp -p "$kept/start.aot" "$kept/made-for" "$kept"/client.* "$folder/cache"

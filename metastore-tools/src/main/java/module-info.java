@@ -14,11 +14,17 @@ module io.metastore.tools {
 
   exports io.metastore.tools to
       io.metastore.app;
+  exports io.metastore.tools.command to
+      io.metastore.app;
   exports io.metastore.tools.lines to
       io.metastore.app;
   exports io.metastore.tools.migrate to
       io.metastore.app;
+  exports io.metastore.tools.terminal to
+      io.metastore.app;
 
   opens io.metastore.tools to
+      info.picocli;
+  opens io.metastore.tools.command to
       info.picocli;
 }

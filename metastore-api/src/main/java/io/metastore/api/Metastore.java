@@ -153,6 +153,15 @@ public interface Metastore extends AutoCloseable {
   boolean revokeLease(long id);
 
   /**
+   * Renews any lease once, and returns its TTL; empty if there is no such lease.
+   *
+   * @throws RefusedException with {@link ErrorCode#NOT_CAPABLE} if an implementation lacks this
+   */
+  default Optional<Duration> renewLease(long id) {
+    throw new RefusedException(ErrorCode.NOT_CAPABLE, getClass().getName() + " cannot renew by id");
+  }
+
+  /**
    * Discards the history before a revision. Reads and watches from that revision on still work.
    *
    * @throws RefusedException with {@link ErrorCode#COMPACTED} if the history is already discarded

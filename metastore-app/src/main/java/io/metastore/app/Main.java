@@ -2,6 +2,7 @@ package io.metastore.app;
 
 import io.metastore.app.cli.CommandLineInterface;
 import io.metastore.core.tls.ServerNames;
+import io.metastore.tools.terminal.StandardStreams;
 import java.security.Security;
 import java.util.Locale;
 
@@ -42,7 +43,7 @@ public final class Main {
   @SuppressWarnings("CatchAndPrintStackTrace")
   private static int run(String[] args) {
     try {
-      return CommandLineInterface.run(args, System.getenv(), System.out, System.err);
+      return CommandLineInterface.run(args, System.out, StandardStreams.ofProcess(System.err));
     } catch (RuntimeException | Error e) {
       e.printStackTrace();
       return INTERNAL_ERROR;

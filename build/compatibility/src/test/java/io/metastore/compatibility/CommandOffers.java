@@ -1,6 +1,7 @@
 package io.metastore.compatibility;
 
 import io.metastore.app.cli.CommandLineInterface;
+import io.metastore.tools.terminal.StandardStreams;
 import java.io.PrintStream;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -17,20 +18,14 @@ final class CommandOffers {
   private CommandOffers() {}
 
   static void addTo(Set<String> offers) throws ReflectiveOperationException {
-    Method commands =
-        CommandLineInterface.class.getDeclaredMethod(
-            "commands", List.class, Map.class, PrintStream.class);
     Method line =
         CommandLineInterface.class.getDeclaredMethod(
-            "commandLine", Map.class, PrintStream.class, PrintStream.class);
-    commands.setAccessible(true);
+            "commandLine", List.class, PrintStream.class, StandardStreams.class);
     line.setAccessible(true);
+    StandardStreams streams = StandardStreams.detached(System.out, System.err, Map.of());
     // The model has the hidden flags only if the arguments contain a flag that is not in the help.
-    Object all = commands.invoke(null, List.of("--hidden"), Map.of(), System.out);
-    add(
-        "metastore",
-        ((CommandLine) line.invoke(null, all, System.out, System.err)).getCommandSpec(),
-        offers);
+    Object all = line.invoke(null, List.of("--hidden"), System.out, streams);
+    add("metastore", ((CommandLine) all).getCommandSpec(), offers);
   }
 
   private static void add(String name, CommandSpec command, Set<String> offers) {

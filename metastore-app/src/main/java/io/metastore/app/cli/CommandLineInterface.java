@@ -1,5 +1,8 @@
 package io.metastore.app.cli;
 
+import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST;
+import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING;
+
 import io.metastore.app.config.ConfigException;
 import io.metastore.app.config.EtcdFlags;
 import io.metastore.app.config.Settings;
@@ -15,6 +18,9 @@ import io.metastore.raft.options.SystemText;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.MigrateCommand;
 import io.metastore.tools.UpgradeCommand;
+import io.metastore.tools.command.ClientCommands;
+import io.metastore.tools.terminal.SafeText;
+import io.metastore.tools.terminal.StandardStreams;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -26,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -37,29 +44,36 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** Command line of {@code metastore}: parsing, error messages and exit codes. */
 public final class CommandLineInterface {
   private static final int HELP_WIDTH = 100;
+  private static final Pattern CONNECTION_FLAG =
+      Pattern.compile(
+          "--(context|endpoints|user|password|password-file|cacert|cert|key|command-timeout)(=.*)?");
 
   private CommandLineInterface() {}
 
   /**
-   * Runs one command.
+   * Runs one command without input and without a terminal.
    *
    * @return the exit code
    */
   public static int run(
       String[] args, Map<String, String> environment, PrintStream out, PrintStream err) {
+    return run(args, out, StandardStreams.detached(out, err, environment));
+  }
+
+  /**
+   * Runs one command.
+   *
+   * @param out standard output for text; the client's commands write bytes to {@code streams}
+   * @return the exit code
+   */
+  public static int run(String[] args, PrintStream out, StandardStreams streams) {
     Optional<String> unreadable = unreadable(args);
     if (unreadable.isPresent()) {
-      err.println("metastore: " + unreadable.get());
+      streams.err().println(SafeText.of("metastore: " + unreadable.get()));
       return ExitCodes.USAGE;
     }
     String[] normal = normalize(args);
-    Map<String, Supplier<Object>> commands = commands(List.of(normal), environment, out);
-    String first = normal[0];
-    if (commands.containsKey(first) && !first.equals("help")) {
-      // Building the descriptions of all commands takes a quarter of a second.
-      commands.keySet().retainAll(List.of(first));
-    }
-    return commandLine(commands, out, err).execute(normal);
+    return commandLine(List.of(normal), out, streams).execute(normal);
   }
 
   /** Returns the first argument or folder name that the JVM may have decoded incorrectly. */
@@ -71,29 +85,48 @@ public final class CommandLineInterface {
         .findFirst();
   }
 
-  /** Returns all commands, in the order of the help page. */
-  static Map<String, Supplier<Object>> commands(
-      List<String> args, Map<String, String> environment, PrintStream out) {
-    Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
-    commands.put("serve", () -> ServeCommand.commandLine(args, environment, out));
-    commands.put("dev", () -> new DevCommand(out));
-    commands.put("bench", BenchCommand::commandLine);
-    commands.put("snapshot", () -> SnapshotCommand.commandLine(environment, out));
-    commands.put("migrate", () -> new MigrateCommand(out));
-    commands.put("upgrade", () -> UpgradeCommand.commandLine(out));
-    commands.put("engines", () -> new EnginesCommand(environment, out));
-    commands.put("version", () -> new VersionCommand(out));
+  /** Returns all commands under their headings, in the order of the help page. */
+  private static Map<String, Map<String, Supplier<Object>>> commands(
+      List<String> args, PrintStream out, StandardStreams streams) {
+    Map<String, String> environment = streams.environment();
+    Map<String, Supplier<Object>> servers = new LinkedHashMap<>();
+    servers.put("serve", () -> ServeCommand.commandLine(args, environment, out));
+    servers.put("dev", () -> new DevCommand(out));
+    servers.put("engines", () -> new EnginesCommand(environment, out));
+    Map<String, Supplier<Object>> cluster = ClientCommands.forCluster(streams);
+    cluster.put("snapshot", () -> SnapshotCommand.commandLine(environment, out));
+    cluster.put("migrate", () -> new MigrateCommand(out));
+    cluster.put("upgrade", () -> UpgradeCommand.commandLine(out));
+    cluster.put("bench", BenchCommand::commandLine);
+    Map<String, Supplier<Object>> other =
+        ClientCommands.forSetup(streams, name -> commandLine(List.of(name), out, streams));
+    other.put("version", () -> new VersionCommand(out));
     // Not a method reference: HelpCommand has an old class file version, and a reference to it ends
-    // the
-    // JVM that creates a start cache.
-    commands.put("help", () -> new HelpCommand());
-    return commands;
+    // the JVM that creates a start cache.
+    other.put("help", () -> new HelpCommand());
+    Map<String, Map<String, Supplier<Object>>> all = new LinkedHashMap<>();
+    all.put("Servers", servers);
+    all.put("Keys", ClientCommands.forKeys(streams));
+    all.put("Clusters", cluster);
+    all.put("Other", other);
+    return all;
   }
 
-  static CommandLine commandLine(
-      Map<String, Supplier<Object>> commands, PrintStream out, PrintStream err) {
+  /** Returns the command line with the command of the first argument, or else with all commands. */
+  static CommandLine commandLine(List<String> args, PrintStream out, StandardStreams streams) {
+    Map<String, Map<String, Supplier<Object>>> sections = commands(args, out, streams);
+    Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
+    sections.values().forEach(commands::putAll);
+    String first = args.getFirst();
+    if (commands.containsKey(first) && !first.equals("help")) {
+      // Building the descriptions of all commands takes a quarter of a second.
+      commands.keySet().retainAll(List.of(first));
+    }
     CommandLine line = new CommandLine(new Top());
+    line.getHelpSectionMap().put(SECTION_KEY_COMMAND_LIST_HEADING, help -> "");
+    line.getHelpSectionMap().put(SECTION_KEY_COMMAND_LIST, help -> commandList(help, sections));
     commands.forEach((name, command) -> line.addSubcommand(name, command.get()));
+    PrintStream err = streams.err();
     line.setOut(new PrintWriter(out, true, out.charset()));
     line.setErr(new PrintWriter(err, true, err.charset()));
     line.setUsageHelpWidth(HELP_WIDTH);
@@ -103,11 +136,33 @@ public final class CommandLineInterface {
     return line;
   }
 
+  private static String commandList(
+      CommandLine.Help help, Map<String, Map<String, Supplier<Object>>> sections) {
+    StringBuilder text = new StringBuilder();
+    sections.forEach(
+        (heading, commands) -> {
+          Map<String, CommandLine.Help> section = new LinkedHashMap<>(help.subcommands());
+          section.keySet().retainAll(commands.keySet());
+          text.append('\n').append(heading).append(":\n").append(help.commandList(section));
+        });
+    return text.toString();
+  }
+
   /**
    * Adds {@code serve} if there is no command, and a second dash to flags with one dash. Users of
-   * etcd write {@code -name} as well as {@code --name}.
+   * etcd write {@code -name} as well as {@code --name}. Users of etcdctl put the flags of the
+   * connection before the command, which are moved behind it.
    */
   static String[] normalize(String[] args) {
+    int command = 0;
+    while (command < args.length && CONNECTION_FLAG.matcher(args[command]).matches()) {
+      command += args[command].contains("=") ? 1 : 2;
+    }
+    if (command > 0 && command < args.length && !args[command].startsWith("-")) {
+      List<String> moved = new ArrayList<>(List.of(args));
+      moved.addFirst(moved.remove(command));
+      return moved.toArray(String[]::new);
+    }
     List<String> normal = new ArrayList<>();
     boolean help = args.length > 0 && List.of("-h", "--help", "-V", "--version").contains(args[0]);
     if (!help && (args.length == 0 || args[0].startsWith("-"))) {
@@ -134,7 +189,7 @@ public final class CommandLineInterface {
   private static int invalid(ParameterException e) {
     CommandLine command = e.getCommandLine();
     String name = command.getCommandSpec().qualifiedName();
-    command.getErr().println("metastore: " + reason(e) + " (" + name + " --help lists all)");
+    command.getErr().println(SafeText.of("metastore: " + reason(e) + " (" + name + " --help lists all)"));
     return ExitCodes.USAGE;
   }
 

@@ -198,7 +198,7 @@ final class Resolution {
       String prefix = PREFIXES.stream().filter(variable::startsWith).findFirst().orElse("");
       // Without the prefix, which would make all variables similar.
       String name = variable.substring(prefix.length());
-      boolean launcher = variable.startsWith("METASTORE_JAVA") || variable.endsWith("_HOME");
+      boolean launcher = variable.matches("METASTORE_(JAVA|CONTEXT).*|.*_HOME");
       boolean service = variable.contains("_SERVICE_") || variable.contains("_PORT");
       if (!prefix.isEmpty() && !launcher && !service && !known.contains(name)) {
         String hint =

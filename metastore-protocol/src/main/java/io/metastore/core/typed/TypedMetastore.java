@@ -22,6 +22,7 @@ import io.metastore.api.error.RefusedException;
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.LeaseGrantResponse;
+import io.metastore.core.message.LeaseKeepAliveRequest;
 import io.metastore.core.message.LeaseLeasesRequest;
 import io.metastore.core.message.LeaseRevokeRequest;
 import io.metastore.core.message.LeaseTimeToLiveRequest;
@@ -195,6 +196,14 @@ public final class TypedMetastore implements Metastore {
     LeaseGrantRequest request =
         LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl.toSeconds()).build();
     return Responses.awaitWrite(port.leaseGrant(request, timeout), timeout).getID();
+  }
+
+  @Override
+  public Optional<Duration> renewLease(long id) {
+    requireOpen();
+    LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
+    long ttl = Responses.awaitRead(port.leaseKeepAlive(request, timeout), timeout).getTTL();
+    return ttl > 0 ? Optional.of(Duration.ofSeconds(ttl)) : Optional.empty();
   }
 
   @Override

@@ -126,33 +126,33 @@ abstract class ClientCommand implements Callable<Integer> {
         () -> {
           ConnectOptions options = access.resolve(streams()).connection(streams());
           endpoints = options.endpoints().stream().map(URI::toString).collect(Collectors.joining(","));
-          try (Metastore store = Metastore.connect(options)) {
-            return runWith(store, options, work);
+          try (Metastore store = connect(options)) {
+            return work.run(store);
           }
         });
   }
 
-  private static int runWith(Metastore store, ConnectOptions options, ClusterWork work)
-      throws IOException, InterruptedException {
-    if (options.user().isPresent()) {
-      // As etcdctl does, ignore the user while authentication is off.
-      try {
+  /** Connects. As in etcdctl, the user is ignored while authentication is off. */
+  static Metastore connect(ConnectOptions options) {
+    Metastore store = Metastore.connect(options);
+    try {
+      if (options.user().isPresent()) {
+        // The first request logs in.
         store.status();
-      } catch (RefusedException e) {
-        if (e.code() == ErrorCode.AUTH_NOT_ENABLED) {
-          try (Metastore anonymous =
-              Metastore.connect(
-                  new ConnectOptions(
-                      options.endpoints(), options.requestTimeout(), options.tls(), Optional.empty()))) {
-            return work.run(anonymous);
-          }
-        }
-        if (e.code() != ErrorCode.PERMISSION_DENIED) {
-          throw e;
-        }
       }
+    } catch (MetastoreException e) {
+      if (e.code() == ErrorCode.PERMISSION_DENIED) {
+        return store;
+      }
+      store.close();
+      if (e.code() != ErrorCode.AUTH_NOT_ENABLED) {
+        throw e;
+      }
+      return Metastore.connect(
+          new ConnectOptions(
+              options.endpoints(), options.requestTimeout(), options.tls(), Optional.empty()));
     }
-    return work.run(store);
+    return store;
   }
 
   /** Makes one change, and prints a sentence or {@code {"ok":true}}. */

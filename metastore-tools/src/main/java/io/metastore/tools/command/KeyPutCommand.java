@@ -63,7 +63,7 @@ final class KeyPutCommand extends ClientCommand {
     if (lease != null) {
       put = put.withLease(Notation.parseId(lease));
     } else if (ttl != null) {
-      put = put.withLease(store.grantLease(Notation.ttl("--ttl", ttl)).id());
+      put = put.withLease(store.grantLease(0, Notation.ttl("--ttl", ttl)));
     }
     long revision = expected == null ? store.put(put).revision() : putIf(store, put, expected);
     out().result(new OutputRow().with("revision", revision), "Written in revision " + revision + ".");

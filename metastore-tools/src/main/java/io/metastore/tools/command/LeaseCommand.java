@@ -24,9 +24,8 @@ final class LeaseCommand extends ClientCommand {
       throws IOException {
     return connected(
         store -> {
-          LeaseStatus lease = store.grantLease(Notation.ttl("<ttl>", ttl));
-          String id = Notation.id(lease.id());
-          out().result(new OutputRow().with("id", id).with("ttl", lease.ttl().toSeconds()), id);
+          String id = Notation.id(store.grantLease(0, Notation.ttl("<ttl>", ttl)));
+          out().result(new OutputRow().with("id", id), id);
           return 0;
         });
   }

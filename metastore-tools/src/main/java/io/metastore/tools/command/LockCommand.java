@@ -131,15 +131,16 @@ final class LockCommand extends ClientCommand {
               new OutputRow().with("key", held.key()).with("revision", held.revision()),
               SafeText.key(held.key()));
       out().flush();
-      while (held.isHeld()) {
-        TaskScope.pause(CHECK_INTERVAL.toNanos());
+      boolean lost = false;
+      while (!lost) {
+        lost = held.awaitLost(Duration.ofDays(1));
       }
       throw new CommandFailure(ExitCodes.CONFLICT, "the lock " + name + " is lost");
     }
     Process process = start(held);
     try {
-      while (!process.waitFor(CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
-        if (!held.isHeld()) {
+      while (process.isAlive()) {
+        if (held.awaitLost(CHECK_INTERVAL)) {
           throw new CommandFailure(
               ExitCodes.CONFLICT, "the lock " + name + " is lost; the command was stopped");
         }

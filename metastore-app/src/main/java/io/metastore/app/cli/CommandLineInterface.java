@@ -131,7 +131,7 @@ public final class CommandLineInterface {
     line.setErr(new PrintWriter(err, true, err.charset()));
     line.setUsageHelpWidth(HELP_WIDTH);
     line.setExpandAtFiles(false);
-    line.setParameterExceptionHandler((e, args) -> invalid(e));
+    line.setParameterExceptionHandler((e, typed) -> invalid(e));
     line.setExecutionExceptionHandler((e, command, parsed) -> failed(e, command));
     return line;
   }
@@ -189,7 +189,9 @@ public final class CommandLineInterface {
   private static int invalid(ParameterException e) {
     CommandLine command = e.getCommandLine();
     String name = command.getCommandSpec().qualifiedName();
-    command.getErr().println(SafeText.of("metastore: " + reason(e) + " (" + name + " --help lists all)"));
+    command
+        .getErr()
+        .println(SafeText.of("metastore: " + reason(e) + " (" + name + " --help lists all)"));
     return ExitCodes.USAGE;
   }
 

@@ -4,7 +4,6 @@ import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
-import io.metastore.api.error.RefusedException;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.CommandOutput;
@@ -28,8 +27,8 @@ import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
 /**
- * Command of the client, with the flags that all have. Subcommands are methods of their command, and
- * inherit its flags.
+ * Command of the client, with the flags that all have. Subcommands are methods of their command,
+ * and inherit its flags.
  */
 abstract class ClientCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -125,7 +124,8 @@ abstract class ClientCommand implements Callable<Integer> {
     return locally(
         () -> {
           ConnectOptions options = access.resolve(streams()).connection(streams());
-          endpoints = options.endpoints().stream().map(URI::toString).collect(Collectors.joining(","));
+          endpoints =
+              options.endpoints().stream().map(URI::toString).collect(Collectors.joining(","));
           try (Metastore store = connect(options)) {
             return work.run(store);
           }

@@ -66,7 +66,11 @@ public final class ClientCommands {
   }
 
   private static void shortenHelp(CommandLine line) {
-    line.getCommandSpec().usageMessage().sortOptions(false).abbreviateSynopsis(true).longOptionsMaxWidth(30);
+    line.getCommandSpec()
+        .usageMessage()
+        .sortOptions(false)
+        .abbreviateSynopsis(true)
+        .longOptionsMaxWidth(30);
     line.getSubcommands().values().forEach(ClientCommands::shortenHelp);
   }
 }

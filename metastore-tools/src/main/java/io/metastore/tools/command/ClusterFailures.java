@@ -13,13 +13,15 @@ final class ClusterFailures {
 
   static CommandFailure explain(MetastoreException e, String endpoints) {
     String reason = reason(e);
-    if (!(e instanceof RefusedException) && e.code() != ErrorCode.LEARNER_NOT_READY
+    if (!(e instanceof RefusedException)
+        && e.code() != ErrorCode.LEARNER_NOT_READY
         && e.code() != ErrorCode.UNHEALTHY) {
       String outcome = e instanceof UnknownOutcomeException ? "; a write may have happened" : "";
       return new CommandFailure(ExitCodes.UNAVAILABLE, endpoints + ": " + reason + outcome);
     }
     String remedy = remedy(e.code());
-    return new CommandFailure(exitCode(e.code()), remedy.isEmpty() ? reason : reason + ": " + remedy);
+    return new CommandFailure(
+        exitCode(e.code()), remedy.isEmpty() ? reason : reason + ": " + remedy);
   }
 
   /** Returns the first line of a failure, without etcd's prefixes. */

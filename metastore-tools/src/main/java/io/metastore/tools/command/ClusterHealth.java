@@ -77,7 +77,10 @@ final class ClusterHealth {
     try {
       members = store.admin().memberStatuses();
       if (members.values().stream()
-          .anyMatch(report -> report instanceof Answered(Status status, long quota, Duration took) && status.raft().leaderId() != 0)) {
+          .anyMatch(
+              report ->
+                  report instanceof Answered(Status status, long quota, Duration took)
+                      && status.raft().leaderId() != 0)) {
         read(store);
         return new ClusterHealth(members, null);
       }
@@ -86,12 +89,14 @@ final class ClusterHealth {
           throw refusal;
         }
       }
-      return new ClusterHealth(members, "There is no leader: a majority of the voters must run and reach each other.");
+      return new ClusterHealth(
+          members, "There is no leader: a majority of the voters must run and reach each other.");
     } catch (MetastoreException e) {
       if (ClusterFailures.exitCode(e.code()) == ExitCodes.DENIED) {
         throw e;
       }
-      return new ClusterHealth(members, "No answer from " + endpoints + ": " + ClusterFailures.reason(e));
+      return new ClusterHealth(
+          members, "No answer from " + endpoints + ": " + ClusterFailures.reason(e));
     }
   }
 
@@ -112,13 +117,17 @@ final class ClusterHealth {
       problems.put(
           member.name().isEmpty()
               ? name + " was added and has not started: start it, or remove it."
-              : name + " does not answer: start it, or remove it. (" + ClusterFailures.reason(failure) + ")",
+              : name
+                  + " does not answer: start it, or remove it. ("
+                  + ClusterFailures.reason(failure)
+                  + ")",
           Level.DEGRADED);
     } else if (report instanceof Answered(Status status, long quota, Duration took)) {
       status.errors().forEach(error -> judge(name, error));
       if (lag(status) > LAG_MAX) {
         problems.put(
-            name + " is " + lag(status) + " entries behind: check its disk and network.", Level.DEGRADED);
+            name + " is " + lag(status) + " entries behind: check its disk and network.",
+            Level.DEGRADED);
       }
       if (quota > 0 && status.sizes().totalBytes() > quota / 100 * QUOTA_PERCENT_MAX) {
         problems.put(
@@ -173,7 +182,10 @@ final class ClusterHealth {
 
   /** Prints the verdict, the problems with the worst first, and the members. */
   void print(CommandOutput out) {
-    String summary = ": %d of %s, revision %d".formatted(answers.size(), Notation.count(members.size(), "member") + " up", revision());
+    String summary =
+        ": %d of %s, revision %d"
+            .formatted(
+                answers.size(), Notation.count(members.size(), "member") + " up", revision());
     out.line(level().style, level() + (members.isEmpty() ? "" : summary));
     problems.entrySet().stream()
         .sorted(Map.Entry.<String, Level>comparingByValue().reversed())
@@ -197,7 +209,9 @@ final class ClusterHealth {
     Optional<Status> status =
         report instanceof Answered answered ? Optional.of(answered.status()) : Optional.empty();
     String voter =
-        status.filter(own -> own.raft().leaderId() == member.id()).isPresent() ? "leader" : "follower";
+        status.filter(own -> own.raft().leaderId() == member.id()).isPresent()
+            ? "leader"
+            : "follower";
     String role = member.learner() ? "learner" : voter;
     Optional<Long> size = status.map(own -> own.sizes().totalBytes());
     return new OutputRow()
@@ -205,7 +219,9 @@ final class ClusterHealth {
         .with("id", Notation.id(member.id()))
         .with("role", status.isPresent() ? role : "unreachable")
         .with("lag", status.map(this::lag).orElse(null))
-        .with(json ? "size_bytes" : "size", json ? size.orElse(null) : size.map(Notation::size).orElse(null))
+        .with(
+            json ? "size_bytes" : "size",
+            json ? size.orElse(null) : size.map(Notation::size).orElse(null))
         .with("version", status.map(own -> own.member().version()).orElse(null))
         .with("client_urls", member.clientUrls())
         .styled(status.isPresent() ? TextStyle.PLAIN : TextStyle.RED);

@@ -13,7 +13,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Command {@code metastore compact}. */
-@Command(name = "compact", description = "Discard the history before a revision, after a confirmation.")
+@Command(
+    name = "compact",
+    description = "Discard the history before a revision, after a confirmation.")
 final class CompactionCommand extends ClientCommand {
   @Parameters(
       index = "0",

@@ -29,7 +29,9 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Command {@code metastore completion}: scripts for shells, and the candidates that they ask for. */
+/**
+ * Command {@code metastore completion}: scripts for shells, and the candidates that they ask for.
+ */
 @Command(
     name = "completion",
     description = {
@@ -136,7 +138,9 @@ final class CompletionCommand implements Callable<Integer> {
     }
     // bash replaces only its own last word, which ends at : and =, and it adds no quotes.
     String word = streams.variable("METASTORE_WORD").orElse("");
-    return found.flatMap(all -> line.escape(all.substring(typed.length())).stream()).map(word::concat);
+    return found
+        .flatMap(all -> line.escape(all.substring(typed.length())).stream())
+        .map(word::concat);
   }
 
   private Stream<String> candidates(List<String> before, String typed) throws IOException {
@@ -175,14 +179,16 @@ final class CompletionCommand implements Callable<Integer> {
   }
 
   /** Returns the values of an argument, whose label tells their kind. */
-  private Stream<String> values(ArgSpec argument, CommandLine top, List<String> before, String typed)
-      throws IOException {
+  private Stream<String> values(
+      ArgSpec argument, CommandLine top, List<String> before, String typed) throws IOException {
     String label = argument.paramLabel();
     if (label.equals("<context>")) {
       return ContextFile.read(streams).contexts().keySet().stream();
     }
     if (!label.equals("<key>") && !label.equals("<prefix>")) {
-      return label.matches("\\w+(\\|\\w+)+") ? Pattern.compile("\\|").splitAsStream(label) : Stream.empty();
+      return label.matches("\\w+(\\|\\w+)+")
+          ? Pattern.compile("\\|").splitAsStream(label)
+          : Stream.empty();
     }
     // The line is not complete, but its flags may name the cluster.
     CommandLine named = top.getSubcommands().get(before.getFirst());

@@ -33,7 +33,8 @@ final class ConsentFlags {
     }
     String question = action + " on " + command.endpoints() + "?";
     if (!command.streams().isInteractive()) {
-      throw CommandFailure.usage(question + " There is no terminal to ask: add --yes, or --dry-run");
+      throw CommandFailure.usage(
+          question + " There is no terminal to ask: add --yes, or --dry-run");
     }
     command.out().flush();
     if (!command.streams().confirms(question)) {

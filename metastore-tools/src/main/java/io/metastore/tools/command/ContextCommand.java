@@ -36,7 +36,9 @@ final class ContextCommand extends ClientCommand {
           ConnectOptions unused = context.anonymousConnection();
           if (savePassword) {
             String user =
-                context.get("user").orElseThrow(() -> CommandFailure.usage("--save-password needs --user"));
+                context
+                    .get("user")
+                    .orElseThrow(() -> CommandFailure.usage("--save-password needs --user"));
             String password = UserCommand.newPassword(streams(), user);
             if (password.isEmpty()) {
               throw CommandFailure.usage("the password is empty");
@@ -53,7 +55,10 @@ final class ContextCommand extends ClientCommand {
     return locally(
         () -> {
           ContextFile.read(streams()).use(name);
-          if (streams().variable("ETCDCTL_ENDPOINTS").or(() -> streams().variable("METASTORE_CONTEXT")).isPresent()) {
+          if (streams()
+              .variable("ETCDCTL_ENDPOINTS")
+              .or(() -> streams().variable("METASTORE_CONTEXT"))
+              .isPresent()) {
             out().note("ETCDCTL_ENDPOINTS or METASTORE_CONTEXT is set, and takes precedence.");
           }
           return done("The default context is " + name + ".");

@@ -94,8 +94,12 @@ final class DiffCommand extends ClientCommand {
     } else if (out().isJson()) {
       table.add(row.with("before", before.orElse(null)).with("after", after.orElse(null)));
     } else {
-      out().line(TextStyle.BOLD, "--- " + heading(difference.key(), difference.before().orElse(null)));
-      out().line(TextStyle.BOLD, "+++ " + heading(difference.key(), difference.after().orElse(null)));
+      out()
+          .line(
+              TextStyle.BOLD, "--- " + heading(difference.key(), difference.before().orElse(null)));
+      out()
+          .line(
+              TextStyle.BOLD, "+++ " + heading(difference.key(), difference.after().orElse(null)));
       LineHunk.between(before.orElse(Bytes.EMPTY), after.orElse(Bytes.EMPTY))
           .ifPresentOrElse(
               hunks -> hunks.forEach(this::print),
@@ -107,7 +111,11 @@ final class DiffCommand extends ClientCommand {
     out()
         .line(
             TextStyle.CYAN,
-            "@@ -" + span(hunk, hunk.beforeLine(), '+') + " +" + span(hunk, hunk.afterLine(), '-') + " @@");
+            "@@ -"
+                + span(hunk, hunk.beforeLine(), '+')
+                + " +"
+                + span(hunk, hunk.afterLine(), '-')
+                + " @@");
     for (LineHunk.Line line : hunk.lines()) {
       ByteBuffer bytes = line.text().asByteBuffer();
       boolean ends = bytes.get(bytes.limit() - 1) == '\n';
@@ -137,7 +145,8 @@ final class DiffCommand extends ClientCommand {
   }
 
   private static String heading(Bytes key, @Nullable KeyValue entry) {
-    return SafeText.key(key) + (entry == null ? " (absent)" : " (revision " + entry.modRevision() + ")");
+    return SafeText.key(key)
+        + (entry == null ? " (absent)" : " (revision " + entry.modRevision() + ")");
   }
 
   static TextStyle style(KeyDifference difference) {

@@ -90,8 +90,15 @@ final class ExportCommand extends ClientCommand {
     if (file != null) {
       out()
           .result(
-              new OutputRow().with("keys", exported).with("skipped", skipped).with("revision", fixed.revision()),
-              "Exported " + Notation.count(exported, "key") + " at revision " + fixed.revision() + ".");
+              new OutputRow()
+                  .with("keys", exported)
+                  .with("skipped", skipped)
+                  .with("revision", fixed.revision()),
+              "Exported "
+                  + Notation.count(exported, "key")
+                  + " at revision "
+                  + fixed.revision()
+                  + ".");
     }
     return 0;
   }
@@ -99,7 +106,9 @@ final class ExportCommand extends ClientCommand {
   private void write(Metastore store, Range range, Consumer<String> text, LongConsumer progress) {
     KeyFileWriter writer =
         new KeyFileWriter(
-            format != null ? format : KeyFileFormat.of(String.valueOf(file)).orElse(KeyFileFormat.JSON),
+            format != null
+                ? format
+                : KeyFileFormat.of(String.valueOf(file)).orElse(KeyFileFormat.JSON),
             text);
     int start = relative ? syntax.prefix(prefix).size() : 0;
     long done = 0;

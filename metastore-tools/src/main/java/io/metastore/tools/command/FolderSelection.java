@@ -35,7 +35,9 @@ final class FolderSelection {
    */
   record Folder(Bytes prefix, long revision, long keys) {}
 
-  /** Returns the folder {@code /app/} for {@code /app} if it has keys, otherwise the typed prefix. */
+  /**
+   * Returns the folder {@code /app/} for {@code /app} if it has keys, otherwise the typed prefix.
+   */
   Folder find(Metastore store) {
     Bytes typed = syntax.prefix(text);
     RangeResult all = count(store, typed, Notation.atLeast(0, "--rev", revision), true);

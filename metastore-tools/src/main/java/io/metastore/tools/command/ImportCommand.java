@@ -64,7 +64,9 @@ final class ImportCommand extends ClientCommand {
 
   @Override
   public Integer call() throws IOException {
-    return dryRun ? locally(() -> withFile(this::list)) : connected(store -> withFile(file -> write(store, file)));
+    return dryRun
+        ? locally(() -> withFile(this::list))
+        : connected(store -> withFile(file -> write(store, file)));
   }
 
   /** Work with a checked file. */

@@ -54,7 +54,10 @@ final class KeyDeleteCommand extends ClientCommand {
     out()
         .result(
             new OutputRow().with("deleted", result.deleted()).with("revision", result.revision()),
-            "Deleted " + Notation.count(result.deleted(), "key") + "." + (result.deleted() == 0 ? "" : undo));
+            "Deleted "
+                + Notation.count(result.deleted(), "key")
+                + "."
+                + (result.deleted() == 0 ? "" : undo));
     return 0;
   }
 

@@ -47,7 +47,8 @@ final class KeyPutCommand extends ClientCommand {
   @Option(
       names = "--if-rev",
       paramLabel = "<revision>",
-      description = "Write only if the last put was in this revision; 0: only if the key is absent.")
+      description =
+          "Write only if the last put was in this revision; 0: only if the key is absent.")
   private @Nullable Long expected;
 
   @Override
@@ -66,7 +67,9 @@ final class KeyPutCommand extends ClientCommand {
       put = put.withLease(store.grantLease(0, Notation.ttl("--ttl", ttl)));
     }
     long revision = expected == null ? store.put(put).revision() : putIf(store, put, expected);
-    out().result(new OutputRow().with("revision", revision), "Written in revision " + revision + ".");
+    out()
+        .result(
+            new OutputRow().with("revision", revision), "Written in revision " + revision + ".");
     return 0;
   }
 
@@ -78,7 +81,11 @@ final class KeyPutCommand extends ClientCommand {
                 .otherwise(Range.of(put.key()).keysOnly()));
     if (!result.succeeded()) {
       String state =
-          result.range(0).first().map(now -> "is of revision " + now.modRevision()).orElse("is absent");
+          result
+              .range(0)
+              .first()
+              .map(now -> "is of revision " + now.modRevision())
+              .orElse("is absent");
       throw new CommandFailure(ExitCodes.CONFLICT, "not written, because the key " + state);
     }
     return result.revision();

@@ -40,7 +40,8 @@ final class KeyWatchCommand extends ClientCommand {
     // A watch would wait for a cluster that does not answer, and say nothing.
     long now = store.range(Range.of(selection.keys()).keysOnly().limit(1)).revision();
     try (Watch watch =
-            store.watch(WatchOptions.of(selection.keys()).from(revision == 0 ? now + 1 : revision));
+            store.watch(
+                WatchOptions.of(selection.keys()).from(revision == 0 ? now + 1 : revision));
         OutputTable table = out().table()) {
       for (long seen = 0; seen < count; seen++) {
         if (!watch.hasNext()) {
@@ -61,7 +62,8 @@ final class KeyWatchCommand extends ClientCommand {
               ExitCodes.NOT_FOUND,
               "the changes before revision " + compacted.revision() + " are compacted");
       case WatchOutcome.Failed failed -> failed.cause();
-      case WatchOutcome.Closed unused -> new CommandFailure(ExitCodes.FAILED, "the watch has ended");
+      case WatchOutcome.Closed unused ->
+          new CommandFailure(ExitCodes.FAILED, "the watch has ended");
     };
   }
 

@@ -20,7 +20,8 @@ import picocli.CommandLine.Parameters;
 @Command(name = "lease", description = "Grant, list, renew and revoke leases.")
 final class LeaseCommand extends ClientCommand {
   @Command(name = "grant", description = "Create a lease, and print its id.")
-  int grant(@Parameters(paramLabel = "<ttl>", description = "Time to live, such as 60s.") String ttl)
+  int grant(
+      @Parameters(paramLabel = "<ttl>", description = "Time to live, such as 60s.") String ttl)
       throws IOException {
     return connected(
         store -> {
@@ -55,13 +56,15 @@ final class LeaseCommand extends ClientCommand {
   int get(@Parameters(paramLabel = "<id>") String id) throws IOException {
     return connected(
         store -> {
-          LeaseStatus lease = store.leaseStatus(Notation.parseId(id)).orElseThrow(() -> missing(id));
+          LeaseStatus lease =
+              store.leaseStatus(Notation.parseId(id)).orElseThrow(() -> missing(id));
           List<OutputRow> keys =
               lease.keys().stream().sorted().map(key -> new OutputRow().with("key", key)).toList();
           out()
               .result(
                   row(lease).with("keys", keys),
-                  "%d s of %d s are left.".formatted(lease.remaining().toSeconds(), lease.ttl().toSeconds()));
+                  "%d s of %d s are left."
+                      .formatted(lease.remaining().toSeconds(), lease.ttl().toSeconds()));
           if (!out().isJson()) {
             try (OutputTable table = out().table()) {
               keys.forEach(table::add);
@@ -113,6 +116,7 @@ final class LeaseCommand extends ClientCommand {
   }
 
   private static CommandFailure missing(String id) {
-    return new CommandFailure(ExitCodes.NOT_FOUND, "there is no lease " + id + "; it may have ended");
+    return new CommandFailure(
+        ExitCodes.NOT_FOUND, "there is no lease " + id + "; it may have ended");
   }
 }

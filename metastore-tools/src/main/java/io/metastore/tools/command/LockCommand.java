@@ -109,7 +109,9 @@ final class LockCommand extends ClientCommand {
             wait == null ? Optional.of(lock.acquire(lease)) : lock.tryAcquire(lease, wait);
         return hold(
             held.orElseThrow(
-                () -> new CommandFailure(ExitCodes.CONFLICT, "another client holds the lock " + name)));
+                () ->
+                    new CommandFailure(
+                        ExitCodes.CONFLICT, "another client holds the lock " + name)));
       } catch (InterruptedException e) {
         return ExitCodes.FAILED;
       } catch (MetastoreException e) {

@@ -58,7 +58,8 @@ final class MemberCommand extends ClientCommand {
           ClusterMember added =
               learner ? store.admin().addLearner(urls(urls)) : store.admin().addMember(urls(urls));
           List<String> cluster = new ArrayList<>();
-          others.forEach(other -> other.peerUrls().forEach(url -> cluster.add(other.name() + "=" + url)));
+          others.forEach(
+              other -> other.peerUrls().forEach(url -> cluster.add(other.name() + "=" + url)));
           added.peerUrls().forEach(url -> cluster.add(name + "=" + url));
           String initial = String.join(",", cluster);
           String id = Notation.id(added.id());
@@ -112,7 +113,8 @@ final class MemberCommand extends ClientCommand {
   @Command(name = "move-leader", description = "Make a member the leader.")
   int moveLeader(@Parameters(paramLabel = "<member>", description = MEMBER) String member)
       throws IOException {
-    return change(store -> store.admin().moveLeader(find(store, member)), member + " is the leader.");
+    return change(
+        store -> store.admin().moveLeader(find(store, member)), member + " is the leader.");
   }
 
   private static List<URI> urls(String text) {

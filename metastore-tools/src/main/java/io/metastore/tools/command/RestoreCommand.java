@@ -58,7 +58,11 @@ final class RestoreCommand extends ClientCommand {
             .with(keepNew, leased);
     Preview preview = consent.isDryRun() ? list(store, plan) : sample(store, plan);
     if (preview.skippedLeased() > 0) {
-      out().note("Skipping " + Notation.count(preview.skippedLeased(), "key") + " with a lease; see --leased.");
+      out()
+          .note(
+              "Skipping "
+                  + Notation.count(preview.skippedLeased(), "key")
+                  + " with a lease; see --leased.");
     }
     noteTransactions(out(), "restore", preview.transactions());
     String counts =
@@ -111,7 +115,9 @@ final class RestoreCommand extends ClientCommand {
                       .with("action", action(step))
                       .with("key", step.difference().key())
                       .styled(
-                          step.effect().writes() ? DiffCommand.style(step.difference()) : TextStyle.DIM)));
+                          step.effect().writes()
+                              ? DiffCommand.style(step.difference())
+                              : TextStyle.DIM)));
     }
   }
 

@@ -27,7 +27,11 @@ final class RoleCommand extends ClientCommand {
     return connected(
         store -> {
           try (OutputTable table = out().table()) {
-            store.admin().access().roles().forEach(role -> table.add(new OutputRow().with("role", role)));
+            store
+                .admin()
+                .access()
+                .roles()
+                .forEach(role -> table.add(new OutputRow().with("role", role)));
           }
           return 0;
         });
@@ -38,7 +42,11 @@ final class RoleCommand extends ClientCommand {
     return connected(
         store -> {
           try (OutputTable table = out().table()) {
-            store.admin().access().permissionsOf(role).forEach(permission -> table.add(row(permission)));
+            store
+                .admin()
+                .access()
+                .permissionsOf(role)
+                .forEach(permission -> table.add(row(permission)));
           }
           return 0;
         });
@@ -68,7 +76,8 @@ final class RoleCommand extends ClientCommand {
 
   @Command(name = "delete", description = "Delete a role, and take it from all users.")
   int delete(@Parameters(paramLabel = "<role>") String role) throws IOException {
-    return change(store -> store.admin().access().deleteRole(role), "Deleted the role " + role + ".");
+    return change(
+        store -> store.admin().access().deleteRole(role), "Deleted the role " + role + ".");
   }
 
   @Command(name = "grant", description = "Let a role read or write keys.")
@@ -79,7 +88,11 @@ final class RoleCommand extends ClientCommand {
       @Mixin Extent extent)
       throws IOException {
     return change(
-        store -> store.admin().access().grantPermission(role, new KeyPermission(parse(access), extent.of(key))),
+        store ->
+            store
+                .admin()
+                .access()
+                .grantPermission(role, new KeyPermission(parse(access), extent.of(key))),
         "Granted the permission to " + role + ".");
   }
 

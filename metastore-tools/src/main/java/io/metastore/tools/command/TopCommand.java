@@ -98,7 +98,8 @@ final class TopCommand extends ClientCommand {
       if (event.isPresent()) {
         Bytes folder = folder(event.get().key(), root.size());
         boolean counted = folders.size() < FOLDERS_MAX || folders.containsKey(folder);
-        Activity activity = folders.computeIfAbsent(counted ? folder : root, same -> new Activity());
+        Activity activity =
+            folders.computeIfAbsent(counted ? folder : root, same -> new Activity());
         if (event.get() instanceof WatchEvent.Stored stored) {
           activity.puts++;
           activity.bytes += stored.entry().value().size();
@@ -112,7 +113,9 @@ final class TopCommand extends ClientCommand {
     return folders;
   }
 
-  /** Returns the folder of a key, at most {@code depth} levels below the prefix, or else the key. */
+  /**
+   * Returns the folder of a key, at most {@code depth} levels below the prefix, or else the key.
+   */
   private Bytes folder(Bytes key, int prefixBytes) {
     ByteBuffer bytes = key.asByteBuffer();
     int end = key.size();
@@ -125,10 +128,13 @@ final class TopCommand extends ClientCommand {
     return Bytes.copyOf(bytes.limit(end));
   }
 
-  private void print(ClusterHealth health, long revisions, Map<Bytes, Activity> folders, double seconds) {
+  private void print(
+      ClusterHealth health, long revisions, Map<Bytes, Activity> folders, double seconds) {
     List<OutputRow> busiest =
         folders.entrySet().stream()
-            .sorted(Comparator.comparingLong(folder -> -folder.getValue().puts - folder.getValue().deletes))
+            .sorted(
+                Comparator.comparingLong(
+                    folder -> -folder.getValue().puts - folder.getValue().deletes))
             .limit(FOLDERS_SHOWN)
             .map(
                 folder ->
@@ -141,7 +147,11 @@ final class TopCommand extends ClientCommand {
     if (out().isJson()) {
       out()
           .json(
-              health.row().with("millis", Math.round(seconds * 1000)).with("revisions", revisions).with("folders", busiest));
+              health
+                  .row()
+                  .with("millis", Math.round(seconds * 1000))
+                  .with("revisions", revisions)
+                  .with("folders", busiest));
     } else {
       out().clearScreen();
       health.print(out());
@@ -149,8 +159,11 @@ final class TopCommand extends ClientCommand {
       out()
           .line(
               String.format(
-                  Locale.ROOT, "%.1f revisions/s. Changes in the last %.1f s:%s",
-                  revisions / seconds, seconds, busiest.isEmpty() ? " none" : ""));
+                  Locale.ROOT,
+                  "%.1f revisions/s. Changes in the last %.1f s:%s",
+                  revisions / seconds,
+                  seconds,
+                  busiest.isEmpty() ? " none" : ""));
       try (OutputTable table = out().table()) {
         busiest.forEach(table::add);
       }

@@ -31,7 +31,8 @@ final class UserCommand extends ClientCommand {
   private int print(Metastore store, List<String> users) {
     try (OutputTable table = out().table()) {
       for (String user : users) {
-        table.add(new OutputRow().with("user", user).with("roles", store.admin().access().rolesOf(user)));
+        table.add(
+            new OutputRow().with("user", user).with("roles", store.admin().access().rolesOf(user)));
       }
     }
     return 0;
@@ -69,20 +70,24 @@ final class UserCommand extends ClientCommand {
 
   @Command(name = "delete", description = "Delete a user.")
   int delete(@Parameters(paramLabel = "<user>") String user) throws IOException {
-    return change(store -> store.admin().access().deleteUser(user), "Deleted the user " + user + ".");
+    return change(
+        store -> store.admin().access().deleteUser(user), "Deleted the user " + user + ".");
   }
 
   @Command(name = "grant", description = "Give a role to a user.")
   int grant(
-      @Parameters(paramLabel = "<user>") String user, @Parameters(paramLabel = "<role>") String role)
+      @Parameters(paramLabel = "<user>") String user,
+      @Parameters(paramLabel = "<role>") String role)
       throws IOException {
     return change(
-        store -> store.admin().access().grantRole(user, role), user + " has the role " + role + ".");
+        store -> store.admin().access().grantRole(user, role),
+        user + " has the role " + role + ".");
   }
 
   @Command(name = "revoke", description = "Take a role from a user.")
   int revoke(
-      @Parameters(paramLabel = "<user>") String user, @Parameters(paramLabel = "<role>") String role)
+      @Parameters(paramLabel = "<user>") String user,
+      @Parameters(paramLabel = "<role>") String role)
       throws IOException {
     return change(
         store -> store.admin().access().revokeRole(user, role),
@@ -96,7 +101,8 @@ final class UserCommand extends ClientCommand {
     }
     Optional<String> password = streams.askPassword("Password for " + user);
     if (password.isEmpty()) {
-      throw CommandFailure.usage("no password: type it with the output on the terminal, or pipe it in");
+      throw CommandFailure.usage(
+          "no password: type it with the output on the terminal, or pipe it in");
     }
     if (!password.equals(streams.askPassword("Once more"))) {
       throw CommandFailure.usage("the passwords differ; nothing was changed");

@@ -3,8 +3,8 @@
  * io.metastore.tools.command.ClientCommands} lists them. They use only the public API and {@code
  * io.metastore.core.history}, so they work with etcd too.
  *
- * <p>A command runs on the main thread, prints through {@code tools.terminal}, and returns one of the
- * {@link io.metastore.tools.ExitCodes}.
+ * <p>A command runs on the main thread, prints through {@code tools.terminal}, and returns one of
+ * the {@link io.metastore.tools.ExitCodes}.
  */
 @NullMarked
 package io.metastore.tools.command;

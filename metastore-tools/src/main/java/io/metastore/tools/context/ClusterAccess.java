@@ -27,7 +27,14 @@ public record ClusterAccess(Map<String, String> settings) {
 
   static final List<String> SETTINGS =
       List.of(
-          "endpoints", "user", "password", "password-file", "cacert", "cert", "key", "command-timeout");
+          "endpoints",
+          "user",
+          "password",
+          "password-file",
+          "cacert",
+          "cert",
+          "key",
+          "command-timeout");
 
   private static final ClusterAccess NONE = new ClusterAccess(Map.of());
 

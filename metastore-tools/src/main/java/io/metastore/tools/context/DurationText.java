@@ -27,6 +27,7 @@ public final class DurationText {
     } catch (DateTimeParseException e) {
       // Reported below.
     }
-    throw CommandFailure.usage(name + "=" + text + ": must be a duration such as 500ms, 10s or 1h30m");
+    throw CommandFailure.usage(
+        name + "=" + text + ": must be a duration such as 500ms, 10s or 1h30m");
   }
 }

@@ -83,7 +83,9 @@ public record StandardStreams(
         .map(String::new);
   }
 
-  /** Reads a line of UTF-8, without a byte order mark and without its end, and nothing behind it. */
+  /**
+   * Reads a line of UTF-8, without a byte order mark and without its end, and nothing behind it.
+   */
   public static String firstLine(InputStream in) throws IOException {
     int bytesMax = 4096;
     ByteArrayOutputStream line = new ByteArrayOutputStream();

@@ -3,7 +3,9 @@ package io.metastore.tools.transfer;
 import io.metastore.tools.terminal.CommandFailure;
 import java.io.IOException;
 
-/** Tokens that JSON and YAML have in common. A mistake in the syntax is a {@link CommandFailure}. */
+/**
+ * Tokens that JSON and YAML have in common. A mistake in the syntax is a {@link CommandFailure}.
+ */
 interface FileTokens {
   /** Kind of a token. A mapping contains a scalar before each value. */
   enum Kind {

@@ -6,7 +6,6 @@ import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.OutputTable;
 import java.io.IOException;
 import java.nio.IntBuffer;
-import java.util.zip.CRC32C;
 import java.nio.channels.FileChannel;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -15,10 +14,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.zip.CRC32C;
 
 /**
- * File of keys that can be read several times: to check it, and then to write its keys. A mistake is
- * a {@link CommandFailure} that names the line.
+ * File of keys that can be read several times: to check it, and then to write its keys. A mistake
+ * is a {@link CommandFailure} that names the line.
  *
  * @param file the open file, which the caller closes
  * @param name its name in messages
@@ -54,7 +54,10 @@ public record KeyFile(
     boolean yaml = format == KeyFileFormat.YAML;
     SavedText text =
         new SavedText(
-            file, name, yaml, (long) CHARS_PER_BYTE_MAX * entryBytesMax + 2 * SavedText.PIECE_CHARS);
+            file,
+            name,
+            yaml,
+            (long) CHARS_PER_BYTE_MAX * entryBytesMax + 2 * SavedText.PIECE_CHARS);
     Consumer<Entry> checked =
         entry -> {
           Bytes key = prefix.concat(entry.key());

@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Writer of a file of keys, from which an import gets the same bytes. It is safe for a terminal. */
+/**
+ * Writer of a file of keys, from which an import gets the same bytes. It is safe for a terminal.
+ */
 public final class KeyFileWriter {
   private final KeyFileFormat format;
   private final Consumer<String> text;
@@ -54,7 +56,8 @@ public final class KeyFileWriter {
     Optional<String> readable =
         SafeText.utf8(bytes)
             .filter(
-                all -> all.codePoints().allMatch(c -> SafeText.isSafe(c) || "\n\r\t".indexOf(c) >= 0));
+                all ->
+                    all.codePoints().allMatch(c -> SafeText.isSafe(c) || "\n\r\t".indexOf(c) >= 0));
     fields.put(
         readable.isPresent() ? name : name + "_base64",
         readable.orElseGet(() -> Base64.getEncoder().encodeToString(bytes.toByteArray())));

@@ -15,8 +15,8 @@ import java.nio.charset.StandardCharsets;
 import org.snakeyaml.engine.v2.scanner.StreamReader;
 
 /**
- * Reader of a text file as editors save it: UTF-8, or UTF-16 with a byte order mark. Other bytes are
- * refused with their line, because a replacement would change the data silently.
+ * Reader of a text file as editors save it: UTF-8, or UTF-16 with a byte order mark. Other bytes
+ * are refused with their line, because a replacement would change the data silently.
  */
 public final class SavedText extends Reader {
   /** Size of the pieces in which a parser should read. */

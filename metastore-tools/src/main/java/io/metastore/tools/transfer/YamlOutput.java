@@ -18,7 +18,8 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
 /**
- * Writer of YAML whose values every parser reads as text: they are in quotes or in blocks. Stateless.
+ * Writer of YAML whose values every parser reads as text: they are in quotes or in blocks.
+ * Stateless.
  */
 public final class YamlOutput {
   private static final DumpSettings SETTINGS =
@@ -40,7 +41,8 @@ public final class YamlOutput {
           (name, item) ->
               fields.add(
                   new NodeTuple(
-                      new ScalarNode(Tag.STR, String.valueOf(name), ScalarStyle.PLAIN), node(item))));
+                      new ScalarNode(Tag.STR, String.valueOf(name), ScalarStyle.PLAIN),
+                      node(item))));
       return new MappingNode(Tag.MAP, fields, FlowStyle.BLOCK);
     }
     if (value instanceof List<?> items) {

@@ -23,7 +23,8 @@ final class YamlTokens implements FileTokens {
 
   YamlTokens(SavedText text) {
     this.text = text;
-    // SavedText bounds the size of a token. The scanner copies a token for each piece that it reads.
+    // SavedText bounds the size of a token. The scanner copies a token for each piece that it
+    // reads.
     LoadSettings settings =
         LoadSettings.builder()
             .setCodePointLimit(Integer.MAX_VALUE)
@@ -67,7 +68,8 @@ final class YamlTokens implements FileTokens {
   }
 
   private Token collection(CollectionStartEvent event) {
-    return new Token(event.getEventId() == Event.ID.SequenceStart ? Kind.LIST : Kind.MAPPING, "", line);
+    return new Token(
+        event.getEventId() == Event.ID.SequenceStart ? Kind.LIST : Kind.MAPPING, "", line);
   }
 
   private Token scalar(ScalarEvent event) {

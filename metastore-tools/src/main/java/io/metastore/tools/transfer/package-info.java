@@ -4,8 +4,8 @@
  * key_base64} and {@code value_base64}. An import also takes a mapping of keys to values.
  *
  * <p>Files are streamed, so memory depends on the largest entry. Scalars stay the text that was
- * typed. Everything belongs to the thread of the command. May use {@code tools.terminal}, Jackson and
- * SnakeYAML.
+ * typed. Everything belongs to the thread of the command. May use {@code tools.terminal}, Jackson
+ * and SnakeYAML.
  */
 @NullMarked
 package io.metastore.tools.transfer;

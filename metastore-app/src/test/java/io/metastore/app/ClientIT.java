@@ -1,0 +1,184 @@
+package io.metastore.app;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.metastore.api.Keys;
+import io.metastore.api.Metastore;
+import io.metastore.api.Range;
+import io.metastore.app.differential.OurNode;
+import io.metastore.testkit.Await;
+import io.metastore.testkit.Installed;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The command line client as a process of the distribution. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class ClientIT {
+  private Path folder;
+  private OurNode node;
+  private Metastore store;
+
+  @BeforeAll
+  void start(@TempDir Path shared) throws Exception {
+    folder = shared;
+    node = OurNode.start(folder, "memory");
+    store = Metastore.connect("http://127.0.0.1:" + node.port()).withTimeout(Duration.ofMinutes(2));
+  }
+
+  @AfterAll
+  void stop() {
+    store.close();
+    node.close();
+  }
+
+  private Map<String, String> environment() throws IOException {
+    return Map.of(
+        "PATH", Command.home() + "/bin:/usr/bin:/bin",
+        "HOME", folder.toString(),
+        "ETCDCTL_ENDPOINTS", "127.0.0.1:" + node.port(),
+        "ETCDCTL_COMMAND_TIMEOUT", "2m");
+  }
+
+  /** Runs a script, from a file so that it does not depend on the locale of this JVM. */
+  private String bash(Map<String, String> environment, String script) throws Exception {
+    Path file = Files.writeString(Files.createTempFile(folder, "script", ""), script);
+    Command ended = Command.run(folder, environment, "bash", "-e", file.toString());
+    assertEquals(0, ended.exitCode(), ended::toString);
+    return ended.output();
+  }
+
+  @Test
+  void theCommandsOfTheManualWork(@TempDir Path own) throws Exception {
+    try (OurNode fresh = OurNode.start(own, "memory")) {
+      String endpoint = "127.0.0.1:" + fresh.port();
+      String script =
+          Pattern.compile("(?s)```sh\n(.*?)```")
+              .matcher(Files.readString(Path.of("../docs/cli.md")))
+              .results()
+              .map(block -> block.group(1).replace("127.0.0.1:2379", endpoint))
+              .collect(Collectors.joining())
+              .replace("metastore context use", "unset ETCDCTL_ENDPOINTS; metastore context use");
+      Map<String, String> environment = new HashMap<>(environment());
+      environment.put("ETCDCTL_ENDPOINTS", endpoint);
+      environment.put("HOME", own.toString());
+
+      String output = bash(environment, script + "metastore get --prefix /staging/");
+
+      assertTrue(output.contains("\n4\tdelete\t"), output);
+      assertTrue(output.endsWith("/staging/name\nshop\n/staging/web/config\nport: 80\n\n"), output);
+    }
+  }
+
+  @Test
+  void argumentsArriveIntactInTheLocaleC() throws Exception {
+    String output =
+        bash(
+            environment(),
+            """
+            export LC_ALL=C
+            metastore put /größe 日本 > /dev/null
+            metastore put $'/\\xff' x 2> /dev/null || echo $?
+            metastore get /größe > /dev/full 2> /dev/null || echo $?
+            metastore lock l --ttl 5m -- sh -c 'echo $LC_ALL $0' ü
+            source <(metastore completion bash)
+            COMP_LINE='metastore get /gr' COMP_POINT=17
+            _metastore metastore /gr
+            echo "${COMPREPLY[@]}"
+            """);
+
+    assertEquals("2\n5\nC ü\n/größe\n", output);
+    assertEquals("日本", store.get("/größe").orElseThrow().valueText());
+  }
+
+  @Test
+  void aTerminalGetsEscapesAndIsAsked() throws Exception {
+    Installed.require(Path.of("/usr/bin/script"), "bsdutils");
+    store.put("/tty/\033c", "x");
+    Path screen = folder.resolve("screen");
+    Process terminal =
+        Command.prepare(
+                folder,
+                environment(),
+                "script",
+                "-qec",
+                "metastore ls /tty && metastore del -p /tty/ && metastore user add ann",
+                "/dev/null")
+            .redirectErrorStream(true)
+            .redirectOutput(screen.toFile())
+            .start();
+    try (OutputStream keyboard = terminal.getOutputStream()) {
+      for (String prompt : List.of("[y/N] ", "Password for ann: ", "Once more: ")) {
+        Await.until(prompt, () -> Files.readString(screen).contains(prompt));
+        keyboard.write((prompt.startsWith("[") ? "y\n" : "hidden\n").getBytes(UTF_8));
+        keyboard.flush();
+      }
+      assertTrue(terminal.waitFor(5, TimeUnit.MINUTES));
+    } finally {
+      terminal.destroyForcibly();
+    }
+
+    String shown = Files.readString(screen);
+    assertEquals(0, terminal.exitValue(), shown);
+    assertTrue(shown.contains("\033[1mKEY") && shown.contains("/tty/\\x1bc"), shown);
+    assertFalse(shown.contains("\033c") || shown.contains("hidden"), shown);
+    assertEquals(Optional.empty(), store.get("/tty/\033c"));
+    assertEquals(List.of("ann"), store.admin().access().users());
+  }
+
+  @Test
+  void aSignalStopsTheCommandAndReleasesTheLock() throws Exception {
+    Process lock =
+        Command.prepare(
+                folder,
+                environment(),
+                Command.metastore("lock", "job", "--ttl=1h", "--", "sh", "-c", ": > runs; exec sleep 600"))
+            .start();
+    try {
+      Await.until("the command runs", () -> Files.exists(folder.resolve("runs")));
+      ProcessHandle command = lock.children().findFirst().orElseThrow();
+      lock.destroy();
+
+      assertTrue(lock.waitFor(5, TimeUnit.MINUTES));
+      command.onExit().get(1, TimeUnit.MINUTES);
+      assertEquals(143, lock.exitValue());
+      assertEquals(0, store.range(Range.of(Keys.prefix("job/"))).count());
+    } finally {
+      lock.descendants().forEach(ProcessHandle::destroyForcibly);
+      lock.destroyForcibly();
+    }
+  }
+
+  @Test
+  void theStartCacheWorksWhereTheArchiveIsUnpacked() throws Exception {
+    assumeTrue(Runtime.version().feature() >= 25, "older runtimes have no start cache");
+    store.put("/cached", "yes");
+    // With AOTMode=on, a JVM that cannot use its cache does not start.
+    String script =
+        """
+        mkdir 'other place'
+        tar xzf '%s.tar.gz' -C 'other place'
+        test -f 'other place'/*/cache/client.jars
+        METASTORE_JAVA_CLIENT_OPTS=-XX:AOTMode=on 'other place'/*/bin/metastore get /cached
+        """;
+    assertEquals("yes", bash(environment(), script.formatted(Command.home())));
+  }
+}

@@ -1,0 +1,62 @@
+package io.metastore.app.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.app.differential.OurNode;
+import io.metastore.tools.ExitCodes;
+import io.metastore.tools.command.ClientCommands;
+import io.metastore.tools.terminal.StandardStreams;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("long")
+final class ClientOnMetastoreTest extends ClientClusterContract {
+  private OurNode node;
+
+  @Override
+  String start(Path folder) throws Exception {
+    node = OurNode.start(folder, "memory");
+    return "http://127.0.0.1:" + node.port();
+  }
+
+  @Override
+  void stop() {
+    node.close();
+  }
+
+  @Test
+  void authenticationHasAStatus() {
+    assertEquals("{\"enabled\":false}\n", run("auth status --json").ok());
+  }
+
+  @Test
+  void aClusterWithoutAnAnswerHasItsOwnExitCode() {
+    String nobody = " --command-timeout 200ms --endpoints 127.0.0.1:" + FreePorts.next();
+    run("get a" + nobody).failed(ExitCodes.UNAVAILABLE, "http://127.0.0.1:");
+    assertEquals(2, run("status" + nobody).exitCode());
+    assertEquals(2, run("status --user a:b" + nobody).exitCode());
+  }
+
+  @Test
+  void theStartScriptAndTheHelpKnowEveryCommand() throws IOException {
+    StandardStreams streams = StandardStreams.detached(System.out, System.err, Map.of());
+    Set<String> names = new HashSet<>(ClientCommands.forKeys(streams).keySet());
+    names.addAll(ClientCommands.forCluster(streams).keySet());
+    names.addAll(List.of("context", "completion"));
+    String script = Files.readString(Path.of("../bin/metastore"));
+    String help = run("--help").ok();
+    for (String name : names) {
+      assertTrue(script.contains(" " + name + " |"), name);
+      assertTrue(help.contains("\n  " + name + " "), name);
+      assertTrue(run(name + " --help").ok().startsWith("Usage: metastore " + name), name);
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package io.metastore.tools.command;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.api.ClusterMember;
+import io.metastore.api.Status;
+import io.metastore.api.StatusReport;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
+import io.metastore.tools.command.ClusterHealth.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class ClusterHealthTest {
+  private static StatusReport answer(long applied, long bytes, String version) {
+    return new StatusReport.Answered(
+        new Status(
+            new Status.Member(1, 1, version, false),
+            7,
+            new Status.Raft(1, 1, applied, applied),
+            new Status.Sizes(bytes, bytes),
+            List.of()),
+        1000,
+        Duration.ZERO);
+  }
+
+  private static void assertVerdict(Level level, String problem, StatusReport second) {
+    ClusterHealth health =
+        new ClusterHealth(
+            Map.of(
+                new ClusterMember(1, "n1", List.of(), List.of(), false),
+                answer(9000, 800, "3.7.1"),
+                new ClusterMember(2, "n2", List.of(), List.of(), false),
+                second),
+            null);
+    assertEquals(level, health.level());
+    assertTrue(health.row().json().contains("\"problems\":[" + problem), health.row()::json);
+  }
+
+  @Test
+  void aClusterThatServesButNeedsAttentionIsDegraded() {
+    assertVerdict(Level.HEALTHY, "]", answer(4000, 1, "3.7.1"));
+    assertVerdict(Level.DEGRADED, "\"n2 is 5001 entries behind", answer(3999, 1, "3.7.1"));
+    assertVerdict(Level.DEGRADED, "\"n2 uses 801 B of its quota", answer(9000, 801, "3.7.1"));
+    assertVerdict(Level.DEGRADED, "\"The members have different", answer(9000, 1, "3.6.0"));
+    assertVerdict(
+        Level.DEGRADED,
+        "\"n2 does not answer",
+        new StatusReport.Failed(MetastoreException.of(ErrorCode.TIMEOUT)));
+  }
+}

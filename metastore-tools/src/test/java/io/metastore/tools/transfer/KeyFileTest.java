@@ -1,0 +1,135 @@
+package io.metastore.tools.transfer;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.api.Bytes;
+import io.metastore.tools.ExitCodes;
+import io.metastore.tools.terminal.CommandFailure;
+import io.metastore.tools.terminal.SafeText;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class KeyFileTest {
+  @TempDir private Path folder;
+
+  private Map<Bytes, Bytes> read(byte[] content) throws IOException {
+    Map<Bytes, Bytes> entries = new TreeMap<>();
+    try (FileChannel file = FileChannel.open(Files.write(folder.resolve("f"), content))) {
+      new KeyFile(file, "f", KeyFile.guessFormat(file, "f"), Bytes.EMPTY, 300_000)
+          .check(entry -> entries.put(entry.key(), entry.value()), bytes -> {});
+    }
+    return entries;
+  }
+
+  private String mistake(byte[] content) {
+    CommandFailure failure = assertThrows(CommandFailure.class, () -> read(content));
+    assertEquals(ExitCodes.DATA, failure.exitCode());
+    return String.valueOf(failure.getMessage());
+  }
+
+  @ParameterizedTest
+  @EnumSource(KeyFileFormat.class)
+  void anExportIsReadBackExactlyAndIsSafeForATerminal(KeyFileFormat format) throws IOException {
+    String[] parts = {
+      "\n", "\n", " ", "\t", "\r", "a", "a", "ü", "😀", "#", ": ", "- ", "---", "\"", "'", "\\", "no",
+      "\033", "\u0085", "\u00a0", "\u2028", "\u202e", "\ufeff", "\uffff", "\0", "|", "$a", "${a}"
+    };
+    Random random = new Random(3);
+    Map<Bytes, Bytes> entries = new TreeMap<>();
+    for (int i = 0; i < 3000; i++) {
+      Bytes text =
+          Bytes.of(
+              random.ints(random.nextInt(6), 0, parts.length).mapToObj(n -> parts[n]).collect(Collectors.joining()));
+      Bytes value = i % 10 == 0 ? text.concat(Bytes.copyOf(new byte[] {-1})) : text;
+      entries.put(value.concat(Bytes.of("" + i)), value);
+    }
+    entries.put(Bytes.of("long"), Bytes.of("😀a".repeat(50_000)));
+    StringBuilder file = new StringBuilder();
+    KeyFileWriter writer = new KeyFileWriter(format, file::append);
+    entries.forEach(writer::add);
+    assertEquals(entries.size(), writer.finish());
+
+    Map<Bytes, Bytes> read = read(file.toString().getBytes(UTF_8));
+    entries.forEach((key, value) -> assertEquals(value, read.get(key), () -> SafeText.key(key)));
+    assertEquals(entries.size(), read.size());
+    Bytes all = Bytes.of(file.toString());
+    assertTrue(SafeText.lines(all).equals(all.utf8()), "a terminal would get other text");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "# settings\nv: 1.10\nd: no\ne:\nz: 007\nü: |\n  a\n  b\n",
+        "---\nv: '1.10'\nd: no\n---\ne: ''\nz: 007\nü: !!binary YQpiCg==\n---\n",
+        "{\"v\": 1.10, \"d\": \"no\", // why\n\"e\": \"\", \"z\": \"007\", \"ü\": \"a\\nb\\n\",}\n",
+        "- {key: v, value: 1.10}\n- {Key: d, Value: no, version: 3}\n- key: e\n  value:\n"
+            + "- {value: 007, key: z}\n- {key: ü, value_base64: YQpiCg==}"
+      })
+  void filesAreReadAsPeopleSaveThem(String text) throws IOException {
+    Map<Bytes, Bytes> expected = new TreeMap<>();
+    Map.of("v", "1.10", "d", "no", "e", "", "z", "007", "ü", "a\nb\n")
+        .forEach((key, value) -> expected.put(Bytes.of(key), Bytes.of(value)));
+    String windows = "\ufeff" + text.replace("\n", "\r\n");
+
+    assertEquals(expected, read(text.getBytes(UTF_8)));
+    assertEquals(expected, read(windows.getBytes(UTF_8)));
+    assertEquals(expected, read(windows.getBytes(StandardCharsets.UTF_16LE)));
+    assertEquals(expected, read(windows.getBytes(StandardCharsets.UTF_16BE)));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "b: 1;a: 2;b: 3|f:3: the key b is in line 1 too",
+        "a: 1;a: 2|f:2: the key a is in line 1 too",
+        "a: 1;b:;  c: 2|f:3: keys and values are text",
+        "a: 1;b: 'x;c: 2|f:3: is not YAML",
+        "a: 1;b: *x|f:2: aliases",
+        "a: 1;b: !secret x|f:2: a value that begins with !",
+        "a: 1;b: &x|f:2: a value that begins with !",
+        "a: 1;'': 2|f:2: the key is empty",
+        "a: 1;b: x\033y|f:2: has the control character U+001B",
+        "a=1|f:1: expected a list",
+        "# nothing|f:1: the file is empty",
+        "- key: a;  value: 1;- key: b|f:3: the entry has no value",
+        "- key: a;  vaule: 1|f:2: unknown field \"vaule\"",
+        "- key: a;  value_base64: '#'|f:2: is not Base64",
+        "[;{\"key\":\"a\",\"value\":\"1\"},;{\"key\":|f:3: is not JSON",
+        "{;\"a\":null}|f:2: null is no value",
+        "{;\"a\":\"\\ud800\"}|f:2: an escape is half",
+        "{\"key\":\"a\",\"value\":\"1\"}|f:1: entries with the fields key and value belong in a list",
+      })
+  void aMistakeIsNamedWithItsLine(String lines, String beginning) {
+    String message = mistake(lines.replace(';', '\n').getBytes(UTF_8));
+    assertTrue(message.startsWith(beginning), message);
+  }
+
+  @Test
+  void anotherEncodingAndLargeEntriesAreRefused() {
+    assertEquals(
+        "f:2: is not UTF-8: save the file as UTF-8",
+        mistake("a: 1\nb: grün\n".getBytes(StandardCharsets.ISO_8859_1)));
+    String large = mistake(("a: 1\nb: " + "x".repeat(300_000)).getBytes(UTF_8));
+    assertTrue(large.startsWith("f:2: key and value have 300001 bytes"), large);
+    String endless = mistake(("{\n\"a\": \"" + "x".repeat(3_000_000)).getBytes(UTF_8));
+    assertTrue(endless.startsWith("f:2: the text from here on is too long"), endless);
+  }
+}

@@ -14,6 +14,7 @@ import io.metastore.testkit.Await;
 import io.metastore.testkit.Installed;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,10 +53,14 @@ final class ClientIT {
 
   private Map<String, String> environment() throws IOException {
     return Map.of(
-        "PATH", Command.home() + "/bin:/usr/bin:/bin",
-        "HOME", folder.toString(),
-        "ETCDCTL_ENDPOINTS", "127.0.0.1:" + node.port(),
-        "ETCDCTL_COMMAND_TIMEOUT", "2m");
+        "PATH",
+        Command.home() + "/bin:/usr/bin:/bin",
+        "HOME",
+        folder.toString(),
+        "ETCDCTL_ENDPOINTS",
+        "127.0.0.1:" + node.port(),
+        "ETCDCTL_COMMAND_TIMEOUT",
+        "2m");
   }
 
   /** Runs a script, from a file so that it does not depend on the locale of this JVM. */
@@ -127,7 +132,7 @@ final class ClientIT {
             .start();
     try (OutputStream keyboard = terminal.getOutputStream()) {
       for (String prompt : List.of("[y/N] ", "Password for ann: ", "Once more: ")) {
-        Await.until(prompt, () -> Files.readString(screen).contains(prompt));
+        Await.until(prompt, () -> read(screen).contains(prompt));
         keyboard.write((prompt.startsWith("[") ? "y\n" : "hidden\n").getBytes(UTF_8));
         keyboard.flush();
       }
@@ -144,13 +149,22 @@ final class ClientIT {
     assertEquals(List.of("ann"), store.admin().access().users());
   }
 
+  private static String read(Path file) {
+    try {
+      return new String(Files.readAllBytes(file), UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   @Test
   void aSignalStopsTheCommandAndReleasesTheLock() throws Exception {
     Process lock =
         Command.prepare(
                 folder,
                 environment(),
-                Command.metastore("lock", "job", "--ttl=1h", "--", "sh", "-c", ": > runs; exec sleep 600"))
+                Command.metastore(
+                    "lock", "job", "--ttl=1h", "--", "sh", "-c", ": > runs; exec sleep 600"))
             .start();
     try {
       Await.until("the command runs", () -> Files.exists(folder.resolve("runs")));

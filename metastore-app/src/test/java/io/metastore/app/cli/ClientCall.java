@@ -90,7 +90,8 @@ final class ClientCall {
         CommandLineInterface.run(
             Stream.concat(Stream.of(line.split(" ", -1)), Stream.of(more)).toArray(String[]::new),
             new PrintStream(out, true, UTF_8),
-            new StandardStreams(in, out, new PrintStream(err, true, UTF_8), terminals, environment));
+            new StandardStreams(
+                in, out, new PrintStream(err, true, UTF_8), terminals, environment));
     return new Ended(exitCode, Bytes.copyOf(out.toByteArray()), err.toString(UTF_8));
   }
 

@@ -15,6 +15,7 @@ import io.metastore.core.message.AlarmType;
 import io.metastore.testkit.Await;
 import io.metastore.tools.ExitCodes;
 import java.net.URI;
+import io.metastore.testkit.network.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,16 +46,22 @@ abstract class ClientClusterContract extends ClientKeysContract {
   void aLostLockStopsItsCommand() throws Exception {
     Path pid = home.resolve("pid");
     FutureTask<Ended> holder =
-        call().start("lock job --ttl 5m -- sh -c", "echo $$ > \"$0.new\"; mv \"$0.new\" \"$0\"; exec sleep 600", pid.toString());
+        call()
+            .start(
+                "lock job --ttl 5m -- sh -c",
+                "echo $$ > \"$0.new\"; mv \"$0.new\" \"$0\"; exec sleep 600",
+                pid.toString());
     Await.until("the command runs", () -> Files.exists(pid));
-    ProcessHandle command = ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())).orElseThrow();
+    ProcessHandle command =
+        ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())).orElseThrow();
     run("lock job --wait 0 -- true").failed(ExitCodes.CONFLICT, "another client holds");
 
     store.revokeLease(store.range(Range.of(Keys.prefix("job/"))).first().orElseThrow().lease());
 
     holder.get().failed(ExitCodes.CONFLICT, "is lost");
     command.onExit().get(1, TimeUnit.MINUTES);
-    assertEquals(42, run("lock job --ttl 5m -- sh -c", "test $ETCD_LOCK_REV -gt 1 && exit 42").exitCode());
+    assertEquals(
+        42, run("lock job --ttl 5m -- sh -c", "test $ETCD_LOCK_REV -gt 1 && exit 42").exitCode());
     assertEquals(0, store.range(Range.of(Keys.prefix("job/"))).count());
   }
 
@@ -62,7 +69,8 @@ abstract class ClientClusterContract extends ClientKeysContract {
   void statusFollowsMembersAndAlarms() throws Exception {
     assertTrue(run("status").ok().startsWith("HEALTHY: 1 of 1 member up"));
 
-    String added = run("member add new --learner --peer-urls http://127.0.0.1:" + FreePorts.next()).ok();
+    String added =
+        run("member add new --learner --peer-urls http://127.0.0.1:" + FreePorts.next()).ok();
     String id = added.replaceFirst("(?s)Added the member (\\w+).*", "$1");
     try {
       assertTrue(added.contains(",new=http://127.0.0.1:"), added);
@@ -93,7 +101,8 @@ abstract class ClientClusterContract extends ClientKeysContract {
   }
 
   private void raiseAlarm() throws Exception {
-    try (RemoteMember member = RemoteMember.open(URI.create(endpoint), ConnectOptions.to(endpoint))) {
+    try (RemoteMember member =
+        RemoteMember.open(URI.create(endpoint), ConnectOptions.to(endpoint))) {
       member.call(
           EtcdMethods.ALARM,
           AlarmRequest.newBuilder()
@@ -112,7 +121,9 @@ abstract class ClientClusterContract extends ClientKeysContract {
     Thread thread = Thread.ofPlatform().daemon().start(ended);
     Await.until(
         "a screen has the folder",
-        () -> store.put("/top/a/b/c/d", "x").revision() > 0 && top.output().contains("\n/top/a/b/\t"));
+        () ->
+            store.put("/top/a/b/c/d", "x").revision() > 0
+                && top.output().contains("\n/top/a/b/\t"));
     thread.interrupt();
     assertTrue(ended.get().out().startsWith("HEALTHY"), top::output);
   }
@@ -126,17 +137,24 @@ abstract class ClientClusterContract extends ClientKeysContract {
     run("role add reader").ok();
     run("role grant reader read /auth/ --prefix").ok();
     run("user grant app reader").ok();
-    call().input(Bytes.of("grün")).run("context set admin --user root --save-password --command-timeout 2m --endpoints " + endpoint).ok();
+    call()
+        .input(Bytes.of("grün"))
+        .run(
+            "context set admin --user root --save-password --command-timeout 2m --endpoints "
+                + endpoint)
+        .ok();
     run("put /auth/a 1 --context admin").ok();
     run("auth enable").ok();
     try {
-      Supplier<ClientCall> app = () -> call().with("ETCDCTL_USER", "app").with("ETCDCTL_PASSWORD", "new");
+      Supplier<ClientCall> app =
+          () -> call().with("ETCDCTL_USER", "app").with("ETCDCTL_PASSWORD", "new");
       assertEquals("/auth/a\n", app.get().run("ls /auth").ok());
       app.get().run("put /auth/a 2").failed(ExitCodes.DENIED, "permission denied");
       run("get /auth/a").failed(ExitCodes.DENIED, "log in with --user");
       run("get /auth/a --user app:old").failed(ExitCodes.DENIED, "authentication failed");
       run("get /auth/a --user app").failed(ExitCodes.USAGE, "needs a password");
-      assertEquals("app\treader\nroot\troot\n", run("user list --user root --password-file", secret).ok());
+      assertEquals(
+          "app\treader\nroot\troot\n", run("user list --user root --password-file", secret).ok());
       assertEquals("read\tprefix\t/auth/\t\n", run("role --context admin get reader").ok());
       run("status --context admin").ok();
     } finally {

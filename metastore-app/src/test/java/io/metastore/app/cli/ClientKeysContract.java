@@ -61,8 +61,11 @@ abstract class ClientKeysContract {
 
   @AfterAll
   void disconnect() {
-    store.close();
-    stop();
+    // Null if the tests are skipped.
+    if (store != null) {
+      store.close();
+      stop();
+    }
   }
 
   ClientCall call() {
@@ -90,7 +93,8 @@ abstract class ClientKeysContract {
     return store.stream(Range.of(Keys.prefix(prefix)).at(revision))
         .collect(
             Collectors.toMap(
-                entry -> Bytes.copyOf(entry.key().asByteBuffer().position(start)), KeyValue::value));
+                entry -> Bytes.copyOf(entry.key().asByteBuffer().position(start)),
+                KeyValue::value));
   }
 
   @Test
@@ -104,7 +108,9 @@ abstract class ClientKeysContract {
         run("get -p /pipe/ --json")
             .ok()
             .contains("\n{\"key_base64\":\"L3BpcGUv/w==\",\"value_base64\":\"G10wO3gHDcKb/wA=\""));
-    assertEquals("-x", call().with("ETCDCTL_ENDPOINTS", "").run("--endpoints " + endpoint + " get /pipe/a").ok());
+    assertEquals(
+        "-x",
+        call().with("ETCDCTL_ENDPOINTS", "").run("--endpoints " + endpoint + " get /pipe/a").ok());
     run("get /pipe/none").failed(ExitCodes.NOT_FOUND, "there is no key /pipe/none");
     run("put /pipe/b").failed(ExitCodes.USAGE, "standard input is empty");
     run("put /pipe/a y --if-rev 0").failed(ExitCodes.CONFLICT, "is of revision");
@@ -183,7 +189,9 @@ abstract class ClientKeysContract {
 
     store.delete("/h");
     put("/other", "");
-    assertEquals("Discarded the history before revision " + (at + 3) + ".\n", run("compact --keep 2 -y").ok());
+    assertEquals(
+        "Discarded the history before revision " + (at + 3) + ".\n",
+        run("compact --keep 2 -y").ok());
 
     Ended ended = run("history /h");
     assertEquals("%d\tdelete\t\t\t\n%d\tput\t1\t\tc\n".formatted(at + 4, at + 3), ended.ok());
@@ -221,10 +229,14 @@ abstract class ClientKeysContract {
     assertEquals(12, run("del -p /del/ --dry-run").ok().lines().count());
     run("del -p /del/").failed(ExitCodes.USAGE, "Delete 12 keys on " + endpoint);
     call().answering("", () -> {}).run("del -p /del/").failed(ExitCodes.FAILED, "and 2 more");
-    call().answering("y", () -> put("/del/new", "")).run("del -p /del/").failed(ExitCodes.CONFLICT, "nothing was deleted");
+    call()
+        .answering("y", () -> put("/del/new", ""))
+        .run("del -p /del/")
+        .failed(ExitCodes.CONFLICT, "nothing was deleted");
     assertEquals(13, contents("/del/", 0).size());
     assertTrue(run("del /del/new --json").ok().startsWith("{\"deleted\":1,"));
-    assertTrue(call().answering("y", () -> {}).run("del -p /del/").ok().startsWith("Deleted 12 keys"));
+    assertTrue(
+        call().answering("y", () -> {}).run("del -p /del/").ok().startsWith("Deleted 12 keys"));
     assertEquals(Map.of(), contents("/del/", 0));
   }
 
@@ -299,9 +311,13 @@ abstract class ClientKeysContract {
 
   @Test
   void anImportWithAMistakeWritesNothing() {
-    String good = IntStream.range(0, 200).mapToObj(i -> "/i/" + i + ": x\n").collect(Collectors.joining());
+    String good =
+        IntStream.range(0, 200).mapToObj(i -> "/i/" + i + ": x\n").collect(Collectors.joining());
 
-    call().input(Bytes.of(good + "/i/bad: [1]")).run("import -").failed(ExitCodes.DATA, "standard input:201: ");
+    call()
+        .input(Bytes.of(good + "/i/bad: [1]"))
+        .run("import -")
+        .failed(ExitCodes.DATA, "standard input:201: ");
     call().input(Bytes.of(good)).run("import - --dry-run").failed(0, "Would write 200 keys");
 
     assertEquals(Map.of(), contents("/i/", 0));
@@ -324,7 +340,11 @@ abstract class ClientKeysContract {
     put("/c/a:$x", "");
     put("/c/a\033", "");
     Function<String, String> fish =
-        line -> call().with("METASTORE_LINE", "metastore " + line).run("completion fish --candidates").ok();
+        line ->
+            call()
+                .with("METASTORE_LINE", "metastore " + line)
+                .run("completion fish --candidates")
+                .ok();
 
     assertEquals("history\n", fish.apply("hi"));
     assertEquals("promote\n", fish.apply("member p"));
@@ -334,7 +354,7 @@ abstract class ClientKeysContract {
     assertEquals("/c/a b/x\n", fish.apply("role grant r read '/c/a b/"));
     assertEquals("", fish.apply("put /c/a /c/"));
     assertEquals(
-        "a\\ b/\na\\:\\$x\n".replace("a\\", "/c/a\\"),
+        "/c/a\\ b/\n/c/a\\:\\$x\n",
         call()
             .with("ETCDCTL_ENDPOINTS", "")
             .with("METASTORE_LINE", "metastore get --endpoints " + endpoint + " /c/")

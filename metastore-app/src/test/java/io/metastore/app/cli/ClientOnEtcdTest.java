@@ -1,6 +1,7 @@
 package io.metastore.app.cli;
 
 import io.metastore.testkit.Etcd;
+import io.metastore.testkit.Installed;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 

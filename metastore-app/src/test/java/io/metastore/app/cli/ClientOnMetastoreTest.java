@@ -8,6 +8,7 @@ import io.metastore.tools.ExitCodes;
 import io.metastore.tools.command.ClientCommands;
 import io.metastore.tools.terminal.StandardStreams;
 import java.io.IOException;
+import io.metastore.testkit.network.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;

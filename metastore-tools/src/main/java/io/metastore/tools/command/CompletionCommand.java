@@ -195,8 +195,8 @@ final class CompletionCommand implements Callable<Integer> {
     if (named == null || !(named.getCommand() instanceof ClientCommand client)) {
       return Stream.empty();
     }
-    tolerateMistakes(named);
-    named.parseArgs(before.subList(1, before.size()).toArray(String[]::new));
+    tolerateMistakes(top);
+    top.parseArgs(before.toArray(String[]::new));
     ConnectOptions options = client.access().resolve(streams).connection(streams);
     try (Metastore store = ClientCommand.connect(options.withRequestTimeout(TIMEOUT))) {
       return KeyTree.read(store, Bytes.of(typed), Bytes.EMPTY, 0, KEYS_MAX).children().stream()

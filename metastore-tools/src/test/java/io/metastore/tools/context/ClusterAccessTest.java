@@ -102,7 +102,8 @@ final class ClusterAccessTest {
   void aMistakeIsNamed(String lines, String part) throws IOException {
     write(lines.replace(';', '\n'));
     CommandFailure failure =
-        assertThrows(CommandFailure.class, () -> new ClusterAccess(Map.of()).complete(null, streams("")));
+        assertThrows(
+            CommandFailure.class, () -> new ClusterAccess(Map.of()).complete(null, streams("")));
     assertTrue(String.valueOf(failure.getMessage()).contains(part), failure::getMessage);
   }
 }

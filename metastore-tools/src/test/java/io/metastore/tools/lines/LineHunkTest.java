@@ -50,7 +50,8 @@ final class LineHunkTest {
   @Test
   void distantChangesAreHunksOfTheirOwn() {
     List<LineHunk> hunks =
-        LineHunk.between(lines(20_000, i -> "" + i), lines(20_000, i -> i % 19_000 == 5 ? "x" : "" + i))
+        LineHunk.between(
+                lines(20_000, i -> "" + i), lines(20_000, i -> i % 19_000 == 5 ? "x" : "" + i))
             .orElseThrow();
     assertEquals(List.of(8, 8), hunks.stream().map(hunk -> hunk.lines().size()).toList());
   }
@@ -58,6 +59,7 @@ final class LineHunkTest {
   @Test
   void valuesWithTooManyLinesAreNotCompared() {
     assertEquals(
-        Optional.empty(), LineHunk.between(Bytes.EMPTY, Bytes.of("\n".repeat(LineHunk.LINES_MAX + 1))));
+        Optional.empty(),
+        LineHunk.between(Bytes.EMPTY, Bytes.of("\n".repeat(LineHunk.LINES_MAX + 1))));
   }
 }

@@ -13,8 +13,7 @@ final class SafeTextTest {
   void controlsAndInvalidBytesBecomeEscapes() {
     Bytes hostile =
         Bytes.of("ü日\033[2J\r\n\\\u009b\u202e").concat(Bytes.copyOf(new byte[] {-1, -61}));
-    assertEquals(
-        "ü日\\x1b[2J\\r\\n\\\\\\xc2\\x9b\\xe2\\x80\\xae\\xff\\xc3", SafeText.key(hostile));
+    assertEquals("ü日\\x1b[2J\\r\\n\\\\\\xc2\\x9b\\xe2\\x80\\xae\\xff\\xc3", SafeText.key(hostile));
     assertEquals("a\n\tb\\r\\x07", SafeText.lines(Bytes.of("a\n\tb\r\007")));
     assertEquals("\"\\u009b\\u007f\"", SafeText.json("\"\u009b\177\""));
   }

@@ -47,15 +47,19 @@ final class KeyFileTest {
   @EnumSource(KeyFileFormat.class)
   void anExportIsReadBackExactlyAndIsSafeForATerminal(KeyFileFormat format) throws IOException {
     String[] parts = {
-      "\n", "\n", " ", "\t", "\r", "a", "a", "ü", "😀", "#", ": ", "- ", "---", "\"", "'", "\\", "no",
-      "\033", "\u0085", "\u00a0", "\u2028", "\u202e", "\ufeff", "\uffff", "\0", "|", "$a", "${a}"
+      "\n", "\n", " ", "\t", "\r", "a", "a", "ü", "😀", "#", ": ", "- ", "---", "\"", "'", "\\",
+      "no", "\033", "\u0085", "\u00a0", "\u2028", "\u202e", "\ufeff", "\uffff", "\0", "|", "$a",
+      "${a}"
     };
     Random random = new Random(3);
     Map<Bytes, Bytes> entries = new TreeMap<>();
     for (int i = 0; i < 3000; i++) {
       Bytes text =
           Bytes.of(
-              random.ints(random.nextInt(6), 0, parts.length).mapToObj(n -> parts[n]).collect(Collectors.joining()));
+              random
+                  .ints(random.nextInt(6), 0, parts.length)
+                  .mapToObj(n -> parts[n])
+                  .collect(Collectors.joining()));
       Bytes value = i % 10 == 0 ? text.concat(Bytes.copyOf(new byte[] {-1})) : text;
       entries.put(value.concat(Bytes.of("" + i)), value);
     }

@@ -8,6 +8,8 @@ import io.metastore.api.Bytes;
 import io.metastore.tools.terminal.StandardStreams;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.FilterInputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -65,14 +67,23 @@ final class ClientCall {
 
   /** Answers a question on a terminal, after something else has happened. */
   ClientCall answering(String answer, Runnable meanwhile) {
+    InputStream typed = new ByteArrayInputStream((answer + "\n").getBytes(UTF_8));
     in =
-        new ByteArrayInputStream((answer + "\n").getBytes(UTF_8)) {
+        new FilterInputStream(typed) {
+          private boolean asked;
+
           @Override
-          public synchronized int read() {
-            if (pos == 0) {
+          public int read() throws IOException {
+            if (!asked) {
+              asked = true;
               meanwhile.run();
             }
-            return super.read();
+            return typed.read();
+          }
+
+          @Override
+          public int read(byte[] bytes, int offset, int length) {
+            throw new AssertionError("a question must not read beyond its answer");
           }
         };
     return onTerminal();

@@ -21,6 +21,7 @@ import io.metastore.tools.ExitCodes;
 import io.metastore.tools.terminal.SafeText;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +43,7 @@ abstract class ClientKeysContract {
   private static final Bytes HOSTILE =
       Bytes.of("\033]0;x\007\r\u009b").concat(Bytes.copyOf(new byte[] {-1, 0}));
 
+  final List<Runnable> closers = new ArrayList<>();
   String endpoint;
   Metastore store;
   Path home;
@@ -49,23 +51,18 @@ abstract class ClientKeysContract {
   /** Starts the server, and returns its URL. */
   abstract String start(Path folder) throws Exception;
 
-  abstract void stop();
-
   @BeforeAll
   void connect(@TempDir Path folder) throws Exception {
     home = folder;
     endpoint = start(folder);
     store = Metastore.connect(endpoint).withTimeout(Duration.ofMinutes(2));
+    closers.add(store::close);
     store.put("/first", "");
   }
 
   @AfterAll
   void disconnect() {
-    // Null if the tests are skipped.
-    if (store != null) {
-      store.close();
-      stop();
-    }
+    closers.reversed().forEach(Runnable::run);
   }
 
   ClientCall call() {

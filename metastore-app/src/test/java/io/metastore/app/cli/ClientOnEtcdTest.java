@@ -7,17 +7,11 @@ import org.junit.jupiter.api.Tag;
 
 @Tag("long")
 final class ClientOnEtcdTest extends ClientClusterContract {
-  private Etcd etcd;
-
   @Override
   String start(Path folder) throws Exception {
     Installed.require(Etcd.EXECUTABLE, "etcd-server");
-    etcd = Etcd.start(folder);
+    Etcd etcd = Etcd.start(folder);
+    closers.add(etcd::close);
     return etcd.endpoint();
-  }
-
-  @Override
-  void stop() {
-    etcd.close();
   }
 }

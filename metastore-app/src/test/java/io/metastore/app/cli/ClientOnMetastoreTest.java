@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.app.differential.OurNode;
+import io.metastore.testkit.network.FreePorts;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.command.ClientCommands;
 import io.metastore.tools.terminal.StandardStreams;
 import java.io.IOException;
-import io.metastore.testkit.network.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -20,17 +20,11 @@ import org.junit.jupiter.api.Test;
 
 @Tag("long")
 final class ClientOnMetastoreTest extends ClientClusterContract {
-  private OurNode node;
-
   @Override
   String start(Path folder) throws Exception {
-    node = OurNode.start(folder, "memory");
+    OurNode node = OurNode.start(folder, "memory");
+    closers.add(node::close);
     return "http://127.0.0.1:" + node.port();
-  }
-
-  @Override
-  void stop() {
-    node.close();
   }
 
   @Test

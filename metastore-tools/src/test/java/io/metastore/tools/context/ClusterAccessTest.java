@@ -63,8 +63,12 @@ final class ClusterAccessTest {
   void credentialsReachOnlyTheirOwnCluster(String flags, String variables, String expected)
       throws IOException {
     write(
-        "current: a\ncontexts:\n  a: {endpoints: 'a:1', user: 'al:pa'}\n"
-            + "  b: {endpoints: 'b:1', user: bo}\n");
+        """
+        current: a
+        contexts:
+          a: {endpoints: 'a:1', user: 'al:pa'}
+          b: {endpoints: 'b:1', user: bo}
+        """);
     Map<String, String> typed = pairs(flags);
     String context = typed.remove("context");
 
@@ -76,8 +80,16 @@ final class ClusterAccessTest {
   void aTypedFileIsReadAndSavedForItsOwnerOnly() throws IOException {
     Path file =
         write(
-            "\ufeffcontexts:\r\n  1.10:\r\n    endpoints:\r\n    - a:1\r\n    - b:2\r\n"
-                + "    password: 007\r\n    cacert: ~/ca.pem\r\n    cert:\r\n");
+            """
+            \ufeffcontexts:
+              1.10:
+                endpoints:
+                - a:1
+                - b:2
+                password: 007
+                cacert: ~/ca.pem
+                cert:
+            """.replace("\n", "\r\n"));
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
 
     ContextFile.read(streams("")).use("1.10");

@@ -192,7 +192,8 @@ final class ClientIT {
         tar xzf '%s.tar.gz' -C 'other place'
         test -f 'other place'/*/cache/client.jars
         METASTORE_JAVA_CLIENT_OPTS=-XX:AOTMode=on 'other place'/*/bin/metastore get /cached
-        """.formatted(Command.home());
+        """
+            .formatted(Command.home());
     assertEquals("yes", bash(environment(), script));
   }
 }

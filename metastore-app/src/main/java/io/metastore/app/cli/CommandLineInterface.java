@@ -19,6 +19,7 @@ import io.metastore.tools.ExitCodes;
 import io.metastore.tools.MigrateCommand;
 import io.metastore.tools.UpgradeCommand;
 import io.metastore.tools.command.ClientCommands;
+import io.metastore.tools.command.QuickGet;
 import io.metastore.tools.terminal.SafeText;
 import io.metastore.tools.terminal.StandardStreams;
 import java.io.IOException;
@@ -31,6 +32,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -73,7 +75,16 @@ public final class CommandLineInterface {
       return ExitCodes.USAGE;
     }
     String[] normal = normalize(args);
-    return commandLine(List.of(normal), out, streams).execute(normal);
+    OptionalInt quick;
+    try {
+      quick = QuickGet.run(normal, streams);
+    } catch (IOException e) {
+      streams.err().println(SafeText.of("metastore: " + FileErrors.describe(e)));
+      return ExitCodes.FAILED;
+    }
+    return quick.isPresent()
+        ? quick.getAsInt()
+        : commandLine(List.of(normal), out, streams).execute(normal);
   }
 
   /** Returns the first argument or folder name that the JVM may have decoded incorrectly. */

@@ -74,14 +74,16 @@ abstract class ClientClusterContract extends ClientKeysContract {
     String id = added.replaceFirst("(?s)Added the member (\\w+).*", "$1");
     try {
       assertTrue(added.contains(",new=http://127.0.0.1:"), added);
-      String moved = "http://127.0.0.1:" + FreePorts.next();
-      run("member update " + id + " --peer-urls " + moved).ok();
-      assertTrue(run("member list").ok().contains(id + "\t\tlearner\t" + moved));
+      assertTrue(run("member list").ok().contains(id + "\t\tlearner\t"));
       run("member promote " + id).failed(ExitCodes.FAILED, "in sync with leader");
       Ended degraded = run("status");
       assertEquals(1, degraded.exitCode(), degraded::toString);
       assertTrue(degraded.out().contains("has not started"), degraded::out);
       run("member remove " + id).failed(ExitCodes.USAGE, "add --yes");
+      // Last, because etcd 3.4 lists a learner as a voter after an update.
+      String moved = "http://127.0.0.1:" + FreePorts.next();
+      run("member update " + id + " --peer-urls " + moved).ok();
+      assertTrue(run("member list").ok().contains(moved));
     } finally {
       run("member remove -y " + id).ok();
     }

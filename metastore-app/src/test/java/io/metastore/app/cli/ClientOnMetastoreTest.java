@@ -33,6 +33,26 @@ final class ClientOnMetastoreTest extends ClientClusterContract {
   }
 
   @Test
+  void theQuickParserOfGetAgreesWithPicocli() {
+    store.put("/quick=", "x");
+    for (String line :
+        List.of(
+            "/quick=",
+            "--json /quick --prefix",
+            "/quick= --command-timeout=1m --endpoints " + endpoint,
+            "/quick= --json --json",
+            "/quick= /quick=",
+            "/quick= --json=false",
+            "/quick= --user --json",
+            "/quick= --user=a --password-file=absent",
+            "/quick= --context=absent",
+            "--prefix")) {
+      // Only picocli knows --limit.
+      assertEquals(run("get --limit=0 " + line), run("get " + line), line);
+    }
+  }
+
+  @Test
   void aClusterWithoutAnAnswerHasItsOwnExitCode() {
     String nobody = " --command-timeout 200ms --endpoints 127.0.0.1:" + FreePorts.next();
     run("get a" + nobody).failed(ExitCodes.UNAVAILABLE, "http://127.0.0.1:");

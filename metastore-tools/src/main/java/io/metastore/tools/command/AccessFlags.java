@@ -98,6 +98,15 @@ final class AccessFlags {
     set("command-timeout", value);
   }
 
+  /** Sets a flag by its name without the dashes. Returns false if it is none of these flags. */
+  boolean accept(String name, String value) {
+    if (name.equals("context")) {
+      context = value;
+      return true;
+    }
+    return ClusterAccess.SETTINGS.contains(name) && settings.put(name, value) == null;
+  }
+
   private void set(String name, @Nullable String value) {
     if (value != null) {
       settings.put(name, value);

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
  * and inherit its flags.
  */
 abstract class ClientCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
+  @Spec private @Nullable CommandSpec spec;
   @Mixin private AccessFlags access = new AccessFlags();
 
   @Option(
@@ -68,12 +68,17 @@ abstract class ClientCommand implements Callable<Integer> {
   /** Refuses a command whose subcommand is missing. Commands without subcommands override this. */
   @Override
   public Integer call() throws IOException {
+    CommandSpec own = Objects.requireNonNull(spec);
     throw new ParameterException(
-        spec.commandLine(), "say what to do: " + String.join(", ", spec.subcommands().keySet()));
+        own.commandLine(), "say what to do: " + String.join(", ", own.subcommands().keySet()));
   }
 
   final void attach(StandardStreams attached) {
     streams = attached;
+  }
+
+  final void json(boolean wanted) {
+    json = wanted;
   }
 
   final StandardStreams streams() {

@@ -42,6 +42,10 @@ final class KeyGetCommand extends ClientCommand {
     return connected(this::get);
   }
 
+  KeySelection selection() {
+    return selection;
+  }
+
   private int get(Metastore store) {
     Range all =
         Range.of(selection.keys())

@@ -21,6 +21,11 @@ final class KeySelection {
       description = "Select all keys that begin with <key>.")
   private boolean prefix;
 
+  void select(String key, boolean asPrefix) {
+    text = key;
+    prefix = asPrefix;
+  }
+
   boolean isPrefix() {
     return prefix;
   }

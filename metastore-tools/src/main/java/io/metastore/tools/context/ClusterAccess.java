@@ -25,7 +25,8 @@ public record ClusterAccess(Map<String, String> settings) {
   /** Settings that name a file. */
   public static final List<String> FILES = List.of("password-file", "cacert", "cert", "key");
 
-  static final List<String> SETTINGS =
+  /** Names of all settings. */
+  public static final List<String> SETTINGS =
       List.of(
           "endpoints",
           "user",

@@ -89,7 +89,8 @@ final class ClusterAccessTest {
                 password: 007
                 cacert: ~/ca.pem
                 cert:
-            """.replace("\n", "\r\n"));
+            """
+                .replace("\n", "\r\n"));
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
 
     ContextFile.read(streams("")).use("1.10");

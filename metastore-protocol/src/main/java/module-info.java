@@ -12,6 +12,10 @@ module io.metastore.protocol {
   requires static org.jspecify;
   requires org.slf4j;
 
+  exports io.metastore.core.file to
+      io.metastore.app,
+      io.metastore.backup,
+      io.metastore.tools;
   exports io.metastore.core.history to
       io.metastore.app,
       io.metastore.tools;

@@ -18,6 +18,7 @@ public interface AccessControl {
 
   /**
    * Turns authentication on. A client needs a {@linkplain ConnectOptions#asUser user} from then on.
+   * A client that was connected with a user before logs in by itself.
    *
    * @throws RefusedException unless there is a user {@code root} with the role {@code root}
    */
@@ -40,7 +41,8 @@ public interface AccessControl {
   void addUserWithoutPassword(String user);
 
   /**
-   * Replaces a user's password. Clients of that user, this one too, must connect with the new one.
+   * Replaces a user's password. If this store is connected as that user, it goes on with the new
+   * password. The user's other clients must connect again.
    *
    * @throws IllegalArgumentException if the password is empty, or longer than 72 bytes in UTF-8
    */
@@ -70,7 +72,11 @@ public interface AccessControl {
   /** Returns the permissions of a role, in the order of their first keys. */
   List<KeyPermission> permissionsOf(String role);
 
-  /** Gives a permission to a role. It replaces a permission for exactly the same keys. */
+  /**
+   * Gives a permission to a role. It replaces a permission for exactly the same keys.
+   *
+   * @throws IllegalArgumentException if the key or the range is empty
+   */
   void grantPermission(String role, KeyPermission permission);
 
   /** Takes the permission for exactly these keys from a role. */

@@ -78,7 +78,8 @@ public interface Administration {
   SequencedMap<URI, StatusReport> endpointStatuses();
 
   /**
-   * Makes a voter the leader, and returns when it leads.
+   * Makes a voter the leader, and returns when it leads. A client must reach the present leader, by
+   * its client URLs or by one of the store's endpoints.
    *
    * @throws RefusedException with {@link ErrorCode#BAD_LEADER_TRANSFEREE} if it is no voter
    */
@@ -106,7 +107,9 @@ public interface Administration {
   /** Returns the raised alarms. */
   List<Alarm> alarms();
 
-  /** Disarms an alarm. Returns false if it was not raised. */
+  /**
+   * Disarms an alarm. Returns false if it was not raised, or no longer when the call was retried.
+   */
   boolean disarm(Alarm alarm);
 
   /**
@@ -115,7 +118,7 @@ public interface Administration {
    * sends its own format, which can be restored too.
    *
    * @throws java.nio.file.FileAlreadyExistsException if the file exists; it is not replaced
-   * @throws IOException if the file cannot be written
+   * @throws IOException if the file cannot be written, or the snapshot arrives incomplete
    */
   void saveSnapshot(Path file) throws IOException;
 

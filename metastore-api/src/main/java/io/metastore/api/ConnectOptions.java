@@ -146,7 +146,7 @@ public record ConnectOptions(
         user);
   }
 
-  /** Returns these options with a user to log in as. */
+  /** Returns these options with a user to log in as, whenever authentication is on. */
   public ConnectOptions asUser(String name, String password) {
     return new ConnectOptions(
         endpoints, requestTimeout, tls, Optional.of(new User(name, password)));

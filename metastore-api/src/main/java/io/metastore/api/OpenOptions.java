@@ -43,7 +43,7 @@ public record OpenOptions(
     storageSettings = Map.copyOf(requireNonNull(storageSettings, "storageSettings"));
     requireNonNull(member, "member");
     requireNonNull(clients, "clients");
-    OptionChecks.requirePositive(requestTimeout, "requestTimeout");
+    OpenChecks.requirePositive(requestTimeout, "requestTimeout");
     requireNonNull(maintenance, "maintenance");
     MemoryBudget unused = new MemoryBudget(memoryBytes); // checks it
   }
@@ -81,7 +81,7 @@ public record OpenOptions(
   public record Maintenance(Duration history, long revisions, long quotaBytes, boolean autoDisarm) {
     /** Checks that the history is not negative, and not limited both by age and by number. */
     public Maintenance {
-      OptionChecks.requireOneLimit(history, revisions);
+      OpenChecks.requireOneLimit(history, revisions);
     }
 
     /** Returns options without limits: the store keeps all history and may fill the disk. */
@@ -143,7 +143,16 @@ public record OpenOptions(
         Elections elections,
         Optional<Tls> tls,
         String transport) {
-      this(name, peerUrl, peerListen, initialCluster, clusterToken, elections, tls, transport, FOUND);
+      this(
+          name,
+          peerUrl,
+          peerListen,
+          initialCluster,
+          clusterToken,
+          elections,
+          tls,
+          transport,
+          FOUND);
     }
 
     /** Creates a founder with the built-in transport. */
@@ -246,8 +255,8 @@ public record OpenOptions(
 
     /** Checks that the times are positive. */
     public Elections {
-      OptionChecks.requirePositive(heartbeatInterval, "heartbeatInterval");
-      OptionChecks.requirePositive(electionTimeout, "electionTimeout");
+      OpenChecks.requirePositive(heartbeatInterval, "heartbeatInterval");
+      OpenChecks.requirePositive(electionTimeout, "electionTimeout");
     }
   }
 

@@ -62,7 +62,7 @@ public final class EtcdMethods {
   static final MethodDescriptor<PutRequest, PutResponse> PUT =
       unary("KV/Put", PutRequest.getDefaultInstance(), PutResponse.getDefaultInstance());
   static final MethodDescriptor<DeleteRangeRequest, DeleteRangeResponse> DELETE_RANGE =
-      idempotent(
+      unary(
           "KV/DeleteRange",
           DeleteRangeRequest.getDefaultInstance(),
           DeleteRangeResponse.getDefaultInstance());

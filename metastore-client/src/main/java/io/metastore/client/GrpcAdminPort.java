@@ -3,14 +3,10 @@ package io.metastore.client;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
-import io.grpc.StatusRuntimeException;
-import io.metastore.api.ConnectOptions;
 import io.metastore.api.LeaderChange;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
-import io.metastore.api.error.UnavailableException;
-import io.metastore.api.net.HostPort;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.AlarmResponse;
 import io.metastore.core.message.AuthCommand;
@@ -20,10 +16,12 @@ import io.metastore.core.message.AuthRoleListRequest;
 import io.metastore.core.message.AuthRoleListResponse;
 import io.metastore.core.message.AuthStatusRequest;
 import io.metastore.core.message.AuthStatusResponse;
+import io.metastore.core.message.AuthUserChangePasswordRequest;
 import io.metastore.core.message.AuthUserGetRequest;
 import io.metastore.core.message.AuthUserGetResponse;
 import io.metastore.core.message.AuthUserListRequest;
 import io.metastore.core.message.AuthUserListResponse;
+import io.metastore.core.message.AuthenticateRequest;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.message.MemberAddResponse;
@@ -44,16 +42,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
+import java.util.concurrent.CompletionException;
 
-/**
- * Administration of remote servers. A call for one particular member has a connection of its own,
- * and fails at once if that member cannot be reached. Thread-safe.
- */
-record GrpcAdminPort(ClusterConnection connection, ConnectOptions options) implements AdminPort {
+/** Administration of remote servers. Thread-safe. */
+record GrpcAdminPort(ClusterConnection connection, MemberCalls direct) implements AdminPort {
   private static final MethodDescriptor<MemberAddRequest, MemberAddResponse> MEMBER_ADD =
       EtcdMethods.unary(
           "Cluster/MemberAdd",
@@ -139,7 +132,28 @@ record GrpcAdminPort(ClusterConnection connection, ConnectOptions options) imple
 
   @Override
   public CompletableFuture<AuthStatusResponse> authStatus(Duration timeout) {
-    return send(EtcdMethods.AUTH_STATUS, AuthStatusRequest.getDefaultInstance(), timeout);
+    return send(EtcdMethods.AUTH_STATUS, AuthStatusRequest.getDefaultInstance(), timeout)
+        .exceptionallyCompose(
+            failure ->
+                failure instanceof RefusedException refused && refused.code() == ErrorCode.OTHER
+                    ? authStatusByLogin(timeout)
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  /** Asks etcd before 3.5, which has no such method, by a login without a name. */
+  private CompletableFuture<AuthStatusResponse> authStatusByLogin(Duration timeout) {
+    return send(EtcdMethods.AUTHENTICATE, AuthenticateRequest.getDefaultInstance(), timeout)
+        .handle(
+            (token, failure) -> {
+              ErrorCode code =
+                  failure instanceof MetastoreException known ? known.code() : ErrorCode.OTHER;
+              if (code != ErrorCode.AUTH_FAILED && code != ErrorCode.AUTH_NOT_ENABLED) {
+                throw new CompletionException(failure);
+              }
+              return AuthStatusResponse.newBuilder()
+                  .setEnabled(code == ErrorCode.AUTH_FAILED)
+                  .build();
+            });
   }
 
   @Override
@@ -155,12 +169,13 @@ record GrpcAdminPort(ClusterConnection connection, ConnectOptions options) imple
   @Override
   public CompletableFuture<?> change(AuthCommand command, Duration timeout) {
     return switch (command.getChangeCase()) {
-      case ENABLE -> auth("AuthEnable", command.getEnable(), timeout);
+      case ENABLE ->
+          auth("AuthEnable", command.getEnable(), timeout)
+              .thenRun(() -> connection.session().ifPresent(own -> own.forget(Session.NO_TOKEN)));
       case DISABLE -> auth("AuthDisable", command.getDisable(), timeout);
       case USER_ADD -> auth("UserAdd", command.getUserAdd(), timeout);
       case USER_DELETE -> auth("UserDelete", command.getUserDelete(), timeout);
-      case USER_CHANGE_PASSWORD ->
-          auth("UserChangePassword", command.getUserChangePassword(), timeout);
+      case USER_CHANGE_PASSWORD -> changePassword(command.getUserChangePassword(), timeout);
       case USER_GRANT_ROLE -> auth("UserGrantRole", command.getUserGrantRole(), timeout);
       case USER_REVOKE_ROLE -> auth("UserRevokeRole", command.getUserRevokeRole(), timeout);
       case ROLE_ADD -> auth("RoleAdd", command.getRoleAdd(), timeout);
@@ -172,6 +187,15 @@ record GrpcAdminPort(ClusterConnection connection, ConnectOptions options) imple
       case ISSUE_TOKEN, CHANGE_NOT_SET ->
           throw new IllegalArgumentException("no call for " + command.getChangeCase());
     };
+  }
+
+  private CompletableFuture<?> changePassword(AuthUserChangePasswordRequest to, Duration timeout) {
+    return auth("UserChangePassword", to, timeout)
+        .thenRun(
+            () ->
+                connection
+                    .session()
+                    .ifPresent(own -> own.passwordChanged(to.getName(), to.getPassword())));
   }
 
   /** Sends a change, whose response has nothing but a header. */
@@ -188,97 +212,23 @@ record GrpcAdminPort(ClusterConnection connection, ConnectOptions options) imple
 
   @Override
   public CompletableFuture<StatusResponse> statusAt(URI endpoint, Duration timeout) {
-    return CompletableFuture.completedFuture(status(endpoint, timeout));
-  }
-
-  private StatusResponse status(URI endpoint, Duration timeout) {
-    return call(endpoint, EtcdMethods.STATUS, StatusRequest.getDefaultInstance(), timeout);
+    return CompletableFuture.completedFuture(direct.status(endpoint, timeout));
   }
 
   @Override
   public CompletableFuture<StatusResponse> statusOf(Member member, Duration timeout) {
-    return CompletableFuture.completedFuture(find(member, timeout).status());
+    return CompletableFuture.completedFuture(direct.find(member, timeout).status());
   }
 
   @Override
   public CompletableFuture<?> moveLeader(
       Member leader, MoveLeaderRequest request, Duration timeout) {
     return CompletableFuture.completedFuture(
-        call(find(leader, timeout).endpoint(), MOVE_LEADER, request, timeout));
-  }
-
-  private record Found(URI endpoint, StatusResponse status) {}
-
-  /**
-   * Finds a member at its client URLs, or else at an endpoint, because its URLs may be those of
-   * another network. A URL with another scheme is not used, so that no password is sent without
-   * TLS.
-   */
-  private Found find(Member member, Duration timeout) {
-    String scheme = options.endpoints().getFirst().getScheme();
-    List<URI> candidates =
-        Stream.concat(
-                member.getClientURLsList().stream().map(URI::create), options.endpoints().stream())
-            .filter(url -> scheme.equals(url.getScheme()) && HostPort.in(url).isPresent())
-            .distinct()
-            .toList();
-    long deadline = System.nanoTime() + timeout.toNanos();
-    List<MetastoreException> failures = new ArrayList<>();
-    for (URI url : candidates) {
-      try {
-        long share = (deadline - System.nanoTime()) / (url.equals(candidates.getLast()) ? 1 : 2);
-        StatusResponse status = status(url, Duration.ofNanos(Math.max(1, share)));
-        if (status.getHeader().getMemberId() == member.getID()) {
-          return new Found(url, status);
-        }
-      } catch (MetastoreException e) {
-        failures.add(e);
-      }
-    }
-    throw failures.isEmpty()
-        ? new UnavailableException(
-            ErrorCode.OTHER,
-            "member " + Long.toHexString(member.getID()) + " answers at none of " + candidates)
-        : failures.getFirst();
-  }
-
-  private <Q, R> R call(URI endpoint, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
-    try (RemoteMember member = RemoteMember.open(endpoint, options.withRequestTimeout(timeout))) {
-      member.logIn();
-      return member.call(method, request, timeout);
-    } catch (StatusRuntimeException e) {
-      throw StatusErrors.of(e.getStatus(), !method.isIdempotent());
-    } catch (IOException e) {
-      throw new RefusedException(ErrorCode.OTHER, String.valueOf(e.getMessage()));
-    }
+        direct.call(direct.find(leader, timeout).endpoint(), MOVE_LEADER, request, timeout));
   }
 
   @Override
   public void writeSnapshot(OutputStream out, Duration timeout) throws IOException {
-    ConnectOptions sender =
-        new ConnectOptions(
-            List.of(currentEndpoint(timeout)), timeout, options.tls(), options.user());
-    try {
-      new RemoteSnapshot(sender, true).copyTo(out, (received, remaining) -> {});
-    } catch (IOException e) {
-      if (e.getCause() instanceof StatusRuntimeException failed) {
-        throw StatusErrors.of(failed.getStatus(), false);
-      }
-      throw e;
-    }
-  }
-
-  /** Returns an endpoint whose member has every acknowledged write. */
-  private URI currentEndpoint(Duration timeout) {
-    List<MetastoreException> failures = new ArrayList<>();
-    for (URI endpoint : options.endpoints()) {
-      try {
-        var unused = call(endpoint, EtcdMethods.RANGE, RemoteSnapshot.LINEARIZABLE_READ, timeout);
-        return endpoint;
-      } catch (MetastoreException e) {
-        failures.add(e);
-      }
-    }
-    throw failures.getFirst();
+    direct.writeSnapshot(out, timeout);
   }
 }

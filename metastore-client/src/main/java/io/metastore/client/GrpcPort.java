@@ -39,7 +39,7 @@ final class GrpcPort implements StorePort, AutoCloseable {
 
   GrpcPort(ConnectOptions options) {
     connection = new ClusterConnection(options);
-    admin = new GrpcAdminPort(connection, options);
+    admin = new GrpcAdminPort(connection, new MemberCalls(connection, options));
   }
 
   private <Q, R> CompletableFuture<R> send(

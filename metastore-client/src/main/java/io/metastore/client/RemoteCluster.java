@@ -132,20 +132,9 @@ public final class RemoteCluster implements AutoCloseable {
     if (open == null) {
       open = RemoteMember.open(endpoint(), options);
       connection = open;
-      logIn(open);
+      open.logIn();
     }
     return open.channel();
-  }
-
-  private static void logIn(RemoteMember member) {
-    try {
-      member.logIn();
-    } catch (StatusRuntimeException e) {
-      // A new cluster has no users until they are copied.
-      if (code(e.getStatus()) != ErrorCode.AUTH_NOT_ENABLED) {
-        throw e;
-      }
-    }
   }
 
   /** Closes the connection; the next request goes to the next member. */

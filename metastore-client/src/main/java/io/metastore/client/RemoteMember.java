@@ -12,6 +12,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.metastore.api.ConnectOptions;
+import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import io.metastore.core.message.AuthenticateRequest;
 import java.io.IOException;
@@ -53,7 +54,8 @@ public final class RemoteMember implements AutoCloseable {
   }
 
   /**
-   * Logs in, once, so that further calls carry the user's token. Does nothing without a user.
+   * Logs in, so that further calls carry the user's token. Does nothing without a user, or while
+   * authentication is off.
    *
    * @throws StatusRuntimeException if the member cannot be reached or refuses
    */
@@ -64,10 +66,20 @@ public final class RemoteMember implements AutoCloseable {
               .setName(options.user().get().name())
               .setPassword(options.user().get().password())
               .build();
-      login.put(
-          RetryingCall.TOKEN,
-          call(EtcdMethods.AUTHENTICATE, request, options.requestTimeout()).getToken());
+      useToken(Session.NO_TOKEN);
+      try {
+        useToken(call(EtcdMethods.AUTHENTICATE, request, options.requestTimeout()).getToken());
+      } catch (StatusRuntimeException e) {
+        if (StatusErrors.code(e.getStatus()) != ErrorCode.AUTH_NOT_ENABLED) {
+          throw e;
+        }
+      }
     }
+  }
+
+  /** Sets the token of further calls. */
+  void useToken(String token) {
+    RetryingCall.putToken(login, token);
   }
 
   /**

@@ -12,6 +12,7 @@ import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.SnapshotResponse;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.Optional;
 
@@ -48,16 +49,17 @@ public record RemoteSnapshot(ConnectOptions member, boolean ownFormat) {
   public Optional<String> awaitCurrent() throws IOException {
     try (RemoteMember sender = RemoteMember.open(member.endpoints().getFirst(), member)) {
       sender.logIn();
-      read(sender);
+      requireCurrent(sender, member.requestTimeout());
       return Optional.empty();
     } catch (StatusRuntimeException e) {
       return Optional.of(RemoteMember.reason(e.getStatus()));
     }
   }
 
-  private void read(RemoteMember sender) {
+  /** Throws unless a member confirms that it has all acknowledged writes. */
+  static void requireCurrent(RemoteMember sender, Duration timeout) {
     try {
-      var unused = sender.call(EtcdMethods.RANGE, LINEARIZABLE_READ, member.requestTimeout());
+      var unused = sender.call(EtcdMethods.RANGE, LINEARIZABLE_READ, timeout);
     } catch (StatusRuntimeException e) {
       if (!ErrorCode.CORRUPT.text().equals(e.getStatus().getDescription())) {
         throw e;
@@ -67,8 +69,17 @@ public record RemoteSnapshot(ConnectOptions member, boolean ownFormat) {
           sender.call(
               EtcdMethods.MEMBERS,
               MemberListRequest.newBuilder().setLinearizable(true).build(),
-              member.requestTimeout());
+              timeout);
     }
+  }
+
+  /** Requests a snapshot. The iterator blocks, and throws a {@link StatusRuntimeException}. */
+  static Iterator<SnapshotResponse> pieces(RemoteMember sender, boolean ownFormat) {
+    return ClientCalls.blockingServerStreamingCall(
+        sender.channel(),
+        EtcdMethods.SNAPSHOT,
+        CallOptions.DEFAULT,
+        SnapshotRequest.newBuilder().setMetastoreFormat(ownFormat).build());
   }
 
   /**
@@ -79,12 +90,7 @@ public record RemoteSnapshot(ConnectOptions member, boolean ownFormat) {
   public void copyTo(OutputStream out, Progress progress) throws IOException {
     try (RemoteMember sender = RemoteMember.open(member.endpoints().getFirst(), member)) {
       sender.logIn();
-      Iterator<SnapshotResponse> pieces =
-          ClientCalls.blockingServerStreamingCall(
-              sender.channel(),
-              EtcdMethods.SNAPSHOT,
-              CallOptions.DEFAULT,
-              SnapshotRequest.newBuilder().setMetastoreFormat(ownFormat).build());
+      Iterator<SnapshotResponse> pieces = pieces(sender, ownFormat);
       long received = 0;
       while (pieces.hasNext()) {
         SnapshotResponse piece = pieces.next();

@@ -85,7 +85,7 @@ final class RemoteWatch implements WatchFeed {
             .handle(
                 (token, failure) -> {
                   if (failure == null) {
-                    headers.put(RetryingCall.TOKEN, token);
+                    RetryingCall.putToken(headers, token);
                     open(headers);
                   } else if (failure instanceof RefusedException refused) {
                     end(refused.code());

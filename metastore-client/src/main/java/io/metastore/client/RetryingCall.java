@@ -39,7 +39,7 @@ final class RetryingCall<Q, R> extends ClientCall.Listener<R> {
   private final Duration retry;
   private @Nullable R response;
   private volatile boolean sent;
-  private volatile String token = "";
+  private volatile String token = Session.NO_TOKEN;
   private boolean renewed;
 
   private RetryingCall(
@@ -81,6 +81,14 @@ final class RetryingCall<Q, R> extends ClientCall.Listener<R> {
     return answer;
   }
 
+  /** Replaces the token in the headers of a request. */
+  static void putToken(Metadata headers, String token) {
+    headers.discardAll(TOKEN);
+    if (!token.equals(Session.NO_TOKEN)) {
+      headers.put(TOKEN, token);
+    }
+  }
+
   /** Fails the call. */
   void fail(MetastoreException failure) {
     answer.completeExceptionally(failure);
@@ -102,7 +110,7 @@ final class RetryingCall<Q, R> extends ClientCall.Listener<R> {
                   if (failure == null) {
                     token = known;
                     Metadata headers = new Metadata();
-                    headers.put(TOKEN, known);
+                    putToken(headers, known);
                     send(headers);
                   } else {
                     answer.completeExceptionally(failure);
@@ -159,9 +167,7 @@ final class RetryingCall<Q, R> extends ClientCall.Listener<R> {
    * that is refused for its token was not executed.
    */
   private boolean retriesWithNewToken(Status status) {
-    ErrorCode code = StatusErrors.code(status);
-    boolean refused = code == ErrorCode.INVALID_AUTH_TOKEN || code == ErrorCode.AUTH_OLD_REVISION;
-    if (renewed || !refused || connection.session().isEmpty()) {
+    if (renewed || connection.session().isEmpty() || !Session.needsLogin(token, status)) {
       return false;
     }
     renewed = true;

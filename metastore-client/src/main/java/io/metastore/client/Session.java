@@ -1,6 +1,9 @@
 package io.metastore.client;
 
+import io.grpc.Status;
 import io.metastore.api.ConnectOptions.User;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.AuthenticateRequest;
 import io.metastore.core.message.AuthenticateResponse;
 import java.time.Duration;
@@ -8,22 +11,56 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Authentication token of a user. It is requested once, and again when a server refuses it.
- * Thread-safe; never blocks.
+ * Authentication token of a user. It is requested once, and again when a server refuses it. While
+ * authentication is off, requests have no token, as in etcd's client. Thread-safe; never blocks.
  */
 final class Session {
+  /** Token while authentication is off. It is not sent. */
+  static final String NO_TOKEN = "";
+
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final CompletableFuture<String> NONE =
       CompletableFuture.failedFuture(new IllegalStateException("no token was requested"));
 
   private final ClusterConnection connection;
-  private final User user;
+  private volatile User user;
   private final ReentrantLock lock = new ReentrantLock();
   private CompletableFuture<String> token = NONE; // guarded by lock
 
   Session(ClusterConnection connection, User user) {
     this.connection = connection;
     this.user = user;
+  }
+
+  /** Returns true if a request with a token was refused, and may succeed after a login. */
+  static boolean needsLogin(String token, Status refusal) {
+    return switch (StatusErrors.code(refusal)) {
+      case INVALID_AUTH_TOKEN, AUTH_OLD_REVISION -> true;
+      // Authentication was turned on. Without a token, a client's certificate names the user.
+      case USER_EMPTY, PERMISSION_DENIED -> token.equals(NO_TOKEN);
+      default -> false;
+    };
+  }
+
+  User user() {
+    return user;
+  }
+
+  /** Takes a changed password for further logins, if it is this user's. */
+  void passwordChanged(String name, String password) {
+    if (name.equals(user.name())) {
+      user = new User(name, password);
+    }
+  }
+
+  /** Returns the token without requesting one; {@link #NO_TOKEN} if there is none. */
+  String knownToken() {
+    lock.lock();
+    try {
+      return token.state() == CompletableFuture.State.SUCCESS ? token.resultNow() : NO_TOKEN;
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** Returns the token, which all callers share until it is forgotten; fails without one. */
@@ -47,6 +84,9 @@ final class Session {
                 (AuthenticateResponse answer, Throwable failure) -> {
                   if (failure == null) {
                     requested.complete(answer.getToken());
+                  } else if (failure instanceof MetastoreException refused
+                      && refused.code() == ErrorCode.AUTH_NOT_ENABLED) {
+                    requested.complete(NO_TOKEN);
                   } else {
                     requested.completeExceptionally(failure);
                   }

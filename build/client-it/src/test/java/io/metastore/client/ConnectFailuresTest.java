@@ -24,6 +24,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests of servers that are absent or do not answer. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -126,7 +128,13 @@ final class ConnectFailuresTest {
   }
 
   @Test
-  void watchSurvivesAbsentServersAndEndsWhenItsUserIsRefused() throws Exception {
+  void watchSurvivesAbsentServersAndEndsWhenItsUserIsRefused(@TempDir Path data) throws Exception {
+    OpenOptions guarded = Patient.inMemory().withDirectory(data);
+    try (Metastore server = Metastore.open(guarded)) {
+      server.admin().access().addUserWithoutPassword("root");
+      server.admin().access().grantRole("root", "root");
+      server.admin().access().enable();
+    }
     int port = FreePorts.next();
     ConnectOptions options = ConnectOptions.to("http://127.0.0.1:" + port).asUser("me", "secret");
     try (Metastore store = Metastore.connect(options);
@@ -135,12 +143,12 @@ final class ConnectFailuresTest {
       assertEquals(Optional.empty(), watch.poll(Duration.ofSeconds(6)));
       assertEquals(Optional.empty(), watch.outcome());
       InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
-      try (Metastore server = Metastore.open(OpenOptions.inMemory().servingClients(address))) {
+      try (Metastore server = Metastore.open(guarded.servingClients(address))) {
         assertEquals(1, server.endpoints().size());
         assertFalse(watch.hasNext());
         WatchOutcome.Failed failed =
             assertInstanceOf(WatchOutcome.Failed.class, watch.outcome().orElseThrow());
-        assertEquals(ErrorCode.AUTH_NOT_ENABLED, failed.cause().code());
+        assertEquals(ErrorCode.AUTH_FAILED, failed.cause().code());
       }
     }
   }

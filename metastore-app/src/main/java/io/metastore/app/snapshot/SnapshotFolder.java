@@ -1,7 +1,7 @@
 package io.metastore.app.snapshot;
 
 import io.metastore.core.backup.file.BackupFile;
-import io.metastore.core.backup.snapshot.NewFile;
+import io.metastore.core.file.NewFile;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.raft.options.FileErrors;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.metastore.core.backup;
 
+import io.metastore.core.file.SteadyStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;

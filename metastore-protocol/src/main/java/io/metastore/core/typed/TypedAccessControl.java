@@ -158,6 +158,12 @@ record TypedAccessControl(AdminCalls calls) implements AccessControl {
   @Override
   public void grantPermission(String role, KeyPermission permission) {
     RangeRequest keys = interval(Objects.requireNonNull(permission, "permission").keys());
+    // Some releases of etcd store such a permission, and others refuse it without a reason.
+    if (keys.getKey().isEmpty()
+        || (permission.keys() instanceof Keys.Between(Bytes from, Bytes to)
+            && from.compareTo(to) >= 0)) {
+      throw new IllegalArgumentException("permission: no key is in " + permission.keys());
+    }
     Permission.Builder granted =
         Permission.newBuilder()
             .setKey(keys.getKey())

@@ -8,6 +8,7 @@ import io.metastore.api.LeaderChange;
 import io.metastore.api.StatusReport;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.core.file.NewFile;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.Member;
@@ -23,17 +24,17 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -47,7 +48,12 @@ import java.util.function.Function;
  */
 record TypedAdministration(AdminCalls calls, List<URI> endpoints, TaskScope scope)
     implements Administration {
-  private static final Duration LOOK_INTERVAL = Duration.ofMillis(10);
+  private static final Duration LOOK_INTERVAL = Duration.ofMillis(20);
+  private static final int PORT_MAX = 65_535;
+
+  /** Failures of a transfer that went to a member that does not lead, or to none. */
+  private static final Set<ErrorCode> OTHER_LEADER =
+      Set.of(ErrorCode.NO_LEADER, ErrorCode.NOT_LEADER, ErrorCode.LEADER_CHANGED);
 
   @Override
   public List<ClusterMember> members() {
@@ -90,7 +96,7 @@ record TypedAdministration(AdminCalls calls, List<URI> endpoints, TaskScope scop
       throw new IllegalArgumentException("peerUrls: at least one is needed");
     }
     for (URI url : peerUrls) {
-      if (!url.toString().matches("https?://[^/]+:\\d+|unixs?:.+")) {
+      if (!url.toString().matches("https?://[^/]+:\\d+|unixs?:.+") || url.getPort() > PORT_MAX) {
         throw new IllegalArgumentException(
             "peerUrls: " + url + " is not of the form http://host:port or https://host:port");
       }
@@ -169,25 +175,39 @@ record TypedAdministration(AdminCalls calls, List<URI> endpoints, TaskScope scop
   @Override
   public void moveLeader(long id) {
     long deadline = System.nanoTime() + calls.timeout().toNanos();
-    List<Member> members = list(true);
-    long leaderId = leaderId();
-    Member leader =
-        members.stream()
-            .filter(member -> member.getID() == leaderId)
-            .findFirst()
-            .orElseThrow(() -> MetastoreException.of(ErrorCode.NO_LEADER));
-    if (leaderId == id) {
-      return;
-    }
-    MoveLeaderRequest request = MoveLeaderRequest.newBuilder().setTargetID(id).build();
-    calls.write(port -> port.moveLeader(leader, request, calls.timeout()));
     try {
+      while (!askLeaderToMove(id, deadline)) {
+        TaskScope.pause(LOOK_INTERVAL.toNanos());
+      }
       // The answering member may hear of the new leader after the old one did.
       while (leaderId() != id && System.nanoTime() - deadline < 0) {
         TaskScope.pause(LOOK_INTERVAL.toNanos());
       }
     } catch (InterruptedException e) {
       throw interrupted();
+    }
+  }
+
+  /** Returns false if the leader has changed meanwhile, and there is time to ask the new one. */
+  private boolean askLeaderToMove(long id, long deadline) {
+    try {
+      List<Member> members = list(true);
+      long leaderId = leaderId();
+      Member leader =
+          members.stream()
+              .filter(member -> member.getID() == leaderId)
+              .findFirst()
+              .orElseThrow(() -> MetastoreException.of(ErrorCode.NO_LEADER));
+      if (leaderId != id) {
+        MoveLeaderRequest request = MoveLeaderRequest.newBuilder().setTargetID(id).build();
+        calls.write(port -> port.moveLeader(leader, request, calls.timeout()));
+      }
+      return true;
+    } catch (MetastoreException e) {
+      if (OTHER_LEADER.contains(e.code()) && System.nanoTime() - deadline < 0) {
+        return false;
+      }
+      throw e;
     }
   }
 
@@ -237,22 +257,14 @@ record TypedAdministration(AdminCalls calls, List<URI> endpoints, TaskScope scop
     }
     calls.requireOpen().run();
     Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent());
-    Path part = Files.createTempFile(folder, file.getFileName() + ".", ".part");
-    try {
-      try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(part))) {
+    if (!Files.isDirectory(folder)) {
+      throw new NoSuchFileException(folder.toString(), null, "create the snapshot's folder first");
+    }
+    try (NewFile saved = NewFile.begin(file, false)) {
+      try (OutputStream out = new BufferedOutputStream(saved.write())) {
         calls.port().writeSnapshot(out, calls.timeout());
       }
-      force(part, StandardOpenOption.WRITE);
-      Files.move(part, file);
-      force(folder, StandardOpenOption.READ);
-    } finally {
-      Files.deleteIfExists(part);
-    }
-  }
-
-  private static void force(Path path, StandardOpenOption option) throws IOException {
-    try (FileChannel channel = FileChannel.open(path, option)) {
-      channel.force(true);
+      saved.complete();
     }
   }
 

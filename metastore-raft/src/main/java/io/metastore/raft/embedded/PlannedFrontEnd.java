@@ -45,9 +45,14 @@ record PlannedFrontEnd(FrontEndProvider provider, InetSocketAddress address) {
               () ->
                   ServiceLoader.load(FrontEndProvider.class, PlannedFrontEnd.class.getClassLoader())
                       .findFirst())
-          .orElseThrow(() -> refused(need + " needs metastore-app on the module or class path"));
+          .orElseThrow(
+              () ->
+                  refused(
+                      need
+                          + " needs the artifact metastore-embedded in place of metastore-raft,"
+                          + " or metastore-app beside it"));
     } catch (ServiceConfigurationError e) {
-      throw refused("a port for clients cannot be opened: " + InstalledEngines.reason(e));
+      throw refused(need + " needs code that cannot be loaded: " + InstalledEngines.reason(e));
     }
   }
 

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.Objects;
 
 /** Checks of the values in {@link OpenOptions}. Each failure names the option. Stateless. */
-final class OptionChecks {
-  private OptionChecks() {}
+final class OpenChecks {
+  private OpenChecks() {}
 
   static void requirePositive(Duration time, String name) {
     if (!Objects.requireNonNull(time, name).isPositive()) {

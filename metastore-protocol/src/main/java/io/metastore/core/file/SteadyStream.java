@@ -1,4 +1,4 @@
-package io.metastore.core.backup;
+package io.metastore.core.file;
 
 import java.io.IOException;
 import java.io.OutputStream;

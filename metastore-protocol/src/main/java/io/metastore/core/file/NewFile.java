@@ -1,6 +1,5 @@
-package io.metastore.core.backup.snapshot;
+package io.metastore.core.file;
 
-import io.metastore.core.backup.SteadyStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;

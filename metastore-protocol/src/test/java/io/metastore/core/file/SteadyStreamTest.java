@@ -1,4 +1,4 @@
-package io.metastore.core.backup;
+package io.metastore.core.file;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;

@@ -1,0 +1,54 @@
+package io.metastore.client;
+
+import static io.metastore.client.OpenAdministrationIT.founder;
+import static io.metastore.client.OpenAdministrationIT.learner;
+import static io.metastore.client.OpenAdministrationIT.open;
+
+import io.metastore.api.ClusterMember;
+import io.metastore.api.ConnectOptions;
+import io.metastore.api.Metastore;
+import io.metastore.api.OpenOptions;
+import java.net.URI;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Contract of the administration on our servers, with TLS and client certificates. */
+final class ConnectAdministrationIT extends AdministrationContract {
+  private OpenOptions.Tls tls;
+  private Metastore server;
+  private Metastore connected;
+
+  @BeforeAll
+  void start(@TempDir Path folder) throws Exception {
+    Certificate own = Certificate.make(folder, "everybody");
+    tls = new OpenOptions.Tls(own.certificate(), own.key(), own.certificate());
+    server = open(founder("https").withTls(tls));
+    connected = Metastore.connect(root());
+    enableAuthentication();
+  }
+
+  @AfterAll
+  void stop() {
+    connected.close();
+    server.close();
+  }
+
+  @Override
+  Metastore store() {
+    return connected;
+  }
+
+  @Override
+  ConnectOptions anonymous() {
+    return Patient.to(server.endpoints().getFirst().toString())
+        .trusting(tls.authorities())
+        .identifiedBy(tls.certificate(), tls.key());
+  }
+
+  @Override
+  Runnable startLearner(URI peerUrl, ClusterMember first) {
+    return open(learner(peerUrl, first).withTls(tls))::close;
+  }
+}

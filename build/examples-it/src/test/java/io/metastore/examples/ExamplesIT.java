@@ -131,6 +131,18 @@ final class ExamplesIT {
   }
 
   @Test
+  void programOfTheClusterGrowsAndRestoresIt() throws Exception {
+    List<String> expected = List.of("2 voters", "b leads", "users [app]", "hello");
+    String command =
+        new Guide("docs/embedded-clusters.md")
+            .command("example.Cluster")
+            .replaceFirst(":2380 ", ":" + FreePorts.next() + " ")
+            .replaceFirst(":2381$", ":" + FreePorts.next());
+    List<String> output = Program.run(jobs.folder(), "sh", "-c", command);
+    assertEquals(expected, output.stream().filter(expected::contains).toList());
+  }
+
+  @Test
   void embeddingProgramRunsOnADirectoryAndFindsWhatItLeft() throws Exception {
     assertEquals(JOBS, withoutLog(EMBEDDING.run(jobs.folder(), "example.Jobs data")));
     assertTrue(EMBEDDING.run(jobs.folder(), "example.Jobs data").contains("/jobs/1 exists"));

@@ -52,6 +52,7 @@ class DocumentedProgramsTest {
     assertTrue(project.size() > 3, project::toString);
     Map<String, String> shown = blocks("docs/embedding.md");
     shown.putAll(blocks("docs/recipes.md"));
+    shown.putAll(blocks("docs/embedded-clusters.md"));
     assertEquals(project, List.copyOf(shown.keySet()));
   }
 

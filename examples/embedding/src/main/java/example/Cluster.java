@@ -1,0 +1,67 @@
+package example;
+
+import io.metastore.api.Administration;
+import io.metastore.api.ClusterMember;
+import io.metastore.api.Metastore;
+import io.metastore.api.OpenOptions;
+import io.metastore.api.OpenOptions.Member;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+
+/** Program that grows a cluster and restores it. The arguments are a new folder and two URLs. */
+public final class Cluster {
+  private Cluster() {}
+
+  public static void main(String[] arguments) throws Exception {
+    Path folder = Files.createDirectory(Path.of(arguments[0]));
+    Path snapshot = folder.resolve("snapshot");
+    URI first = URI.create(arguments[1]);
+    URI second = URI.create(arguments[2]);
+
+    try (Metastore a = open(folder, Member.of("a", Map.of("a", first), "my-cluster"));
+        Metastore b = open(folder, Member.joining("b", second, "my-cluster", first))) {
+      a.put("/greeting", "hello");
+      Administration admin = b.admin();
+      while (admin.members().stream().anyMatch(ClusterMember::learner)) {
+        Thread.sleep(100);
+      }
+      System.out.println(admin.members().size() + " voters");
+
+      CountDownLatch leading = new CountDownLatch(1);
+      admin.onLeaderChange(
+          change -> {
+            if (change.local()) {
+              leading.countDown();
+            }
+          });
+      admin.moveLeader(b.status().member().id());
+      leading.await();
+      System.out.println("b leads");
+
+      admin.access().addUserWithoutPassword("app");
+      admin.saveSnapshot(snapshot);
+    }
+
+    OpenOptions copy = OpenOptions.at(folder.resolve("copy"));
+    Administration.restoreSnapshot(snapshot, copy);
+    try (Metastore restored = Metastore.open(copy)) {
+      System.out.println("users " + restored.admin().access().users());
+      restored
+          .async()
+          .get("/greeting")
+          .thenAccept(entry -> System.out.println(entry.orElseThrow().valueText()))
+          .join();
+    }
+  }
+
+  private static Metastore open(Path folder, Member member) {
+    return Metastore.open(
+        OpenOptions.at(folder.resolve(member.name()))
+            .asMember(member)
+            .withRequestTimeout(Duration.ofSeconds(30)));
+  }
+}

@@ -123,7 +123,7 @@ final class PeerService {
                   MoveLeaderRequest.newBuilder().setTargetID(request.getMoveLeader()).build(),
                   timeout)
               .thenApply(moved -> PeerResponse.newBuilder());
-      case ENROL -> membership.enrol(request, timeout);
+      case ENROL -> membership.enrol(request);
       case VERSIONS ->
           CompletableFuture.completedFuture(
               PeerResponse.newBuilder().setSupport(ClusterVersion.support(membership.version())));

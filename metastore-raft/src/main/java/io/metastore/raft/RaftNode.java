@@ -18,6 +18,7 @@ import io.metastore.core.task.TaskScope;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.directory.NodeStorage;
+import io.metastore.raft.membership.ClusterProbe;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.NodeOptionsCheck;
 import io.metastore.raft.options.PeerUrls;
@@ -77,7 +78,7 @@ final class RaftNode implements Node, TestHooks {
   }
 
   /** Starts the log and all tasks, after it has added the steps that close them. */
-  private void startParts() throws IOException, StartException {
+  private void startParts(ClusterProbe probe) throws IOException, StartException {
     SnapshotInstaller installer =
         new SnapshotInstaller(
             parts::askForSnapshot,
@@ -131,6 +132,7 @@ final class RaftNode implements Node, TestHooks {
         parts.timer);
     try {
       startTasks(scope, replacement);
+      parts.membership.startProbing(scope, probe);
     } catch (IllegalStateException e) {
       if (scope.failure().isEmpty()) {
         throw e;
@@ -227,7 +229,7 @@ final class RaftNode implements Node, TestHooks {
       RaftNode node = new RaftNode(options, directory, closing, parts);
       long stored = node.parts.views.state().revision();
       VersionGuard.start(parts.views, directory);
-      node.startParts();
+      node.startParts(new ClusterProbe(unidentified));
       LogLine.info(LOG)
           .addKeyValue("name", options.member().name())
           .addKeyValue("member-id", MemberIds.hex(directory.identity().memberId()))

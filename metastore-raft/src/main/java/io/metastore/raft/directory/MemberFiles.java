@@ -20,7 +20,7 @@ import java.util.Set;
  */
 public final class MemberFiles {
   /** Entries that exist only while the directory has an identity, or is being restored. */
-  private static final Set<String> OF_MEMBER =
+  static final Set<String> OF_MEMBER =
       Set.of(DataDirectory.LOG_MARK, "joined", "forced-new-cluster", RestoredDirectory.TEMPORARY);
 
   private MemberFiles() {}

@@ -70,6 +70,11 @@ public final class StoreFolders {
     return name.matches(FIRST + "-\\d+") ? directory.resolve(name) : current();
   }
 
+  /** Returns true if no snapshot has ever replaced the first store. */
+  boolean isFirstCurrent() throws IOException, StartException {
+    return current().endsWith(FIRST);
+  }
+
   /** Returns all stores and snapshots that exist, and the file that names the current store. */
   List<Path> all() throws IOException {
     List<Path> all = new ArrayList<>(named(directory, OURS));

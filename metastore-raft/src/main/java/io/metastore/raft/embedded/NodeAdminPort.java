@@ -41,63 +41,64 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /** Administration through a node in this JVM, with all rights. Thread-safe. */
-record NodeAdminPort(Node node) implements AdminPort {
+record NodeAdminPort(Supplier<Node> node) implements AdminPort {
   @Override
   public CompletableFuture<MemberListResponse> members(
       MemberListRequest request, Duration timeout) {
-    return node.cluster().memberList(request, timeout);
+    return node.get().cluster().memberList(request, timeout);
   }
 
   @Override
   public CompletableFuture<MemberAddResponse> add(MemberAddRequest request, Duration timeout) {
-    return node.cluster().memberAdd(request, timeout);
+    return node.get().cluster().memberAdd(request, timeout);
   }
 
   @Override
   public CompletableFuture<?> promote(MemberPromoteRequest request, Duration timeout) {
-    return node.cluster().memberPromote(request, timeout);
+    return node.get().cluster().memberPromote(request, timeout);
   }
 
   @Override
   public CompletableFuture<?> update(MemberUpdateRequest request, Duration timeout) {
-    return node.cluster().memberUpdate(request, timeout);
+    return node.get().cluster().memberUpdate(request, timeout);
   }
 
   @Override
   public CompletableFuture<?> remove(MemberRemoveRequest request, Duration timeout) {
-    return node.cluster().memberRemove(request, timeout);
+    return node.get().cluster().memberRemove(request, timeout);
   }
 
   @Override
   public CompletableFuture<AlarmResponse> alarm(AlarmRequest request, Duration timeout) {
-    return node.store().alarm(request, timeout);
+    return node.get().store().alarm(request, timeout);
   }
 
   @Override
   public CompletableFuture<AuthUserGetResponse> user(AuthUserGetRequest request, Duration timeout) {
-    return node.auth().userGet(Identity.TRUSTED, request);
+    return node.get().auth().userGet(Identity.TRUSTED, request);
   }
 
   @Override
   public CompletableFuture<AuthRoleGetResponse> role(AuthRoleGetRequest request, Duration timeout) {
-    return node.auth().roleGet(Identity.TRUSTED, request);
+    return node.get().auth().roleGet(Identity.TRUSTED, request);
   }
 
   @Override
   public CompletableFuture<AuthStatusResponse> authStatus(Duration timeout) {
-    return node.auth().status();
+    return node.get().auth().status();
   }
 
   @Override
   public CompletableFuture<AuthUserListResponse> users(Duration timeout) {
-    return node.auth().userList(Identity.TRUSTED);
+    return node.get().auth().userList(Identity.TRUSTED);
   }
 
   @Override
   public CompletableFuture<AuthRoleListResponse> roles(Duration timeout) {
-    return node.auth().roleList(Identity.TRUSTED);
+    return node.get().auth().roleList(Identity.TRUSTED);
   }
 
   @Override
@@ -114,7 +115,7 @@ record NodeAdminPort(Node node) implements AdminPort {
           .clearPassword()
           .setHashedPassword(hash(command.getUserChangePassword().getPassword()));
     }
-    return node.auth().change(Identity.TRUSTED, hashed.build(), Message.class, timeout);
+    return node.get().auth().change(Identity.TRUSTED, hashed.build(), Message.class, timeout);
   }
 
   /** Only a port for clients checks passwords, so its provider hashes them. */
@@ -124,20 +125,20 @@ record NodeAdminPort(Node node) implements AdminPort {
 
   @Override
   public CompletableFuture<LeaderChange> leader(Duration timeout) {
-    ConsensusStatus now = node.consensus();
+    ConsensusStatus now = node.get().consensus();
     return CompletableFuture.completedFuture(
         new LeaderChange(now.leaderId(), now.term(), now.isLeader()));
   }
 
   @Override
   public CompletableFuture<StatusResponse> statusAt(URI endpoint, Duration timeout) {
-    return CompletableFuture.completedFuture(node.store().status());
+    return CompletableFuture.completedFuture(node.get().store().status());
   }
 
   @Override
   public CompletableFuture<StatusResponse> statusOf(Member member, Duration timeout) {
     return isSelf(member)
-        ? CompletableFuture.completedFuture(node.store().status())
+        ? CompletableFuture.completedFuture(node.get().store().status())
         : ask(member, PeerRequest.newBuilder().setStatus(PeerNothing.getDefaultInstance()), timeout)
             .thenApply(PeerResponse::getStatus);
   }
@@ -146,18 +147,18 @@ record NodeAdminPort(Node node) implements AdminPort {
   public CompletableFuture<?> moveLeader(
       Member leader, MoveLeaderRequest request, Duration timeout) {
     return isSelf(leader)
-        ? node.cluster().moveLeader(request, timeout)
+        ? node.get().cluster().moveLeader(request, timeout)
         : ask(leader, PeerRequest.newBuilder().setMoveLeader(request.getTargetID()), timeout);
   }
 
   private boolean isSelf(Member member) {
-    return member.getID() == node.consensus().memberId();
+    return member.getID() == node.get().consensus().memberId();
   }
 
   private CompletableFuture<PeerResponse> ask(
       Member member, PeerRequest.Builder call, Duration timeout) {
     String who = "member " + member.getName() + " at " + member.getPeerURLsList();
-    return node.ask(member.getID(), call, timeout)
+    return node.get().ask(member.getID(), call, timeout)
         .exceptionallyCompose(
             failure -> CompletableFuture.failedFuture(explained(who, Failures.cause(failure))));
   }
@@ -179,7 +180,7 @@ record NodeAdminPort(Node node) implements AdminPort {
     MemberListRequest barrier = MemberListRequest.newBuilder().setLinearizable(true).build();
     try {
       var unused = members(barrier, timeout).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-      node.store().writeSnapshot(out).get();
+      node.get().store().writeSnapshot(out).get();
     } catch (TimeoutException e) {
       throw new UnavailableException(
           ErrorCode.TIMEOUT, "no majority confirmed that this member is current");

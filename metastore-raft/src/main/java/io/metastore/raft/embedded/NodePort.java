@@ -32,86 +32,92 @@ import io.metastore.core.typed.WatchFeed;
 import io.metastore.core.typed.WatchSink;
 import io.metastore.core.watch.WatchReceiver;
 import io.metastore.core.watch.WatchStream;
+import io.metastore.raft.Node;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Access to a node in this JVM.
  *
- * @param store the node's API
+ * @param node returns the present node
  * @param admin the node's administration
  */
-record NodePort(MetadataStore store, AdminPort admin) implements StorePort {
+record NodePort(Supplier<Node> node, AdminPort admin) implements StorePort {
+  private MetadataStore store() {
+    return node.get().store();
+  }
+
   @Override
   public CompletableFuture<RangeResponse> range(RangeRequest request, Duration timeout) {
-    return store.range(request, timeout);
+    return store().range(request, timeout);
   }
 
   @Override
   public RangePieces rangeStream(RangeRequest request, Duration timeout) {
-    return store.rangeStream(request)::next;
+    return store().rangeStream(request)::next;
   }
 
   @Override
   public CompletableFuture<PutResponse> put(PutRequest request, Duration timeout) {
-    return store.put(request, timeout);
+    return store().put(request, timeout);
   }
 
   @Override
   public CompletableFuture<DeleteRangeResponse> deleteRange(
       DeleteRangeRequest request, Duration timeout) {
-    return store.deleteRange(request, timeout);
+    return store().deleteRange(request, timeout);
   }
 
   @Override
   public CompletableFuture<TxnResponse> txn(TxnRequest request, Duration timeout) {
-    return store.txn(request, timeout);
+    return store().txn(request, timeout);
   }
 
   @Override
   public CompletableFuture<CompactionResponse> compact(
       CompactionRequest request, Duration timeout) {
-    return store.compact(request, timeout);
+    return store().compact(request, timeout);
   }
 
   @Override
   public CompletableFuture<LeaseGrantResponse> leaseGrant(
       LeaseGrantRequest request, Duration timeout) {
-    return store.leaseGrant(request, timeout);
+    return store().leaseGrant(request, timeout);
   }
 
   @Override
   public CompletableFuture<LeaseRevokeResponse> leaseRevoke(
       LeaseRevokeRequest request, Duration timeout) {
-    return store.leaseRevoke(request, timeout);
+    return store().leaseRevoke(request, timeout);
   }
 
   @Override
   public CompletableFuture<LeaseKeepAliveResponse> leaseKeepAlive(
       LeaseKeepAliveRequest request, Duration timeout) {
-    return store.leaseKeepAlive(request, timeout);
+    return store().leaseKeepAlive(request, timeout);
   }
 
   @Override
   public CompletableFuture<LeaseTimeToLiveResponse> leaseTimeToLive(
       LeaseTimeToLiveRequest request, Duration timeout) {
-    return store.leaseTimeToLive(request, timeout);
+    return store().leaseTimeToLive(request, timeout);
   }
 
   @Override
   public CompletableFuture<LeaseLeasesResponse> leaseLeases(
       LeaseLeasesRequest request, Duration timeout) {
-    return store.leaseLeases(request, timeout);
+    return store().leaseLeases(request, timeout);
   }
 
   @Override
   public CompletableFuture<StatusResponse> status(Duration timeout) {
-    return CompletableFuture.completedFuture(store.status());
+    return CompletableFuture.completedFuture(store().status());
   }
 
   @Override
   public WatchFeed watch(WatchSink sink) {
-    return new Feed(store.watch(new Receiver(sink)));
+    return new Feed(store().watch(new Receiver(sink)));
   }
 
   /** Stream of the node with one watch. */

@@ -126,25 +126,32 @@ public final class NodeProvider implements EmbeddedProvider {
       @Nullable PlannedFrontEnd planned)
       throws StartException, InterruptedException {
     List<URI> endpoints = planned == null ? List.of() : List.of(planned.url(options));
-    Node node = Node.start(nodeOptions(options, engine, directory.path(), endpoints));
-    FrontEnd frontEnd;
+    NodeOptions ofNode = nodeOptions(options, engine, directory.path(), endpoints);
+    EmbeddedNode embedded = EmbeddedNode.start(ofNode, () -> start(ofNode, options, planned));
+    Metastore store =
+        new TypedMetastore(
+            new NodePort(embedded::node, new NodeAdminPort(embedded::node)),
+            options.requestTimeout(),
+            endpoints,
+            embedded.failure(),
+            () -> close(embedded, directory));
+    return new Member(store, embedded.node());
+  }
+
+  private static EmbeddedNode.Run start(
+      NodeOptions ofNode, OpenOptions options, @Nullable PlannedFrontEnd planned)
+      throws StartException, InterruptedException {
+    Node node = Node.start(ofNode);
     try {
       if (isAlone(node, options.requestTimeout())) {
         awaitReady(node);
       }
-      frontEnd = planned == null ? NO_FRONT_END : planned.open(node, options);
+      return new EmbeddedNode.Run(
+          node, planned == null ? NO_FRONT_END : planned.open(node, options));
     } catch (StartException | InterruptedException | RuntimeException | Error e) {
       node.close();
       throw e;
     }
-    Metastore store =
-        new TypedMetastore(
-            new NodePort(node.store(), new NodeAdminPort(node)),
-            options.requestTimeout(),
-            endpoints,
-            node.terminated(),
-            () -> close(frontEnd, node, directory));
-    return new Member(store, node);
   }
 
   private static boolean isAlone(Node node, Duration timeout) {
@@ -164,13 +171,9 @@ public final class NodeProvider implements EmbeddedProvider {
     }
   }
 
-  private static void close(FrontEnd frontEnd, Node node, EmbeddedDirectory directory) {
-    // Resources close in the reverse order: the node answers all waiting calls before the port
-    // closes.
-    try (directory;
-        frontEnd;
-        node) {
-      frontEnd.drain();
+  private static void close(EmbeddedNode node, EmbeddedDirectory directory) {
+    try (directory) {
+      node.close();
     }
   }
 
@@ -215,7 +218,7 @@ public final class NodeProvider implements EmbeddedProvider {
     ClusterEntry entry =
         member.bootstrap() instanceof Bootstrap.FoundOrJoin
             ? ClusterEntry.FOUND_OR_JOIN
-            : ClusterEntry.FOUND;
+            : ClusterEntry.FOUND_OR_FAIL;
     if (member.bootstrap() instanceof Bootstrap.Join join) {
       join.members().forEach(url -> members.put("at " + url.getAuthority(), List.of(url)));
       entry = join.promoted() ? ClusterEntry.JOIN : ClusterEntry.JOIN_AS_LEARNER;

@@ -2,6 +2,7 @@ package io.metastore.raft.membership;
 
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.member.ClusterVersion;
+import io.metastore.core.message.Enrolment;
 import io.metastore.core.message.PeerNothing;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
@@ -10,10 +11,15 @@ import io.metastore.raft.peer.PeerClient;
 import io.metastore.raft.transport.Greeting;
 import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.PeerAddress;
+import io.metastore.raft.transport.PeerListener;
+import io.metastore.raft.transport.RequestHandler;
 import io.metastore.raft.transport.RequestKind;
 import io.metastore.raft.transport.SerialConnection;
 import java.io.IOException;
+import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Question to a member of a cluster that this node does not belong to yet: which cluster it is in,
@@ -29,8 +35,12 @@ public final class ClusterProbe {
 
   /** Returns the greeting of the member at an address. Blocks. */
   Greeting greet(String address, Duration timeout) throws IOException {
-    try (SerialConnection connection =
-        new SerialConnection(PeerAddress.anyMemberAt(address), own, timeout, timeout)) {
+    return greet(PeerAddress.anyMemberAt(address), timeout);
+  }
+
+  /** Returns the greeting of a member. Blocks. */
+  Greeting greet(PeerAddress member, Duration timeout) throws IOException {
+    try (SerialConnection connection = new SerialConnection(member, own, timeout, timeout)) {
       return connection.peer();
     }
   }
@@ -61,16 +71,41 @@ public final class ClusterProbe {
     }
   }
 
-  /** Sends a request that a node outside the cluster may send. Blocks. */
-  PeerResponse call(String address, PeerRequest.Builder request, Duration timeout)
-      throws IOException {
-    request
-        .setSupport(ClusterVersion.support(VersionRecord.getDefaultInstance()))
-        .setTimeoutMillis(timeout.toMillis());
+  /** Asks a member for a place in its cluster. Blocks. */
+  PeerResponse enrol(String address, Enrolment node, Duration timeout) throws IOException {
+    byte[] request =
+        PeerRequest.newBuilder()
+            .setEnrol(node)
+            .setSupport(ClusterVersion.support(VersionRecord.getDefaultInstance()))
+            .build()
+            .toByteArray();
     try (SerialConnection connection =
-        new SerialConnection(
-            PeerAddress.anyMemberAt(address), own, timeout, timeout.multipliedBy(2))) {
-      return PeerClient.decode(connection.ask(RequestKind.QUESTION, request.build().toByteArray()));
+        new SerialConnection(PeerAddress.anyMemberAt(address), own, timeout, timeout)) {
+      return PeerClient.decode(connection.ask(RequestKind.QUESTION, request));
+    }
+  }
+
+  /**
+   * Asks for a place, and meanwhile greets on the node's peer port with a random id. So the member
+   * can check that the peer URL leads to this node. Blocks.
+   *
+   * @param cluster id of the member's cluster
+   */
+  @SuppressWarnings("try") // The port is only kept open.
+  PeerResponse enrolListening(
+      String address, long cluster, Enrolment node, List<SocketAddress> sockets, Duration timeout)
+      throws IOException {
+    long id = ThreadLocalRandom.current().nextLong() | 1;
+    RequestHandler none =
+        (from, kind, body) -> {
+          throw new IOException("it is in no cluster yet");
+        };
+    try (PeerListener port =
+        PeerListener.open(
+            node.getName() + "/joining", sockets, own.greeting(new Greeting(0, id)), none)) {
+      // With this greeting the member finds the node even before DNS has its name.
+      return new ClusterProbe(own.greeting(new Greeting(cluster, id)))
+          .enrol(address, node.toBuilder().setListener(id).build(), timeout);
     }
   }
 }

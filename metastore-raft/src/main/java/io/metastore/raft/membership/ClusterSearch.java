@@ -4,11 +4,9 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.Enrolment;
 import io.metastore.core.message.Member;
-import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.directory.DataDirectory;
-import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.options.ClusterEntry;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.PeerUrls;
@@ -26,13 +24,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Search of a node with an empty directory for its place in a running cluster (ADR 61). It runs
- * before the node's peer port is open. Belongs to one thread.
+ * Search of an embedded node without data for its place in a cluster (ADR 61). It runs before the
+ * node's peer port is open. Belongs to one thread.
  */
 public final class ClusterSearch {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterSearch.class);
   private static final Duration GREETING_MAX = Duration.ofSeconds(3);
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(6);
+  private static final Duration ANSWER_MAX = Enrolments.STEP_MAX.multipliedBy(4);
   private static final Duration SEARCH_MAX = Duration.ofSeconds(30);
   private static final Duration PAUSE = Duration.ofMillis(200);
 
@@ -45,7 +43,8 @@ public final class ClusterSearch {
   // Outcomes of the last round: why each address gave no place, and what the answers allow.
   private final Map<String, String> reasons = new TreeMap<>();
   private boolean refused;
-  private boolean elsewhere;
+  // A running cluster lacks this node, and may add it later.
+  private boolean postponed;
 
   /** Creates the search of a node. */
   public ClusterSearch(NodeOptions options, ClusterProbe probe) {
@@ -58,35 +57,64 @@ public final class ClusterSearch {
     mayFound = options.cluster().entry() == ClusterEntry.FOUND_OR_JOIN;
   }
 
+  /** Returns the identity that the node has if the listed members found a cluster. */
+  public DataDirectory.Identity founder() {
+    return founder;
+  }
+
   /**
-   * Returns the node's identity.
+   * Returns the node's identity. That of a founder is provisional: see {@link FounderCheck}.
    *
    * @throws StartException if a member refuses the node, or none gives it a place in time
    */
   public DataDirectory.Identity identity() throws StartException, InterruptedException {
+    return options.cluster().enrols() ? enrol() : found();
+  }
+
+  private DataDirectory.Identity found() throws StartException, InterruptedException {
+    List<String> foreign = new FounderCheck(founder, probe).foreign();
+    if (foreign.isEmpty()) {
+      return founder;
+    }
+    DataDirectory.Identity restored = RestoredCluster.identity(founder, probe);
+    if (restored.equals(founder)) {
+      throw new StartException(
+          "member %s cannot found a cluster, because the members at %s are in one that was founded with other members or another token: to join it, use Member.joining or Bootstrap.FoundOrJoin"
+              .formatted(founder.name(), foreign));
+    }
+    return restored;
+  }
+
+  private DataDirectory.Identity enrol() throws StartException, InterruptedException {
+    List<String> others =
+        options.cluster().initialCluster().values().stream()
+            .map(PeerUrls::address)
+            .filter(address -> !address.equals(own))
+            .sorted()
+            .toList();
+    if (others.isEmpty() && !mayFound) {
+      throw new StartException(
+          "member " + founder.name() + " cannot join by its own peer URL: name another member's");
+    }
     requireNoMemberAtOwnAddress();
     long deadline = System.nanoTime() + SEARCH_MAX.toNanos();
     while (true) {
       refused = false;
-      elsewhere = false;
-      for (List<URI> urls : options.cluster().initialCluster().values()) {
-        String address = PeerUrls.address(urls);
-        Optional<DataDirectory.Identity> place =
-            address.equals(own) ? Optional.empty() : ask(address);
+      postponed = false;
+      for (String address : others) {
+        Optional<DataDirectory.Identity> place = ask(address);
         if (place.isPresent()) {
           return place.get();
         }
       }
-      if (mayFound && !refused && !elsewhere) {
+      if (mayFound && !refused && !postponed) {
         // Safe even if a cluster exists: only all listed members together found one.
         return founder;
       }
-      if (refused || reasons.isEmpty() || System.nanoTime() - deadline > 0) {
+      if ((refused && !postponed) || System.nanoTime() - deadline > 0) {
         throw new StartException(
-            "member "
-                + founder.name()
-                + " cannot join by the peer URLs of other members: "
-                + reasons);
+            "member %s cannot join by the peer URLs of other members: %s"
+                .formatted(founder.name(), reasons));
       }
       TaskScope.pause(PAUSE.toNanos());
     }
@@ -95,52 +123,72 @@ public final class ClusterSearch {
   /** Keeps a mistaken second start from taking the id of a member that runs. */
   private void requireNoMemberAtOwnAddress() throws StartException {
     try {
-      long member = probe.greet(own, GREETING_MAX).member();
+      var unused = probe.greet(own, FounderCheck.GREETING_MAX);
       throw new StartException(
-          "member "
-              + MemberIds.hex(member)
-              + " already runs at "
-              + own
-              + ": stop it, or choose another name and peer URL");
+          "a member already runs at " + own + ": stop it, or choose another name and peer URL");
     } catch (IOException e) {
       LOG.debug("no other process at the address of this member", e);
     }
   }
 
   private Optional<DataDirectory.Identity> ask(String address) {
-    long cluster = founder.clusterId();
     try {
-      cluster = probe.greet(address, GREETING_MAX).cluster();
-      PeerResponse answer =
-          probe.call(address, PeerRequest.newBuilder().setEnrol(enrolment()), ANSWER_MAX);
+      long cluster = probe.greet(address, GREETING_MAX).cluster();
+      PeerResponse answer = answer(address, cluster);
       if (answer.getMembersCount() > 0) {
         return Optional.of(place(cluster, answer.getMembers(0)));
       }
       refused |= !answer.getRefusal().isEmpty();
+      postponed |= !answer.getObstacle().isEmpty() && !answer.getPartial();
       reasons.put(address, answer.getRefusal() + answer.getObstacle());
     } catch (ProtocolException | SSLException e) {
-      refused = true;
+      // TLS also reports a connection that has only ended.
+      refused |= !(e.getCause() instanceof IOException);
       reasons.put(address, String.valueOf(e.getMessage()));
-    } catch (IOException e) {
+    } catch (IOException | MetastoreException e) {
       reasons.put(address, String.valueOf(e.getMessage()));
-    } catch (MetastoreException e) {
-      boolean earlier = e.code() == ErrorCode.NOT_CAPABLE;
-      refused |= earlier && !(mayFound && cluster == founder.clusterId());
-      reasons.put(
-          address,
-          earlier
-              ? "it is of an earlier release, which lets no member join by itself; upgrade it"
-              : String.valueOf(e.getMessage()));
     }
-    elsewhere |= cluster != founder.clusterId();
     return Optional.empty();
   }
 
-  private Enrolment.Builder enrolment() {
-    return Enrolment.newBuilder()
-        .setName(founder.name())
-        .setToken(options.cluster().token())
-        .addAllPeerUrls(options.member().advertisePeerUrls().stream().map(URI::toString).toList());
+  private PeerResponse answer(String address, long cluster) throws IOException {
+    Enrolment node =
+        Enrolment.newBuilder()
+            .setName(founder.name())
+            .setToken(options.cluster().token())
+            .addAllPeerUrls(
+                options.member().advertisePeerUrls().stream().map(URI::toString).toList())
+            .build();
+    try {
+      PeerResponse answer = probe.enrol(address, node, ANSWER_MAX);
+      return answer.getListen()
+          ? probe.enrolListening(address, cluster, node, options.member().peerSockets(), ANSWER_MAX)
+          : answer;
+    } catch (MetastoreException e) {
+      if (e.code() != ErrorCode.NOT_CAPABLE) {
+        throw e;
+      }
+      return ofEarlierRelease(address);
+    }
+  }
+
+  /** Looks for the node's entry in the list of a member that knows no enrolments. */
+  private PeerResponse ofEarlierRelease(String address) throws IOException {
+    RunningCluster cluster = probe.ask(address, Enrolments.STEP_MAX);
+    for (Member member : cluster.members()) {
+      if (PeerUrls.address(member).equals(own)
+          && (member.getName().isEmpty() || member.getName().equals(founder.name()))) {
+        return PeerResponse.newBuilder().addMembers(member).build();
+      }
+    }
+    if (cluster.partial()) {
+      throw new IOException("it has no leader");
+    }
+    return PeerResponse.newBuilder()
+        .setRefusal(
+            "it is of an earlier release, which lets no member add itself; upgrade it, or add this"
+                + " member first")
+        .build();
   }
 
   private DataDirectory.Identity place(long cluster, Member entry) {

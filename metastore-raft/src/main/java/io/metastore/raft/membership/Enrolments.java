@@ -1,100 +1,250 @@
 package io.metastore.raft.membership;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
-import io.metastore.core.consensus.Consensus;
 import io.metastore.core.member.ClusterStore;
 import io.metastore.core.message.Enrolment;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
-import io.metastore.core.task.Failures;
+import io.metastore.core.task.TaskScope;
+import io.metastore.core.tls.TrustOptions;
+import io.metastore.raft.directory.MemberIds;
+import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.PeerUrls;
-import java.net.URI;
+import io.metastore.raft.transport.PeerAddress;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Answers to a node with an empty directory that wants a place in this cluster (ADR 61). It gets
  * the entry with its peer URL, or a new one as a learner. No member is removed or changed.
  *
- * <p>Thread-safe; nothing blocks.
+ * <pre>
+ *   entry with the node's URL   the node gets it if
+ *   has a name                  the name is the node's, and that member does not answer there
+ *   has no name yet             the node answers there
+ *   none                        the node answers there, its name is free, and it may add itself
+ * </pre>
  *
- * @param table returns the members as the newest view has them
+ * <p>Thread-safe. Each answer is made by a task of its own, so {@link #answer} does not block.
  */
-record Enrolments(
-    String token,
-    Consensus consensus,
-    ClusterStore facade,
-    JoinAnswers joins,
-    Supplier<List<Member>> table) {
-  CompletableFuture<PeerResponse.Builder> answer(PeerRequest request, Duration timeout) {
-    Enrolment node = request.getEnrol();
-    if (!node.getToken().equals(token)) {
-      return refuse("it has another cluster token");
-    }
-    if (table.get().isEmpty()) {
-      return obstacle("it is in no running cluster yet");
-    }
-    return joins
-        .members(request, timeout.dividedBy(2))
-        .thenCompose(list -> place(node, list.getMembersList(), list.getPartial(), timeout))
-        .exceptionallyCompose(failure -> obstacle(reason(Failures.cause(failure))));
+final class Enrolments {
+  private static final Logger LOG = LoggerFactory.getLogger(Enrolments.class);
+
+  /** Longest wait for each step: the call to the node, the list of members, and the change. */
+  static final Duration STEP_MAX = Duration.ofSeconds(3);
+
+  private static final int UNANSWERED_MAX = 16;
+  private static final String ADD_FIRST = "add this member first, by addLearner or `member add`";
+
+  private final NodeOptions options;
+  private final ClusterStore facade;
+  private final JoinAnswers joins;
+  private final BooleanSupplier authenticates;
+  private final ClusterProbe probe;
+  private final TaskScope scope;
+  private final Semaphore room = new Semaphore(UNANSWERED_MAX);
+
+  /**
+   * Creates the answers of a member.
+   *
+   * @param authenticates returns true while authentication is enabled
+   */
+  Enrolments(
+      NodeOptions options,
+      JoinAnswers joins,
+      BooleanSupplier authenticates,
+      ClusterProbe probe,
+      TaskScope scope) {
+    this.options = options;
+    this.facade = joins.facade();
+    this.joins = joins;
+    this.authenticates = authenticates;
+    this.probe = probe;
+    this.scope = scope;
   }
 
-  private CompletableFuture<PeerResponse.Builder> place(
-      Enrolment node, List<Member> members, boolean partial, Duration timeout) {
-    List<URI> urls = MemberChecks.urls(node.getPeerUrlsList());
-    for (Member member : members) {
-      if (PeerUrls.address(member).equals(PeerUrls.address(urls))) {
-        return member.getName().isEmpty() || member.getName().equals(node.getName())
-            ? CompletableFuture.completedFuture(PeerResponse.newBuilder().addMembers(member))
-            : refuse("the peer URL " + urls + " belongs to member " + member.getName());
+  CompletableFuture<PeerResponse.Builder> answer(PeerRequest request) {
+    if (!MessageDigest.isEqual(
+        request.getEnrol().getToken().getBytes(UTF_8), options.cluster().token().getBytes(UTF_8))) {
+      return CompletableFuture.completedFuture(refusal("it has another cluster token"));
+    }
+    if (joins.table().get().isEmpty()) {
+      return CompletableFuture.completedFuture(unknown("it is in no running cluster yet"));
+    }
+    if (!room.tryAcquire()) {
+      return CompletableFuture.completedFuture(unknown("too many nodes join at once"));
+    }
+    CompletableFuture<PeerResponse.Builder> answer = new CompletableFuture<>();
+    try {
+      scope.fork("enrolment", () -> answer(request, answer));
+    } catch (IllegalStateException stopping) {
+      answer.complete(unknown("it stops"));
+    }
+    return answer;
+  }
+
+  private void answer(PeerRequest request, CompletableFuture<PeerResponse.Builder> answer)
+      throws InterruptedException {
+    try {
+      answer.complete(decide(request));
+    } catch (RuntimeException e) {
+      // No request of a stranger may stop this member.
+      answer.completeExceptionally(e);
+    } finally {
+      answer.complete(unknown("it stops"));
+      room.release();
+    }
+  }
+
+  private PeerResponse.Builder decide(PeerRequest request) throws InterruptedException {
+    Enrolment node = request.getEnrol();
+    String address = PeerUrls.address(MemberChecks.urls(node.getPeerUrlsList()));
+    if (node.getListener() != 0) {
+      try {
+        var unused = probe.greet(new PeerAddress(node.getListener(), address), STEP_MAX);
+      } catch (IOException e) {
+        String reason =
+            "it cannot reach this member at its peer URL %s (%s); check the URL, the address that the member listens on, and the firewall"
+                .formatted(node.getPeerUrls(0), e.getMessage());
+        return e instanceof InterruptedIOException ? obstacle(reason) : refusal(reason);
       }
     }
+    PeerResponse.Builder list;
+    try {
+      list = await(joins.members(request, STEP_MAX));
+    } catch (ExecutionException | TimeoutException e) {
+      return unknown("it has no leader");
+    }
+    Optional<Member> entry =
+        list.getMembersList().stream()
+            .filter(member -> PeerUrls.address(member).equals(address))
+            .findFirst();
+    if (entry.isPresent()) {
+      return existing(node, entry.get());
+    }
+    return list.getPartial() ? unknown("it has no leader") : add(node, list.getMembersList());
+  }
+
+  private PeerResponse.Builder existing(Enrolment node, Member entry) {
+    if (entry.getName().isEmpty()) {
+      return node.getListener() == 0 ? listen() : place(entry);
+    }
+    String url = node.getPeerUrls(0);
+    if (!entry.getName().equals(node.getName())) {
+      return refusal("the peer URL " + url + " belongs to member " + entry.getName());
+    }
+    // The node need not answer yet: DNS may still have the address of the one that it replaces.
+    return runs(entry)
+        ? refusal("member " + entry.getName() + " already runs at " + url + "; stop it first")
+        : place(entry);
+  }
+
+  private boolean runs(Member member) {
+    try {
+      PeerAddress address = PeerAddress.anyMemberAt(PeerUrls.address(member));
+      return probe.greet(address, STEP_MAX.dividedBy(3)).member() == member.getID();
+    } catch (IOException e) {
+      LOG.debug("the member that a node replaces does not run", e);
+      return false;
+    }
+  }
+
+  private PeerResponse.Builder add(Enrolment node, List<Member> members)
+      throws InterruptedException {
     for (Member member : members) {
       if (member.getName().equals(node.getName())) {
-        return refuse(
-            "the name "
-                + node.getName()
-                + " belongs to the member at "
-                + member.getPeerURLsList()
-                + "; remove that one, or choose another name");
+        return refusal(
+            "the name %s belongs to the member at %s; remove that one, or choose another name"
+                .formatted(node.getName(), member.getPeerURLsList()));
       }
     }
-    if (partial) {
-      return obstacle("it has no leader");
+    if (!options.cluster().entry().isOfEmbedded()) {
+      return refusal("it is a server, which lets no member add itself; " + ADD_FIRST);
+    }
+    // As in etcd, a change of the members then needs a credential, and the token is none.
+    if (authenticates.getAsBoolean() && !demandsCertificates()) {
+      return refusal("it has authentication, but no TLS between members; " + ADD_FIRST);
+    }
+    if (node.getListener() == 0) {
+      return listen();
     }
     MemberAddRequest add =
         MemberAddRequest.newBuilder()
             .addAllPeerURLs(node.getPeerUrlsList())
             .setIsLearner(true)
             .build();
-    return facade
-        .memberAdd(add, timeout.dividedBy(2))
-        .thenApply(added -> PeerResponse.newBuilder().addMembers(added.getMember()));
+    try {
+      return place(await(facade.memberAdd(add, STEP_MAX)).getMember());
+    } catch (ExecutionException e) {
+      return obstacle(reason(e.getCause() instanceof MetastoreException why ? why : e, members));
+    } catch (TimeoutException e) {
+      return obstacle("the change of the members has timed out");
+    }
   }
 
-  private String reason(Throwable failure) {
+  private boolean demandsCertificates() {
+    return options
+        .member()
+        .peerTls()
+        .filter(tls -> tls.trust().verified() == TrustOptions.Verified.BOTH)
+        .isPresent();
+  }
+
+  private static String reason(Exception failure, List<Member> members) {
     ErrorCode code = failure instanceof MetastoreException known ? known.code() : ErrorCode.OTHER;
     return switch (code) {
-      case TOO_MANY_LEARNERS -> "another learner must be promoted or removed first";
+      case TOO_MANY_LEARNERS ->
+          "another learner must be promoted or removed first: "
+              + members.stream()
+                  .filter(Member::getIsLearner)
+                  .map(learner -> MemberIds.hex(learner.getID()) + " at " + learner.getPeerURLs(0))
+                  .toList();
       case UNHEALTHY -> "a member is down, and must run or be removed first";
-      default ->
-          consensus.status().hasLeader()
-              ? String.valueOf(failure.getMessage())
-              : "it has no leader";
+      default -> String.valueOf(failure.getMessage());
     };
   }
 
-  private static CompletableFuture<PeerResponse.Builder> refuse(String reason) {
-    return CompletableFuture.completedFuture(PeerResponse.newBuilder().setRefusal(reason));
+  private static <T> T await(CompletableFuture<T> step)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    return step.get(STEP_MAX.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  private static CompletableFuture<PeerResponse.Builder> obstacle(String reason) {
-    return CompletableFuture.completedFuture(PeerResponse.newBuilder().setObstacle(reason));
+  private static PeerResponse.Builder place(Member entry) {
+    return PeerResponse.newBuilder().addMembers(entry);
+  }
+
+  private static PeerResponse.Builder listen() {
+    return PeerResponse.newBuilder().setListen(true);
+  }
+
+  private static PeerResponse.Builder refusal(String reason) {
+    return PeerResponse.newBuilder().setRefusal(reason);
+  }
+
+  /** Returns the answer that the node has no place yet. */
+  private static PeerResponse.Builder obstacle(String reason) {
+    return PeerResponse.newBuilder().setObstacle(reason);
+  }
+
+  /** Returns the answer that this member cannot tell whether the node has a place. */
+  static PeerResponse.Builder unknown(String reason) {
+    return obstacle(reason).setPartial(true);
   }
 }

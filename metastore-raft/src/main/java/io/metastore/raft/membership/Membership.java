@@ -19,6 +19,7 @@ import io.metastore.raft.peer.PeerClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * This member's part in the membership of the cluster. It answers requests about the members, makes
@@ -35,8 +36,11 @@ public final class Membership implements AutoCloseable {
   private final MemberFacade facade;
   private final Attendance attendance;
   private final JoinAnswers joins;
-  private final Enrolments enrolments;
   private final UpgradeFacade upgrades;
+  private final NodeOptions options;
+  private final DataDirectory.Identity identity;
+  // Null until the member has started.
+  private volatile @Nullable Enrolments enrolments;
 
   /**
    * Creates the membership without starting it.
@@ -51,6 +55,8 @@ public final class Membership implements AutoCloseable {
       PublishedViews views,
       PeerClient peers,
       ScopeTimer timer) {
+    this.options = options;
+    this.identity = identity;
     this.views = views;
     this.timer = timer;
     long self = identity.memberId();
@@ -77,7 +83,6 @@ public final class Membership implements AutoCloseable {
     attendance = new Attendance(options, self, log, peers, facade);
     joins =
         new JoinAnswers(log, consensus, facade, reconfigurer, this::table, this::isRemoved, timer);
-    enrolments = new Enrolments(options.cluster().token(), consensus, facade, joins, this::table);
   }
 
   private List<Member> table() {
@@ -97,6 +102,15 @@ public final class Membership implements AutoCloseable {
     scope.fork("arrival", attendance::arrive);
     scope.fork("own-membership", () -> own.run(attendance, facade));
     scope.fork("members", facade::run);
+  }
+
+  /** Starts the tasks that deal with nodes outside the cluster. */
+  public void startProbing(TaskScope scope, ClusterProbe probe) {
+    enrolments = new Enrolments(options, joins, () -> views.auth().enabled(), probe, scope);
+    if (options.cluster().entry().isOfEmbedded() && identity.founders().size() > 1) {
+      FounderCheck check = new FounderCheck(identity, probe);
+      scope.fork("founder-check", () -> check.run(options.member().dataDirectory()));
+    }
   }
 
   /** Returns the façade for this member's clients. */
@@ -133,8 +147,11 @@ public final class Membership implements AutoCloseable {
   }
 
   /** Answers a node that wants a place in the cluster; see {@link Enrolments}. */
-  public CompletableFuture<PeerResponse.Builder> enrol(PeerRequest request, Duration timeout) {
-    return enrolments.answer(request, timeout);
+  public CompletableFuture<PeerResponse.Builder> enrol(PeerRequest request) {
+    Enrolments started = enrolments;
+    return started == null
+        ? CompletableFuture.completedFuture(Enrolments.unknown("it starts"))
+        : started.answer(request);
   }
 
   /** Answers the announcement of another member, which runs and wants to join. */

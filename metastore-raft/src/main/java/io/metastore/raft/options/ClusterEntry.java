@@ -6,10 +6,17 @@ public enum ClusterEntry {
   FOUND,
   /** The node was added to a running cluster before. */
   ADDED,
+  /** Like {@link #FOUND}, but the node fails if a listed member is in a cluster that lacks it. */
+  FOUND_OR_FAIL,
   /** The node joins a running cluster; if there is none, all listed members together found it. */
   FOUND_OR_JOIN,
   /** The node adds itself to a running cluster, and is promoted when it has caught up. */
   JOIN,
   /** The node adds itself to a running cluster, and stays a learner. */
-  JOIN_AS_LEARNER
+  JOIN_AS_LEARNER;
+
+  /** Returns true for the ways of embedded members. Only these let other nodes add themselves. */
+  public boolean isOfEmbedded() {
+    return this != FOUND && this != ADDED;
+  }
 }

@@ -1,0 +1,23 @@
+package io.metastore.raft.options;
+
+/**
+ * Failure of an embedded member without data that waited to found a cluster with members that are
+ * in another one. Its next start looks for its place there.
+ */
+public final class MisplacedException extends Exception {
+  private static final long serialVersionUID = 1L;
+
+  /**
+   * Creates the failure.
+   *
+   * @param address where a member of the other cluster answers
+   */
+  public MisplacedException(String name, String address) {
+    super(
+        "member %s has no data, and the member at %s is in a running cluster: starting again"
+            .formatted(name, address),
+        null,
+        false,
+        false);
+  }
+}

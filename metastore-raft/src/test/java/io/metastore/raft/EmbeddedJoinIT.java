@@ -1,0 +1,188 @@
+package io.metastore.raft;
+
+import static io.metastore.raft.EmbeddedMembers.TOKEN;
+import static io.metastore.raft.EmbeddedMembers.assertRefused;
+import static io.metastore.raft.EmbeddedMembers.awaitVoters;
+import static io.metastore.raft.EmbeddedMembers.awaitWritten;
+import static io.metastore.raft.EmbeddedMembers.write;
+import static io.metastore.raft.Nodes.TIMEOUT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.api.AccessControl;
+import io.metastore.api.Metastore;
+import io.metastore.api.OpenOptions.Member;
+import io.metastore.api.OpenOptions.Tls;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.core.message.Enrolment;
+import io.metastore.core.message.PeerRequest;
+import io.metastore.core.message.PeerResponse;
+import io.metastore.core.task.TaskScope;
+import io.metastore.core.tls.TrialCertificates;
+import io.metastore.raft.transport.Greeting;
+import io.metastore.raft.transport.LocalPeer;
+import io.metastore.raft.transport.PeerAddress;
+import io.metastore.raft.transport.PeerListener;
+import io.metastore.raft.transport.RequestHandler;
+import io.metastore.raft.transport.RequestKind;
+import io.metastore.raft.transport.SerialConnection;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Embedded members that join by the peer URL of another member, and those that must not. */
+class EmbeddedJoinIT {
+  @TempDir private Path temp;
+
+  private static InetSocketAddress socket(URI url) {
+    return new InetSocketAddress(url.getHost(), url.getPort());
+  }
+
+  private static Member listeningAt(URI elsewhere, Member member) {
+    return new Member(
+        member.name(),
+        member.peerUrl(),
+        socket(elsewhere),
+        member.initialCluster(),
+        member.clusterToken(),
+        member.elections(),
+        member.tls(),
+        member.peerTransport(),
+        member.bootstrap());
+  }
+
+  private static void enableAuthentication(Metastore store) {
+    AccessControl access = store.admin().access();
+    access.addUserWithoutPassword("root");
+    access.grantRole("root", "root");
+    access.enable();
+  }
+
+  private Tls certificates(String folder) throws IOException {
+    TrialCertificates made =
+        TrialCertificates.create(Files.createDirectory(temp.resolve(folder)), "client");
+    return new Tls(made.member().certificate(), made.member().key(), made.authority());
+  }
+
+  @Test
+  void nodesThatCannotRunLeaveNoLearnerAndOthersJoinAtOnce() throws Exception {
+    try (EmbeddedMembers members = new EmbeddedMembers(temp, "http")) {
+      Metastore a = members.open(members.founder("a", "a"));
+      write(a);
+      Member lost = members.joiner("lost", members.url("a"));
+      members.assertRefused("cannot reach this member", listeningAt(members.url("other"), lost));
+      assertRefused(
+          "is a file", members.options(lost).withDirectory(Files.createFile(temp.resolve("file"))));
+      members.assertRefused("its own peer URL", members.joiner("lost", members.url("lost")));
+      assertEquals(1, a.admin().members().size());
+
+      try (TaskScope joins = TaskScope.open("joins")) {
+        for (String name : List.of("b", "c")) {
+          joins.fork(
+              name, () -> awaitWritten(members.open(members.joiner(name, members.url("a")))));
+        }
+        joins.join();
+      }
+      awaitVoters(a, 3);
+
+      Member second = listeningAt(members.url("other"), members.joiner("b", members.url("a")));
+      assertRefused(
+          "a member already runs", members.options(second).withDirectory(temp.resolve("second")));
+      TestCluster.until(
+          "a refusal by the cluster",
+          () -> enrol(members.url("a"), second).getRefusal().contains("b already runs"));
+    }
+  }
+
+  /** Asks for a place like a node that cannot reach its own peer URL. */
+  private static PeerResponse enrol(URI at, Member member) {
+    Enrolment.Builder node =
+        Enrolment.newBuilder()
+            .setName(member.name())
+            .setToken(TOKEN)
+            .addPeerUrls(member.peerUrl().toString());
+    try (SerialConnection connection =
+        new SerialConnection(
+            PeerAddress.anyMemberAt(at.getAuthority()),
+            LocalPeer.unsecured(Greeting.STRANGER),
+            TIMEOUT,
+            TIMEOUT)) {
+      byte[] request = PeerRequest.newBuilder().setEnrol(node).build().toByteArray();
+      return PeerResponse.parseFrom(connection.ask(RequestKind.QUESTION, request));
+    } catch (IOException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  @Test
+  void withAuthenticationTheTokenAloneAddsNoMember() throws Exception {
+    try (EmbeddedMembers members = new EmbeddedMembers(temp, "http")) {
+      Metastore a = members.open(members.founder("a", "a"));
+      enableAuthentication(a);
+      Member b = members.joiner("b", members.url("a"));
+      members.assertRefused("authentication", b);
+
+      var unused = a.admin().addLearner(List.of(b.peerUrl()));
+      awaitVoters(members.open(b), 2);
+    }
+  }
+
+  @Test
+  void withTlsATrustedCertificateAddsAMemberAlsoWithAuthentication() throws Exception {
+    Tls trusted = certificates("trusted");
+    Tls foreign = certificates("foreign");
+    try (EmbeddedMembers members = new EmbeddedMembers(temp, "https")) {
+      Metastore a = members.open(members.founder("a", "a").withTls(trusted));
+      enableAuthentication(a);
+      Member b = members.joiner("b", members.url("a"));
+      members.assertRefused(
+          "cannot join",
+          b.withTls(new Tls(foreign.certificate(), foreign.key(), trusted.authorities())));
+      assertEquals(1, a.admin().members().size());
+
+      awaitVoters(members.open(b.withTls(trusted)), 2);
+    }
+  }
+
+  @Test
+  void aServerTakesOnlyAMemberThatWasAdded() throws Exception {
+    try (TestCluster servers = TestCluster.start(temp, "memory", 1);
+        EmbeddedMembers members = new EmbeddedMembers(temp, "http")) {
+      servers.awaitPublished();
+      Member b = members.joiner("b", servers.peerUrl("n1"));
+      members.assertRefused("it is a server", b);
+
+      var unused = ClusterMembersIT.add(servers.node("n1"), b.peerUrl(), true);
+      awaitVoters(members.open(b), 2);
+    }
+  }
+
+  @Test
+  @SuppressWarnings("try") // The port is only kept open.
+  void aMemberOfAnEarlierReleaseTellsOnlyThePlacesThatItHas() throws Exception {
+    try (EmbeddedMembers members = new EmbeddedMembers(temp, "http")) {
+      PeerResponse.Builder list = PeerResponse.newBuilder();
+      list.addMembersBuilder().setID(5).addPeerURLs(members.url("added").toString());
+      PeerResponse unknown =
+          PeerResponse.newBuilder().setError(ErrorCode.NOT_CAPABLE.name()).build();
+      RequestHandler earlier =
+          (from, kind, body) ->
+              CompletableFuture.completedFuture(
+                  (PeerRequest.parseFrom(body).hasMembers() ? list.build() : unknown)
+                      .toByteArray());
+      URI old = members.url("old");
+      try (PeerListener port =
+          PeerListener.open("old", socket(old), LocalPeer.unsecured(new Greeting(7, 1)), earlier)) {
+        members.assertRefused("earlier release", members.joiner("new", old));
+        assertTrue(Files.notExists(temp.resolve("new")));
+        assertEquals(5, members.open(members.joiner("added", old)).status().member().id());
+      }
+    }
+  }
+}

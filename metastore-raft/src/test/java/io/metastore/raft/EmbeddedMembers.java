@@ -13,7 +13,6 @@ import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.embedded.NodeProvider;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -37,15 +36,7 @@ final class EmbeddedMembers implements AutoCloseable {
   }
 
   URI url(String name) {
-    return urls.computeIfAbsent(name, unused -> freeUrl());
-  }
-
-  private URI freeUrl() {
-    try {
-      return URI.create(scheme + "://127.0.0.1:" + FreePorts.next());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return urls.computeIfAbsent(name, unused -> URI.create(scheme + "://127.0.0.1:" + FreePorts.next()));
   }
 
   Member founder(String name, String... listed) {

@@ -79,8 +79,11 @@ public final class AdmissionRounds {
     this.incarnation = incarnation;
     this.log = log;
     this.network = network;
+    Set<Long> founders = identity.founders().keySet();
+    // A restore says that the cluster is new, and a founder without it needs a leader to get in.
+    boolean restored = identity.clusterId() != MemberIds.clusterId(founders);
     this.rules =
-        new AdmissionRules(identity.memberId(), identity.founders().keySet(), network.unanimous());
+        new AdmissionRules(identity.memberId(), founders, network.unanimous() && !restored);
     this.introductions =
         new Introductions(identity.memberId(), incarnation, log, removals, versions, this::heard);
   }

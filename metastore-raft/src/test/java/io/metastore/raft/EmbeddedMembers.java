@@ -36,7 +36,8 @@ final class EmbeddedMembers implements AutoCloseable {
   }
 
   URI url(String name) {
-    return urls.computeIfAbsent(name, unused -> URI.create(scheme + "://127.0.0.1:" + FreePorts.next()));
+    return urls.computeIfAbsent(
+        name, unused -> URI.create(scheme + "://127.0.0.1:" + FreePorts.next()));
   }
 
   Member founder(String name, String... listed) {

@@ -51,7 +51,8 @@ final class EmbeddedNode implements AutoCloseable {
     this.options = options;
     this.start = start;
     this.run = first;
-    this.scope = TaskScope.open(options.member().name() + "/embedded", failure::completeExceptionally);
+    this.scope =
+        TaskScope.open(options.member().name() + "/embedded", failure::completeExceptionally);
   }
 
   /** Starts the first run. */

@@ -158,7 +158,8 @@ record NodeAdminPort(Supplier<Node> node) implements AdminPort {
   private CompletableFuture<PeerResponse> ask(
       Member member, PeerRequest.Builder call, Duration timeout) {
     String who = "member " + member.getName() + " at " + member.getPeerURLsList();
-    return node.get().ask(member.getID(), call, timeout)
+    return node.get()
+        .ask(member.getID(), call, timeout)
         .exceptionallyCompose(
             failure -> CompletableFuture.failedFuture(explained(who, Failures.cause(failure))));
   }

@@ -43,7 +43,8 @@ export function AccessPage() {
     <h1>Users and roles</h1>
     ${!session.authentication &&
     html`<${Notice} tone="warning" title="Authentication is off">
-      Everybody who reaches a member may do everything. Add a user root with the role root, then run <code>metastore auth enable</code>.
+      Everybody who reaches a member may do everything. Add a user root with the role root,
+      then run <code>metastore auth enable</code>.
     <//>`}
     <${session.admin ? AllAccess : OwnAccess} />
   `;

@@ -15,7 +15,9 @@ import { Name } from '../parts/text.js';
 
 /** @param {Bytes[]} roles */
 const roleField = (roles) => html`
-  <label>Role<select name="role">${roles.map((role) => html`<option value=${encode(role)}>${label(role)}</option>`)}</select></label>
+  <label>Role<select name="role">
+    ${roles.map((role) => html`<option value=${encode(role)}>${label(role)}</option>`)}
+  </select></label>
 `;
 
 /** @param {{user: User, roles: Bytes[]}} props */

@@ -59,7 +59,7 @@ test('keys are browsed with the keyboard, searched, and shown live', async (t) =
   await see(page, 'Pod · v1');
   await audit(page, 'binary');
   await visit(page, 'keys?key=services/api/10.0.0.7');
-  await see(page, /min( \d+ s)? left/);
+  await see(page, /(h|min|s) left/);
 
   await page.keyboard.press('/');
   await page.keyboard.type('INVOICE\n');
@@ -85,7 +85,7 @@ test('a save shows the difference, and a conflict instead of overwriting', async
   assert.equal(String(await read('edit/a')), 'host: b\r\nport: 1\r\n');
   await audit(page, 'conflict');
   await button(page, 'Save over it').click();
-  await see(page, 'Saved');
+  await see(page, /^Saved/);
   const saved = await call(second, 'GET', '/kv/edit/a');
   assert.deepEqual([await saved.text(), saved.headers()['metastore-lease']], ['host: a\r\nport: 2\r\n', '694d7a1']);
 
@@ -166,7 +166,7 @@ test('keys and values stay text', async (t) => {
   await page.getByLabel('Value, in hex').fill('61 ff 00 fe');
   await button(page, 'Review and save…').click();
   await button(page, 'Save').click();
-  await see(page, 'Saved');
+  await see(page, /^Saved/);
   assert.deepEqual([...(await read('odd/%ff%00%1b%0a%e2%80%ae%26%23%3f+'))], [0x61, 0xff, 0, 0xfe]);
 
   await link(tree, 'long').click();

@@ -89,8 +89,8 @@ final class ClusterFindings {
       all.add(noLeader());
     }
     cluster.getAlarmsList().forEach(alarm -> all.add(of(alarm)));
-    cluster.getMembersList().forEach(entry -> all.addAll(of(entry)));
-    all.sort(Comparator.comparing(finding -> !finding.critical()));
+    cluster.getMembersList().stream().sorted(Comparator.comparing(ClusterFindings::name)).forEach(entry -> all.addAll(of(entry)));
+    all.sort(Comparator.comparing(Finding::critical).reversed());
     return all;
   }
 

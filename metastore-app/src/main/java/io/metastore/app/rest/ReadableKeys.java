@@ -42,7 +42,7 @@ record ReadableKeys(List<Keys> parts, long revision) {
 
   /** Returns the part of a range from one key up to another, which is empty for no end. */
   private static Optional<Keys> cut(Keys keys, Bytes from, Bytes to) {
-    Bytes start = Stream.of(first(keys), from, ZERO).max(Bytes::compareTo).orElseThrow();
+    Bytes start = Stream.of(first(keys), from).max(Bytes::compareTo).orElseThrow();
     Optional<Bytes> end =
         Stream.of(end(keys), to).filter(bound -> !bound.isEmpty()).min(Bytes::compareTo);
     return end.isEmpty()
@@ -56,7 +56,7 @@ record ReadableKeys(List<Keys> parts, long revision) {
     return switch (keys) {
       case Keys.One one -> one.key();
       case Keys.Between between -> between.from();
-      case Keys.From from -> from.from();
+      case Keys.From from -> from.from().isEmpty() ? ZERO : from.from();
     };
   }
 

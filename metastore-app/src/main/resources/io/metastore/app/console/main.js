@@ -22,6 +22,7 @@ import { Name } from './parts/text.js';
 const THEME = 'metastore-theme';
 const SESSION_MILLIS = 1000;
 const SESSION_TIMEOUT_MILLIS = 10_000;
+const MESSAGE_MILLIS = 120_000;
 const PAGES = [
   { page: 'keys', title: 'Keys', icon: 'key', Page: KeysPage },
   { page: 'cluster', title: 'Cluster', icon: 'cluster', Page: ClusterPage },
@@ -102,6 +103,10 @@ function Console() {
   useEffect(() => {
     document.title = [subject, needsLogin ? 'Sign in' : title, 'MetaStore'].filter(Boolean).join(' · ');
   }, [subject, title, needsLogin]);
+  useEffect(() => {
+    const timer = setTimeout(() => setReport((last) => ({ ...last, message: null })), MESSAGE_MILLIS);
+    return () => clearTimeout(timer);
+  }, [report.changes]);
 
   const login = needsLogin && html`<${LoginPage} error=${error} onDone=${signedIn} />`;
   if (!session) return login || (error && html`<main class="login"><${Failure} error=${error} /></main>`);
@@ -109,7 +114,7 @@ function Console() {
     session,
     pulse: JSON.stringify([session.revision, session.readable, report.changes, !error]),
     changed(/** @type {View} */ message) {
-      setReport({ changes: report.changes + 1, message });
+      setReport((last) => ({ changes: last.changes + 1, message }));
       reload();
     },
   };

@@ -126,6 +126,7 @@ final class BrowsingTest {
           "200 {'versions':[{'revision':4,'deleted':true},"
               + "{'revision':2,'deleted':false,'version':1,'bytes':5}],'oldest_revision':1}",
           text(server.send("GET", "/history/a/1")));
+      assertTrue(text(server.send("GET", "/changes/?limit=1")).contains("'revision':154"));
       String preview = text(server.send("GET", "/restore/a/?prefix&revision=3"));
       assertTrue(preview.startsWith("200 {'base':154,'create':2,"), preview);
 

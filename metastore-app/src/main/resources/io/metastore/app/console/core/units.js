@@ -24,6 +24,6 @@ export function size(bytes) {
 export function duration(seconds) {
   const [minutes, hours, days] = [60, 3600, 86400].map((unit) => Math.floor(seconds / unit));
   if (days >= 2) return `${number(days)} days`;
-  if (hours > 0) return `${hours} h ${minutes % 60} min`;
-  return minutes > 0 ? `${minutes} min ${seconds % 60} s` : `${seconds} s`;
+  if (hours > 0) return `${hours} h ${minutes % 60} min`.replace(' 0 min', '');
+  return minutes > 0 ? `${minutes} min ${seconds % 60} s`.replace(' 0 s', '') : `${seconds} s`;
 }

@@ -46,7 +46,7 @@ function Conflict({ base, found }) {
   const event = base === 0 ? 'This key exists already' : 'Somebody has changed this key meanwhile';
   return html`
     <${Notice} tone="critical" title=${found === 0 ? 'Somebody has deleted this key meanwhile' : event}>
-      Nothing was saved. ${found > 0 && `Below is what your value would change in that of revision ${found}.`}
+      Nothing was saved. ${found > 0 && `Below, your value is compared with the one of revision ${found}.`}
     <//>
   `;
 }

@@ -71,7 +71,7 @@ export function KeysPage({ place }) {
     html`<${Notice} title="You are looking at revision ${at}">
       <span class="actions">
         <a href=${link('keys', { ...place, at: undefined })}>Back to the present</a>
-        ${mayChange(session, path, isPrefix) &&
+        ${at >= session.compact_revision && mayChange(session, path, isPrefix) &&
         html`<a href=${link('keys', { ...place, restore: at })}>Restore this ${isPrefix ? 'prefix' : 'key'}…</a>`}
       </span>
     <//>`}

@@ -8,7 +8,6 @@ import { link } from '../core/route.js';
 import { useApp } from '../core/session.js';
 import { short } from '../core/units.js';
 import { Icon } from '../parts/icon.js';
-import { loaded } from '../parts/states.js';
 import { Name } from '../parts/text.js';
 
 /** @import {Bytes} from '../core/bytes.js' */
@@ -20,6 +19,18 @@ import { Name } from '../parts/text.js';
 const PAGE = 50;
 /** Deeper folders open only by a click, because each takes a request. */
 const DEPTH_MAX = 12;
+
+/** Scrolls the tree, and not the page, to a row that is out of sight. @param {HTMLElement | null} row */
+function reveal(row) {
+  queueMicrotask(() => {
+    const tree = row?.closest('.tree');
+    if (!row || !tree) return;
+    const offset = row.getBoundingClientRect().top - tree.getBoundingClientRect().top;
+    if (offset < 0 || offset + row.offsetHeight > tree.clientHeight) tree.scrollTop += offset - tree.clientHeight / 2;
+  });
+}
+
+const CURRENT = { 'aria-current': 'true', ref: reveal };
 
 /**
  * @param {{child: Child, parent: Bytes, alone: boolean, selection: Selection}} props
@@ -39,7 +50,7 @@ function Folder({ child, parent, alone, selection }) {
       <div class="row">
         <button class="toggle" tabindex="-1" aria-expanded=${open} aria-label="Folder ${label(prefix)}"
           onClick=${() => setOpen(!open)}><${Icon} name="chevron" /></button>
-        <a href=${link('keys', { prefix, at: selection.at })} aria-current=${current ? 'true' : undefined}>
+        <a href=${link('keys', { prefix, at: selection.at })} ...${current && CURRENT}>
           <${Icon} name="folder" /><${Name} of=${prefix.slice(parent.length)} />
           <span class="tally">${short(child.keys ?? 0)}</span>
         </a>
@@ -63,7 +74,8 @@ function Children({ prefix, from, selection }) {
     [prefix, at],
     `${from} ${at ?? pulse}`,
   );
-  if (!load.data || load.error) return html`<li>${loaded(load, () => null)}</li>`;
+  if (load.error) return html`<li class="loading">Cannot be read: ${load.error.message}</li>`;
+  if (!load.data) return html`<li class="loading">Loading…</li>`;
   const { children, next } = load.data;
   const row = (/** @type {Child} */ child) => {
     if (child.keys !== undefined) {
@@ -74,7 +86,7 @@ function Children({ prefix, from, selection }) {
     const name = child.key.slice(prefix.length);
     return html`
       <li key=${`-${child.key}`} class="row leaf">
-        <a href=${link('keys', { key: child.key, at })} aria-current=${current ? 'true' : undefined}>
+        <a href=${link('keys', { key: child.key, at })} ...${current && CURRENT}>
           <${Icon} name="file" />${name ? html`<${Name} of=${name} />` : html`<em>the folder's own key</em>`}
         </a>
       </li>

@@ -44,7 +44,8 @@ final class ClusterFindings {
     leader =
         cluster.getMembersList().stream()
             .filter(entry -> entry.getMember().getID() == id && entry.getAnswers())
-            .findFirst().orElse(null);
+            .findFirst()
+            .orElse(null);
   }
 
   private static String name(Entry entry) {
@@ -89,7 +90,9 @@ final class ClusterFindings {
       all.add(noLeader());
     }
     cluster.getAlarmsList().forEach(alarm -> all.add(of(alarm)));
-    cluster.getMembersList().stream().sorted(Comparator.comparing(ClusterFindings::name)).forEach(entry -> all.addAll(of(entry)));
+    cluster.getMembersList().stream()
+        .sorted(Comparator.comparing(ClusterFindings::name))
+        .forEach(entry -> all.addAll(of(entry)));
     all.sort(Comparator.comparing(Finding::critical).reversed());
     return all;
   }

@@ -101,7 +101,8 @@ final class ConsoleIT {
   }
 
   private String peerUrl(String name) throws IOException {
-    return "http://127.0.0.1:" + ServerProcess.peerPort(Files.createDirectories(folder.resolve(name)));
+    return "http://127.0.0.1:"
+        + ServerProcess.peerPort(Files.createDirectories(folder.resolve(name)));
   }
 
   private void start(String scheme, Function<String, List<String>> more) throws Exception {
@@ -146,7 +147,8 @@ final class ConsoleIT {
             Map.of(
                 "CHROMIUM", CHROMIUM.toString(),
                 "MEMBERS", String.join(",", urls),
-                "PIDS", members.stream().map(each -> "" + each.pid()).collect(Collectors.joining(",")),
+                "PIDS",
+                    members.stream().map(each -> "" + each.pid()).collect(Collectors.joining(",")),
                 "CERTIFICATES", folder.toString(),
                 "SCREENSHOTS", System.getProperty("metastore.screenshots", "")));
     Process process = node.start();

@@ -34,8 +34,8 @@ import { Usage } from './usage.js';
 
 const READING_MILLIS = 2000;
 const CHARTS = [
-  { title: 'Reads', unit: 'per second' },
-  { title: 'Writes', unit: 'per second' },
+  { title: 'Reads', unit: '/ s' },
+  { title: 'Writes', unit: '/ s' },
   { title: 'Sync of the log', unit: 'ms' },
   { title: 'Wait of a read', unit: 'ms' },
 ];

@@ -39,6 +39,7 @@
     <module>relocated/embedded</module>
     <module>metastore-junit</module>
     <module>metastore-bom</module>
+    <module>integrations/spring-boot-starter</module>
     <module>build/client-it</module>
     <module>build/examples-it</module>
     <module>build/compatibility</module>
@@ -77,10 +78,13 @@
     <htm.version>3.1.1</htm.version>
     <!-- 10.26.5 to 10.26.9 accept JSON objects as elements. -->
     <preact.version>10.26.4</preact.version>
+    <jsr305.version>3.0.2</jsr305.version>
     <protobuf.version>4.36.2</protobuf.version>
     <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
     <ratis.version>3.3.0</ratis.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <spring-boot-3.version>3.5.16</spring-boot-3.version>
+    <spring-boot-4.version>4.2.0</spring-boot-4.version>
   </properties>
 
   <dependencyManagement>

@@ -1,6 +1,9 @@
 package io.metastore.junit;
 
 import io.metastore.api.Metastore;
+import java.lang.reflect.AnnotatedElement;
+import java.util.Arrays;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
@@ -19,6 +22,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  */
 final class MetastoreExtension implements BeforeAllCallback, AfterAllCallback, ParameterResolver {
   private static final Namespace NAMESPACE = Namespace.create(MetastoreExtension.class);
+  private static final String AUTOWIRED = "org.springframework.beans.factory.annotation.Autowired";
 
   /** Stores that are closing. JUnit closes this object after all tests, which waits for them. */
   @SuppressWarnings("deprecation") // JUnit before 5.13 closes only a CloseableResource.
@@ -55,42 +59,58 @@ final class MetastoreExtension implements BeforeAllCallback, AfterAllCallback, P
 
   @Override
   public void beforeAll(ExtensionContext context) {
-    MetastoreTest wanted = context.getRequiredTestClass().getAnnotation(MetastoreTest.class);
-    if (wanted != null) {
-      TestStore store =
-          wanted.tls()
-              ? TestStore.openWithTls(wanted.members(), wanted.storage())
-              : TestStore.open(wanted.members(), wanted.storage());
-      context.getStore(NAMESPACE).put(TestStore.class, store);
+    Class<?> testClass = context.getRequiredTestClass();
+    if (testClass.isAnnotationPresent(MetastoreTest.class)) {
+      ClassStore owner = ClassStore.of(testClass).orElseThrow();
+      context.getStore(NAMESPACE).put(ClassStore.class, owner);
+      // Spring opens the store itself, after it has configured the log.
+      if (!isSprings(testClass)) {
+        owner.store();
+      }
     }
   }
 
   @Override
   @SuppressWarnings("deprecation") // JUnit 5 has no computeIfAbsent.
   public void afterAll(ExtensionContext context) {
-    TestStore store = context.getStore(NAMESPACE).remove(TestStore.class, TestStore.class);
-    if (store != null) {
-      context
-          .getRoot()
-          .getStore(NAMESPACE)
-          .getOrComputeIfAbsent(
-              ClosingStores.class, key -> new ClosingStores(), ClosingStores.class)
-          .close(store);
+    ClassStore owner = context.getStore(NAMESPACE).remove(ClassStore.class, ClassStore.class);
+    if (owner != null) {
+      ClosingStores closing =
+          context
+              .getRoot()
+              .getStore(NAMESPACE)
+              .getOrComputeIfAbsent(
+                  ClosingStores.class, key -> new ClosingStores(), ClosingStores.class);
+      owner.finish(Objects.requireNonNull(closing)::close);
     }
   }
 
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
     Class<?> type = parameter.getParameter().getType();
-    return type == TestStore.class || type == Metastore.class;
+    return (type == TestStore.class || type == Metastore.class)
+        && !isAutowired(parameter.getAnnotatedElement())
+        && !isAutowired(parameter.getDeclaringExecutable());
+  }
+
+  private static boolean isSprings(Class<?> testClass) {
+    return Arrays.stream(testClass.getAnnotations())
+        .anyMatch(each -> each.annotationType().getName().startsWith("org.springframework."));
+  }
+
+  /** Returns true if Spring resolves the parameter; JUnit refuses one that has two resolvers. */
+  private static boolean isAutowired(AnnotatedElement element) {
+    return Arrays.stream(element.getAnnotations())
+        .anyMatch(each -> each.annotationType().getName().equals(AUTOWIRED));
   }
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    TestStore store = context.getStore(NAMESPACE).get(TestStore.class, TestStore.class);
-    if (store == null) {
+    ClassStore owner = context.getStore(NAMESPACE).get(ClassStore.class, ClassStore.class);
+    if (owner == null) {
       throw new IllegalStateException("the class is not annotated with @MetastoreTest");
     }
+    TestStore store = owner.store();
     return parameter.getParameter().getType() == TestStore.class ? store : store.client();
   }
 }

@@ -104,6 +104,14 @@ class DocumentedProgramsTest {
         List.of("examples/upgrade/upgrade.sh"), List.copyOf(blocks("docs/upgrading.md").keySet()));
   }
 
+  @Test
+  void springExampleIsInItsGuideAndHasTheBootOfThisBuild() throws IOException {
+    assertEquals(2, blocks("docs/spring.md").size());
+    String boot =
+        versions(Path.of("examples/spring-boot/pom.xml")).get("spring-boot-starter-parent");
+    assertTrue(tree.read(Path.of("pom.xml")).contains("<spring-boot-4.version>" + boot + "<"));
+  }
+
   /** A reader of an old number would not get what this build was tried with. */
   @Test
   void examplesUseTheVersionsOfThisBuild() throws IOException {

@@ -1,0 +1,133 @@
+package io.metastore.examples;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.testkit.Await;
+import io.metastore.testkit.Installed;
+import io.metastore.testkit.network.FreePorts;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The three instances of docs/spring.md, run by its commands on free ports. */
+final class SpringExampleIT {
+  private static final Guide GUIDE = new Guide("docs/spring.md");
+  private static final Pattern REPORT = Pattern.compile("report (\\d+): ");
+
+  private record Instance(int number, int clientPort, Process process, Path output) {
+    String log() {
+      try {
+        return new String(Files.readAllBytes(output), StandardCharsets.UTF_8);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
+  private final List<Instance> all = new ArrayList<>();
+  private final List<Instance> running = new ArrayList<>();
+  private final String members =
+      "app1=http://127.0.0.1:%d,app2=http://127.0.0.1:%d,app3=http://127.0.0.1:%d"
+          .formatted(FreePorts.next(), FreePorts.next(), FreePorts.next());
+
+  @AfterEach
+  void killAll() throws InterruptedException {
+    for (Instance instance : all) {
+      instance.process().destroyForcibly().waitFor();
+    }
+  }
+
+  @Test
+  void jobRunsOnOneInstanceThroughAChangeAKillAndAnEmptyDisk() throws Exception {
+    Installed.require(Path.of("/usr/bin/curl"), "curl");
+    // Not a temporary folder: the repository links to files of this file system.
+    Path base = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "spring-");
+    LayeredRepository.create(base.resolve("repository"));
+    ExampleProject project = ExampleProject.copy("spring-boot", base.resolve("reports"));
+    Path folder = project.folder();
+    GUIDE.run(folder, "mvn package");
+    assertEquals(1, project.testsPassed());
+
+    for (int number = 1; number <= 3; number++) {
+      start(folder, number, FreePorts.next());
+    }
+    awaitAll("Started ReportsApplication");
+    awaitReport("Sales");
+
+    change(folder, running.getFirst(), "Stock");
+    awaitAll("has changed: [report.title]");
+    Instance leader = awaitReport("Stock");
+
+    leader.process().destroyForcibly().waitFor();
+    running.remove(leader);
+    String name = "app" + leader.number();
+    Program.run(folder, "sh", "-c", GUIDE.command("rm -r").replace("app1", name));
+    assertFalse(Files.exists(folder.resolve("data").resolve(name)));
+    Instance replacement = start(folder, leader.number(), leader.clientPort());
+    awaitReport("Stock");
+    awaitAll("Started ReportsApplication");
+    assertTrue(replacement.log().contains("has 1 properties"), replacement::log);
+
+    change(folder, replacement, "Orders");
+    awaitReport("Orders");
+    List<String> seconds =
+        all.stream()
+            .flatMap(instance -> REPORT.matcher(instance.log()).results())
+            .map(found -> found.group(1))
+            .toList();
+    assertEquals(seconds.stream().distinct().toList(), seconds, "no report was written twice");
+    all.forEach(instance -> assertFalse(instance.log().contains("raft.server."), instance::log));
+  }
+
+  private Instance start(Path folder, int number, int clientPort) throws IOException {
+    Path output = folder.resolve("run-" + all.size() + ".log");
+    String command = "exec " + GUIDE.command("--instance=" + number);
+    ProcessBuilder builder = Program.prepare(folder, output, List.of("sh", "-c", command));
+    builder.environment().put("METASTORE_EMBEDDED_CLUSTER_MEMBERS", members);
+    builder.environment().put("METASTORE_EMBEDDED_CLIENTADDRESS", "127.0.0.1:" + clientPort);
+    builder.environment().put("METASTORE_CONFIG_TIMEOUT", "10m");
+    Instance instance = new Instance(number, clientPort, builder.start(), output);
+    all.add(instance);
+    running.add(instance);
+    return instance;
+  }
+
+  private static void change(Path folder, Instance through, String title) throws Exception {
+    String command = GUIDE.command("report.title");
+    assertTrue(command.contains(":23791/"), command);
+    String moved = command.replace("23791", "" + through.clientPort()).replace("Stock", title);
+    // A leader may change at any time on a busy machine.
+    Program.run(folder, "sh", "-c", moved + " --retry 20 --retry-all-errors");
+  }
+
+  private void awaitAll(String text) {
+    await(text, instances -> instances.stream().allMatch(each -> each.log().contains(text)));
+  }
+
+  /** Waits for a running instance that has written a report with this title. */
+  private Instance awaitReport(String title) {
+    Predicate<String> report = Pattern.compile(REPORT + title).asPredicate();
+    Predicate<Instance> wrote = instance -> report.test(instance.log());
+    await("a report " + title, instances -> instances.stream().anyMatch(wrote));
+    return running.stream().filter(wrote).findFirst().orElseThrow();
+  }
+
+  private void await(String what, Predicate<List<Instance>> condition) {
+    Await.until(
+        what,
+        () -> {
+          running.forEach(instance -> assertTrue(instance.process().isAlive(), instance::log));
+          return condition.test(running);
+        });
+  }
+}

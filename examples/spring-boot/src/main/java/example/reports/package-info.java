@@ -1,0 +1,2 @@
+/** Application whose instances coordinate through a store inside them. */
+package example.reports;

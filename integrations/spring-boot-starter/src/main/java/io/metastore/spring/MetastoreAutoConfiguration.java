@@ -1,0 +1,52 @@
+package io.metastore.spring;
+
+import io.metastore.api.Metastore;
+import io.metastore.spring.lock.MetastoreLockRegistry;
+import io.metastore.spring.store.EarlyStore;
+import io.metastore.spring.store.MetastoreProperties;
+import io.metastore.spring.store.StarterEnabled;
+import io.metastore.spring.store.StoreDecorator;
+import io.metastore.spring.store.StoreOpener;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.integration.support.locks.LockRegistry;
+
+/** The beans {@link Metastore} and {@code LockRegistry}, unless the application has its own. */
+@AutoConfiguration
+@Conditional(StarterEnabled.class)
+public final class MetastoreAutoConfiguration {
+  MetastoreAutoConfiguration() {}
+
+  // Not lazy: the other members of a cluster need this one, whether the application does or not.
+  @Bean
+  @Lazy(false)
+  @ConditionalOnMissingBean
+  Metastore metastore(
+      ConfigurableApplicationContext context, ObjectProvider<StoreDecorator> decorators) {
+    StoreDecorator decorator = decorators.getIfUnique(() -> store -> store);
+    return decorator.decorate(
+        EarlyStore.of(context)
+            .orElseGet(() -> StoreOpener.open(MetastoreProperties.of(context.getEnvironment()))));
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(LockRegistry.class)
+  static final class Locking {
+    @Bean
+    @ConditionalOnMissingBean(LockRegistry.class)
+    MetastoreLockRegistry metastoreLockRegistry(
+        Metastore store, ConfigurableEnvironment environment) {
+      MetastoreProperties properties = MetastoreProperties.of(environment);
+      return new MetastoreLockRegistry(
+          store, properties.locks().prefix(), StoreOpener.lockTtl(properties));
+    }
+  }
+}

@@ -1,0 +1,27 @@
+package io.metastore.spring.actuate;
+
+import io.metastore.spring.store.MetastoreProperties;
+import org.springframework.boot.actuate.endpoint.SanitizingFunction;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.ConfigurableEnvironment;
+
+/** Mask for the store's password in Actuator's endpoints, even if these show values. */
+@AutoConfiguration
+@ConditionalOnClass(SanitizingFunction.class)
+public final class PasswordMaskAutoConfiguration {
+  PasswordMaskAutoConfiguration() {}
+
+  /** Also masks by value: the password may be in another variable, or on the command line. */
+  @Bean
+  SanitizingFunction metastorePasswordMask(ConfigurableEnvironment environment) {
+    MetastoreProperties.Remote remote = MetastoreProperties.of(environment).remote();
+    String password = remote == null ? null : remote.password();
+    return data ->
+        data.getKey().matches("(?i)metastore.remote.password")
+                || (password != null && String.valueOf(data.getValue()).contains(password))
+            ? data.withSanitizedValue()
+            : data;
+  }
+}

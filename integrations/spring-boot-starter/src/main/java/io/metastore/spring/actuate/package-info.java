@@ -1,0 +1,10 @@
+/**
+ * Health and metrics of a store, and the mask for its password in Actuator's endpoints.
+ *
+ * <p>Thread-safe. Probes run on the thread that asks. This package may use {@code store}, {@code
+ * config} and {@code lock}.
+ */
+@NullMarked
+package io.metastore.spring.actuate;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,71 @@
+package io.metastore.spring.config;
+
+import io.metastore.api.Metastore;
+import io.metastore.spring.store.EarlyStore;
+import io.metastore.spring.store.MetastoreProperties;
+import io.metastore.spring.store.StoreOpener;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
+import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
+import org.springframework.boot.context.event.ApplicationFailedEvent;
+import org.springframework.boot.context.event.ApplicationPreparedEvent;
+import org.springframework.boot.context.event.SpringApplicationEvent;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/**
+ * Start of the imports of one application. They are read after Boot's files and the context's
+ * initializers, so the log works, and profiles and tests have had their say about the store.
+ */
+final class ImportListener implements ApplicationListener<SpringApplicationEvent> {
+  // Both are used by the thread that starts the application.
+  private @Nullable Metastore opened;
+  private @Nullable ImportedConfiguration configuration;
+
+  @Override
+  public void onApplicationEvent(SpringApplicationEvent event) {
+    if (event instanceof ApplicationContextInitializedEvent initialized) {
+      opened = null;
+      configuration = null;
+      load(initialized.getApplicationContext());
+    } else if (event instanceof ApplicationPreparedEvent prepared && configuration != null) {
+      configuration.setLogLevels(prepared.getApplicationContext());
+    } else if (event instanceof ApplicationFailedEvent failed && opened != null) {
+      ConfigurableApplicationContext context = failed.getApplicationContext();
+      // An active context closes the store itself, after the beans that use it.
+      if (context == null || !context.isActive()) {
+        opened.close();
+      }
+    }
+  }
+
+  private void load(ConfigurableApplicationContext context) {
+    List<ImportResolver.Mark> marks =
+        context.getEnvironment().getPropertySources().stream()
+            .filter(ImportResolver.Mark.class::isInstance)
+            .map(ImportResolver.Mark.class::cast)
+            .toList();
+    if (marks.isEmpty()) {
+      return;
+    }
+    MetastoreProperties properties = MetastoreProperties.of(context.getEnvironment());
+    if (!properties.enabled() || !properties.config().enabled()) {
+      return;
+    }
+    Metastore store = EarlyStore.of(context).orElseGet(() -> open(context, properties));
+    ImportedConfiguration loaded = ImportedConfiguration.load(context, store, marks, properties);
+    configuration = loaded;
+    context.getBeanFactory().registerSingleton(ImportedConfiguration.class.getName(), loaded);
+  }
+
+  private Metastore open(ConfigurableApplicationContext context, MetastoreProperties properties) {
+    Metastore store = StoreOpener.open(properties);
+    opened = store;
+    new EarlyStore(store).register(context);
+    // The first to be registered is the last to be destroyed.
+    ((DefaultSingletonBeanRegistry) context.getBeanFactory())
+        .registerDisposableBean(EarlyStore.class.getName(), store::close);
+    return store;
+  }
+}

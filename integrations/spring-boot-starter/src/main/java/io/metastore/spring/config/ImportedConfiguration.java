@@ -1,0 +1,176 @@
+package io.metastore.spring.config;
+
+import io.metastore.api.Metastore;
+import io.metastore.api.RangeResult;
+import io.metastore.spring.logging.LoggerLevels;
+import io.metastore.spring.store.MetastoreProperties;
+import io.metastore.spring.store.SetupException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.env.OriginTrackedMapPropertySource;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
+
+/**
+ * Imports of one application. While the application runs, each change in the store is applied as a
+ * whole or refused as a whole. Thread-safe.
+ */
+public final class ImportedConfiguration implements SmartLifecycle {
+  private static final Logger LOG = LoggerFactory.getLogger(ImportedConfiguration.class);
+
+  private final ConfigurableApplicationContext context;
+  private final LoggerLevels levelsBefore;
+  private final List<ImportWatch> watches = new ArrayList<>();
+  private final Map<ConfigImport, LayeredProperties> current = new ConcurrentHashMap<>();
+  private final Map<ConfigImport, String> problems = new ConcurrentHashMap<>();
+  private final AtomicLong applied = new AtomicLong();
+  private final AtomicLong refused = new AtomicLong();
+
+  /** Lets one import change the application at a time. */
+  private final ReentrantLock changing = new ReentrantLock();
+
+  // Written by the thread that starts or stops the context.
+  private volatile boolean running;
+
+  private ImportedConfiguration(ConfigurableApplicationContext context) {
+    this.context = context;
+    this.levelsBefore = LoggerLevels.of(Binder.get(context.getEnvironment()));
+  }
+
+  /** Reads the imports, and puts the properties of each behind its mark. */
+  static ImportedConfiguration load(
+      ConfigurableApplicationContext context,
+      Metastore store,
+      List<ImportResolver.Mark> marks,
+      MetastoreProperties properties) {
+    ImportedConfiguration loaded = new ImportedConfiguration(context);
+    for (ImportResolver.Mark mark : marks) {
+      ConfigImport location = mark.getSource();
+      RangeResult keys = FirstRead.of(store, location, properties.config().timeout());
+      LayeredProperties read = loaded.read(location, keys);
+      context
+          .getEnvironment()
+          .getPropertySources()
+          .addAfter(mark.getName(), source(location, read));
+      loaded.current.put(location, read);
+      LOG.info("{} has {} properties for this application", location, read.values().size());
+      if (properties.config().refresh()) {
+        loaded.watches.add(new ImportWatch(store, location, now -> loaded.refresh(location, now)));
+      }
+    }
+    return loaded;
+  }
+
+  /** Sets the imported log levels, which Boot has not seen when it configured the log. */
+  void setLogLevels(ConfigurableApplicationContext prepared) {
+    LoggerLevels.of(Binder.get(prepared.getEnvironment())).replace(levelsBefore, prepared);
+  }
+
+  private LayeredProperties read(ConfigImport location, RangeResult keys) {
+    LayeredProperties read =
+        LayeredProperties.of(location, keys.entries(), context.getEnvironment());
+    LayeredProperties former = current.get(location);
+    if (!read.ignored().isEmpty() && (former == null || !former.ignored().equals(read.ignored()))) {
+      LOG.warn(
+          "{} cannot set {}: these are read before the store opens",
+          location,
+          printable(read.ignored()));
+    }
+    return read;
+  }
+
+  private static MapPropertySource source(ConfigImport location, LayeredProperties properties) {
+    return new OriginTrackedMapPropertySource(location.toString(), properties.values(), true);
+  }
+
+  private void refresh(ConfigImport location, RangeResult keys) {
+    changing.lock();
+    try {
+      LayeredProperties next = read(location, keys);
+      MapPropertySource source = source(location, next);
+      Set<String> changed =
+          differences(source(location, Objects.requireNonNull(current.get(location))), source);
+      if (changed.isEmpty()) {
+        current.put(location, next);
+        problems.remove(location);
+        return;
+      }
+      MutablePropertySources sources = context.getEnvironment().getPropertySources();
+      MutablePropertySources candidate = new MutablePropertySources(sources);
+      candidate.replace(source.getName(), source);
+      Rebinding rebinding = Rebinding.prepare(context, candidate, changed);
+      sources.replace(source.getName(), source);
+      current.put(location, next);
+      problems.remove(location);
+      rebinding.apply();
+      applied.incrementAndGet();
+      LOG.info("{} has changed: {}", location, printable(changed));
+      context.publishEvent(new MetastoreConfigChangedEvent(changed, keys.revision()));
+    } catch (SetupException e) {
+      if (!e.description().equals(problems.put(location, e.description()))) {
+        refused.incrementAndGet();
+        LOG.warn("{} keeps its former values. {}", location, printable(e.description()));
+      }
+    } catch (RuntimeException e) {
+      LOG.error("A bean or a listener has failed at a change of {}", location, e);
+    } finally {
+      changing.unlock();
+    }
+  }
+
+  private static Set<String> differences(MapPropertySource former, MapPropertySource next) {
+    Set<String> names = new TreeSet<>(former.getSource().keySet());
+    names.addAll(next.getSource().keySet());
+    names.removeIf(name -> Objects.equals(former.getProperty(name), next.getProperty(name)));
+    return names;
+  }
+
+  /** Keeps text from the store on its line of the log. */
+  private static String printable(Object text) {
+    return text.toString().replaceAll("\\p{Cc}", "?");
+  }
+
+  /** Returns the number of changes that were applied since the start. */
+  public long applied() {
+    return applied.get();
+  }
+
+  /** Returns the number of changes that were refused since the start. */
+  public long refused() {
+    return refused.get();
+  }
+
+  /** Returns the reasons why the store's present configuration is refused; empty if it is not. */
+  public List<String> problems() {
+    return List.copyOf(problems.values());
+  }
+
+  @Override
+  public void start() {
+    running = true;
+    watches.forEach(ImportWatch::start);
+  }
+
+  @Override
+  public void stop() {
+    running = false;
+    watches.forEach(ImportWatch::stop);
+  }
+
+  @Override
+  public boolean isRunning() {
+    return running;
+  }
+}

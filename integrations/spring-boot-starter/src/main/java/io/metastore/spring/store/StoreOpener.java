@@ -1,0 +1,130 @@
+package io.metastore.spring.store;
+
+import io.metastore.api.ConnectOptions;
+import io.metastore.api.Metastore;
+import io.metastore.api.error.RefusedException;
+import io.metastore.spring.store.MetastoreProperties.Remote;
+import io.metastore.spring.store.MetastoreProperties.Tls;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Opener of the store that the properties describe. */
+public final class StoreOpener {
+  private static final String ENDPOINTS = "metastore.remote.endpoints";
+
+  private StoreOpener() {}
+
+  /**
+   * Opens or connects the store, which the caller must close. It does not wait for a quorum.
+   *
+   * @throws SetupException if the properties are incomplete or contradictory, or if the store
+   *     cannot be opened
+   */
+  public static Metastore open(MetastoreProperties properties) {
+    Remote remote = properties.remote();
+    MetastoreProperties.Embedded embedded = properties.embedded();
+    if (remote != null && embedded != null) {
+      throw new SetupException(
+          "Both metastore.remote.* and metastore.embedded.* are set.",
+          "Keep only one of them. A profile can unset a property with an empty value.");
+    }
+    Duration timeout =
+        PropertyValue.atLeast(
+            "metastore.request-timeout", properties.requestTimeout(), Duration.ofMillis(100));
+    Tls tls = properties.tls();
+    requireBoth("metastore.tls.certificate", tls.certificate(), "metastore.tls.key", tls.key());
+    try {
+      if (remote != null) {
+        return Metastore.connect(options(remote, tls).withRequestTimeout(timeout));
+      }
+      if (embedded != null) {
+        return Metastore.open(EmbeddedSettings.options(embedded, tls).withRequestTimeout(timeout));
+      }
+    } catch (RefusedException | IllegalArgumentException e) {
+      throw new SetupException(
+          "The store cannot be opened: " + e.getMessage(),
+          "Check metastore."
+              + (remote != null ? "remote" : "embedded")
+              + ".* and metastore.tls.*.");
+    }
+    throw new SetupException(
+        "No store is configured.",
+        "Set metastore.embedded.directory for a store in this application, "
+            + ENDPOINTS
+            + " for servers, or metastore.enabled=false.");
+  }
+
+  /**
+   * Returns the time to live of locks.
+   *
+   * @throws SetupException if it is less than a second
+   */
+  public static Duration lockTtl(MetastoreProperties properties) {
+    return PropertyValue.atLeast(
+        "metastore.locks.ttl", properties.locks().ttl(), Duration.ofSeconds(1));
+  }
+
+  private static ConnectOptions options(Remote remote, Tls tls) {
+    if (remote.endpoints().isEmpty()) {
+      throw missing(ENDPOINTS, "metastore.remote.*");
+    }
+    requireBoth(
+        "metastore.remote.username",
+        remote.username(),
+        "metastore.remote.password",
+        remote.password());
+    List<URI> endpoints = urls(ENDPOINTS, remote.endpoints());
+    requireScheme(ENDPOINTS, endpoints, isSet(tls) ? "https" : endpoints.getFirst().getScheme());
+    ConnectOptions options =
+        ConnectOptions.to(endpoints.stream().map(URI::toString).toArray(String[]::new));
+    if (tls.authorities() != null) {
+      options = options.trusting(file("authorities", tls.authorities()));
+    }
+    if (tls.certificate() != null && tls.key() != null) {
+      options =
+          options.identifiedBy(file("certificate", tls.certificate()), file("key", tls.key()));
+    }
+    return remote.username() == null || remote.password() == null
+        ? options
+        : options.asUser(remote.username(), remote.password());
+  }
+
+  static boolean isSet(Tls tls) {
+    return tls.certificate() != null || tls.authorities() != null;
+  }
+
+  static Path file(String tlsProperty, String text) {
+    return new PropertyValue("metastore.tls." + tlsProperty, text).file();
+  }
+
+  static List<URI> urls(String property, List<String> texts) {
+    return texts.stream().map(text -> new PropertyValue(property, text.strip()).url()).toList();
+  }
+
+  static void requireScheme(String property, Collection<URI> urls, String scheme) {
+    for (URI url : urls) {
+      if (!scheme.equals(url.getScheme())) {
+        throw new PropertyValue(property, url.toString())
+            .refused(
+                "does not begin with " + scheme + "://",
+                "Use https in all URLs with metastore.tls.*, and http in all URLs without TLS.");
+      }
+    }
+  }
+
+  private static void requireBoth(
+      String first, @Nullable String firstValue, String second, @Nullable String secondValue) {
+    if ((firstValue == null) != (secondValue == null)) {
+      throw firstValue == null ? missing(first, second) : missing(second, first);
+    }
+  }
+
+  static SetupException missing(String property, String neededBy) {
+    return new SetupException(
+        property + " is not set, but " + neededBy + " needs it.", "Set " + property + ".");
+  }
+}

@@ -1,0 +1,10 @@
+/**
+ * The properties {@code metastore.*}, their checks, and the store that they describe.
+ *
+ * <p>Everything here runs on the thread that starts the application. No message contains a
+ * password. This package uses no other package of the starter.
+ */
+@NullMarked
+package io.metastore.spring.store;
+
+import org.jspecify.annotations.NullMarked;

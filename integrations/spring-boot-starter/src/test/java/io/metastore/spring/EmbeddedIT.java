@@ -1,0 +1,110 @@
+package io.metastore.spring;
+
+import static io.metastore.spring.Applications.run;
+import static io.metastore.spring.Applications.with;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.api.Metastore;
+import io.metastore.spring.Applications.Small;
+import io.metastore.spring.store.SetupException;
+import io.metastore.testkit.Await;
+import io.metastore.testkit.network.FreePorts;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.SpringBootVersion;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** Applications with a store inside. */
+@ExtendWith(OutputCaptureExtension.class)
+final class EmbeddedIT {
+  private static final String CLUSTER = "metastore.embedded.cluster.";
+  private static final String RATIS = "logging.level.io.metastore.embedded.shaded.org.apache.ratis";
+
+  @Test
+  void theIntendedBootRuns() {
+    assertTrue(
+        SpringBootVersion.getVersion().startsWith(System.getProperty("expected.boot", "3.5")));
+  }
+
+  @Test
+  void singleStoreKeepsItsConfigurationAndRatisIsQuietUnlessAsked(
+      @TempDir Path folder, CapturedOutput log) {
+    String[] properties = {"metastore.embedded.directory=" + folder};
+    try (ConfigurableApplicationContext first = run(Small.class, properties)) {
+      first.getBean(Metastore.class).put("/config/application/greeting", "hello");
+    }
+    assertFalse(log.getAll().contains("raft.server."), log::getAll);
+    try (ConfigurableApplicationContext second =
+        run(Small.class, with(properties, "spring.config.import=metastore:", RATIS + "=info"))) {
+      assertEquals("hello", second.getEnvironment().getProperty("greeting"));
+      assertTrue(log.getAll().contains("raft.server."));
+    }
+    // Loggers outlive the application.
+    run(Small.class, "metastore.enabled=false", RATIS + "=error").close();
+  }
+
+  @Test
+  void disabledStarterOpensNothing() {
+    try (ConfigurableApplicationContext context =
+        run(Small.class, "metastore.enabled=false", "spring.config.import=metastore:")) {
+      assertEquals(0, context.getBeanNamesForType(Metastore.class).length);
+    }
+  }
+
+  @Test
+  void misspeltPasswordIsReportedWithoutItsValue(CapturedOutput log) {
+    assertThrows(RuntimeException.class, () -> run(Small.class, "metastore.remote.pasword=SECRET"));
+    assertTrue(log.getAll().contains("APPLICATION FAILED TO START"), log::getAll);
+    assertTrue(log.getAll().contains("metastore.remote.pasword"));
+    assertFalse(log.getAll().contains("SECRET"));
+  }
+
+  @Test
+  void importWaitsForTheQuorumThatComesLaterAndAThirdInstanceJoins(@TempDir Path folder) {
+    String first = "http://127.0.0.1:" + FreePorts.next();
+    String members = CLUSTER + "members=a=" + first + ",b=http://127.0.0.1:" + FreePorts.next();
+    String required = "spring.config.import=metastore:";
+    String[] alone = with(member("a", folder), members, "metastore.config.timeout=1ms");
+
+    String message =
+        assertThrows(SetupException.class, () -> run(Small.class, with(alone, required)))
+            .description();
+    assertTrue(message.contains("no answer of a quorum"), message);
+
+    // The failed start has released the directory and the port.
+    try (ConfigurableApplicationContext a =
+        run(Small.class, with(alone, "spring.config.import=optional:metastore:"))) {
+      assertNull(a.getEnvironment().getProperty("greeting"));
+      try (ConfigurableApplicationContext b =
+          run(Small.class, with(member("b", folder), members, required))) {
+        Metastore store = b.getBean(Metastore.class);
+        Await.answer("a put", () -> store.put("/config/application/greeting", "hello"));
+        Await.until("a refresh", () -> a.getEnvironment().containsProperty("greeting"));
+
+        String own = CLUSTER + "peer-url=http://127.0.0.1:" + FreePorts.next();
+        try (ConfigurableApplicationContext c =
+            run(Small.class, with(member("c", folder), own, CLUSTER + "join=" + first, required))) {
+          assertEquals("hello", c.getEnvironment().getProperty("greeting"));
+          assertEquals(3, Await.answer("members", () -> store.admin().members()).size());
+        }
+      }
+    }
+  }
+
+  private static String[] member(String name, Path folder) {
+    return new String[] {
+      "metastore.embedded.storage=memory",
+      "metastore.embedded.directory=" + folder.resolve(name),
+      CLUSTER + "name=" + name,
+      CLUSTER + "election-timeout=500ms"
+    };
+  }
+}

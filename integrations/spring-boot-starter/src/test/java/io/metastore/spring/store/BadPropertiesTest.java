@@ -1,0 +1,160 @@
+package io.metastore.spring.store;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.api.Bootstrap;
+import io.metastore.api.OpenOptions;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.core.io.UrlResource;
+
+/** Properties as people type them. No case gets as far as a store. */
+final class BadPropertiesTest {
+  /** Reads {@code a=1;b=2}. C. is the cluster, which is then in memory; E. and R. the groups. */
+  private static MetastoreProperties read(String text) {
+    Map<String, Object> values = new HashMap<>();
+    for (String line : (text.contains("C.") ? text + ";E.storage=memory" : text).split(";", -1)) {
+      String[] parts = line.split("=", 2);
+      String name = parts[0].replace("C.", "E.cluster.").replace("E.", "embedded.");
+      values.put("metastore." + name.replace("R.", "remote."), parts[1]);
+    }
+    return read(new MapPropertySource("test", values));
+  }
+
+  private static MetastoreProperties read(MapPropertySource source) {
+    StandardEnvironment environment = new StandardEnvironment();
+    environment.getPropertySources().remove(source.getName());
+    environment.getPropertySources().addFirst(source);
+    return MetastoreProperties.of(environment);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          enabled=true | No store is configured
+          enabled=maybe | Set it to true or false
+          endpoints=http://127.0.0.1:1 | use one of these: metastore.remote.endpoints.
+          R.pasword=SECRET | metastore.remote.pasword (
+          embedded=true | one of these: metastore.embedded.directory,
+          C.members.a=http://127.0.0.1:1 | Write metastore.embedded.cluster.members as a list
+          R.endpoints=http://127.0.0.1:1;E.directory=d | Both metastore.remote.* and metastore.embedded.*
+          R.endpoints=127.0.0.1:1 | metastore.remote.endpoints: '127.0.0.1:1' is not the URL
+          R.endpoints=http://127.0.0.1:99999 | lacks a host or a valid port
+          R.endpoints=http://root:SECRET@127.0.0.1:1 | contains a user
+          R.endpoints=http://127.0.0.1:1,https://127.0.0.1:2 | does not begin with http://
+          R.endpoints=http://127.0.0.1:1;tls.authorities=f | does not begin with https://
+          R.endpoints=https://127.0.0.1:1;tls.authorities=f | metastore.tls.authorities: 'f' is not a readable
+          R.endpoints=http://127.0.0.1:1;R.password=SECRET | metastore.remote.username is not set
+          R.username=root | metastore.remote.endpoints is not set
+          tls.key=f | metastore.tls.certificate is not set
+          request-timeout=soon | is 'soon', which cannot be read. Set it to a whole number with a unit
+          request-timeout=7 | metastore.request-timeout: '7ms' is too short
+          E.directory=${UNSET_FOLDER} | metastore.embedded.directory has a placeholder
+          E.directory="data" | is not a plain path
+          E.memory=64MB | metastore.embedded.directory is not set
+          E.storage=memory;E.memory=1MB | metastore.embedded.memory:
+          E.storage=memory;E.client-address=2379 | metastore.embedded.client-address: '2379'
+          E.storage=memory;tls.authorities=f | has no port
+          E.storage=memory;E.maintenance.quota=0 | metastore.embedded.maintenance.quota: '0'
+          E.storage=memory;E.maintenance.history=1h;E.maintenance.revisions=5 | Both metastore.embedded.maintenance.history
+          C.members=a=http://127.0.0.1:1 | metastore.embedded.cluster.name is not set
+          C.name=a | metastore.embedded.cluster.members is not set
+          C.name=b;C.members=a=http://127.0.0.1:1 | metastore.embedded.cluster.name: 'b' is not in
+          C.name=a;C.members=http://127.0.0.1:1 | has no name
+          C.name=a;C.members=a=http://127.0.0.1:1,a=http://127.0.0.1:2 | repeats
+          C.name=a;C.members=a=https://127.0.0.1:1 | does not begin with http://
+          C.name=a;C.members=a=http://127.0.0.1:1;C.join=http://127.0.0.1:2 | Both metastore.embedded.cluster.members
+          C.name=a;C.join=http://127.0.0.1:2 | metastore.embedded.cluster.peer-url is not set
+          """)
+  void errorNamesThePropertyAndNoPassword(String properties, String expected) {
+    SetupException failure =
+        assertThrows(SetupException.class, () -> StoreOpener.open(read(properties)).close());
+    String message = String.valueOf(failure.getMessage());
+    assertTrue(message.contains(expected), message);
+    assertFalse(message.contains("SECRET"), message);
+    assertNull(failure.getCause());
+  }
+
+  @Test
+  void spaceIsStrippedExceptFromThePasswordAndEmptyValuesAreNotSet() {
+    MetastoreProperties read =
+        read(
+            "R.endpoints= http://a:1 , http://b:2,;R.password=SECRET ;E.directory=;tls=;locks.ttl=3s ");
+    assertEquals(
+        new MetastoreProperties.Remote(List.of("http://a:1", "http://b:2"), null, "SECRET "),
+        read.remote());
+    assertNull(read.embedded());
+    assertEquals(Duration.ofSeconds(3), read.locks().ttl());
+    assertFalse(read.toString().contains("SECRET"));
+    assertNull(read("R.endpoints=;E.directory=d").remote());
+  }
+
+  @Test
+  void passwordThatYamlHasReadAsANumberIsRefused() {
+    MapPropertySource yaml = new MapPropertySource("yaml", Map.of("metastore.remote.password", 83));
+    assertEquals(
+        "Put the password in quotes.",
+        assertThrows(SetupException.class, () -> read(yaml)).action());
+  }
+
+  @Test
+  void variablesDescribeAJoiningMemberAndThoseOfOthersAreIgnored() {
+    String cluster = "METASTORE_EMBEDDED_CLUSTER_";
+    MetastoreProperties read =
+        read(
+            new SystemEnvironmentPropertySource(
+                StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME,
+                Map.ofEntries(
+                    Map.entry("METASTORE_PORT", "tcp://service:2379"),
+                    Map.entry("METASTORE_CONFIG", "server.yaml"),
+                    Map.entry("METASTORE_EMBEDDED_DIRECTORY", "data"),
+                    Map.entry("METASTORE_EMBEDDED_MAINTENANCE_HISTORY", "1h"),
+                    Map.entry(cluster + "NAME", "d"),
+                    Map.entry(cluster + "PEERURL", "http://127.0.0.1:4"),
+                    Map.entry(cluster + "LISTENADDRESS", "127.0.0.1:5"),
+                    Map.entry(cluster + "JOIN", "http://127.0.0.1:1"))));
+    OpenOptions options =
+        EmbeddedSettings.options(Objects.requireNonNull(read.embedded()), read.tls());
+    assertEquals(
+        new Bootstrap.Join(List.of(URI.create("http://127.0.0.1:1")), true),
+        options.member().bootstrap());
+    assertEquals(new InetSocketAddress("127.0.0.1", 5), options.member().peerListen());
+    assertEquals(Duration.ofHours(1), options.maintenance().history());
+  }
+
+  @Test
+  void metadataDescribesTheProperties() throws IOException {
+    String own = MetastoreProperties.class.getProtectionDomain().getCodeSource().getLocation() + "";
+    String file = "META-INF/spring-configuration-metadata.json";
+    String json =
+        new UrlResource(own.endsWith(".jar") ? "jar:" + own + "!/" + file : own + file)
+            .getContentAsString(StandardCharsets.UTF_8);
+    for (String text :
+        List.of(
+            "metastore.embedded.cluster.election-timeout",
+            "Password of the user.",
+            "\"defaultValue\": \"10s\"",
+            "management.health.metastore.enabled")) {
+      assertTrue(json.contains(text), text);
+    }
+  }
+}

@@ -31,6 +31,7 @@ import org.springframework.integration.support.leader.LockRegistryLeaderInitiato
 
 /** Two registries, as two applications have them. */
 @MetastoreTest
+@SuppressWarnings("LockNotBeforeTry") // each unlock is a step that the test checks
 final class LockRegistryIT {
   private static final Duration LONG = Duration.ofMinutes(10);
 

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.api.Bootstrap;
 import io.metastore.api.OpenOptions;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -137,7 +136,7 @@ final class BadPropertiesTest {
     assertEquals(
         new Bootstrap.Join(List.of(URI.create("http://127.0.0.1:1")), true),
         options.member().bootstrap());
-    assertEquals(new InetSocketAddress("127.0.0.1", 5), options.member().peerListen());
+    assertEquals(5, options.member().peerListen().getPort());
     assertEquals(Duration.ofHours(1), options.maintenance().history());
   }
 

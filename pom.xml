@@ -280,7 +280,7 @@
           <version>3.5.0</version>
         </plugin>
         <plugin>
-          <!-- For the modules in relocated/ (ADR 60). Their filters name the classes to keep, with all that these use. -->
+          <!-- For the modules in relocated/ (ADR 60). -->
           <artifactId>maven-shade-plugin</artifactId>
           <version>3.6.2</version>
           <executions>
@@ -380,6 +380,16 @@
                 <filters>
                   <filter>
                     <artifact>*:*</artifact>
+                    <excludeDefaults>false</excludeDefaults>
+                    <!-- Classes that are loaded by name. They are kept with all classes that they use. -->
+                    <includes>
+                      <include>io/metastore/client/GrpcProvider</include>
+                      <include>**/com/google/protobuf/*Full</include>
+                      <include>**/com/google/protobuf/DescriptorMessageInfoFactory</include>
+                      <include>**/com/google/protobuf/UnknownFieldSetSchema</include>
+                      <include>org/apache/ratis/*/DisabledDataStream*Factory</include>
+                      <include>org/apache/ratis/server/impl/ServerImplUtils</include>
+                    </includes>
                     <excludes>
                       <exclude>module-info.class</exclude>
                       <exclude>**/*.proto</exclude>

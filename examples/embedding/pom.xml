@@ -11,32 +11,34 @@
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <metastore.version>0.1.0-SNAPSHOT</metastore.version>
   </properties>
 
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>io.metastore</groupId>
+        <artifactId>metastore-bom</artifactId>
+        <version>0.1.0-SNAPSHOT</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
-    <!-- A store in this program. -->
+    <!-- A store in this program, or on servers. -->
     <dependency>
       <groupId>io.metastore</groupId>
-      <artifactId>metastore-raft</artifactId>
-      <version>${metastore.version}</version>
+      <artifactId>metastore-embedded</artifactId>
     </dependency>
     <dependency>
       <groupId>io.metastore</groupId>
       <artifactId>metastore-store-rocksdb</artifactId>
-      <version>${metastore.version}</version>
-    </dependency>
-    <!-- A store on servers. -->
-    <dependency>
-      <groupId>io.metastore</groupId>
-      <artifactId>metastore-client</artifactId>
-      <version>${metastore.version}</version>
     </dependency>
     <!-- Stores for tests. -->
     <dependency>
       <groupId>io.metastore</groupId>
       <artifactId>metastore-junit</artifactId>
-      <version>${metastore.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

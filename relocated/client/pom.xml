@@ -15,6 +15,8 @@
 
   <properties>
     <relocation.package>io.metastore.client.shaded</relocation.package>
+    <!-- Otherwise the result of the last build would be relocated again. -->
+    <maven.jar.forceCreation>true</maven.jar.forceCreation>
   </properties>
 
   <dependencies>
@@ -77,13 +79,6 @@
     </resources>
     <plugins>
       <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <!-- Otherwise the result of the last build would be relocated again. -->
-          <forceCreation>true</forceCreation>
-        </configuration>
-      </plugin>
-      <plugin>
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
           <execution>
@@ -101,25 +96,6 @@
                   <include>io.perfmark</include>
                 </includes>
               </artifactSet>
-              <filters combine.children="append">
-                <filter>
-                  <artifact>io.metastore:metastore-client-plain</artifact>
-                  <excludeDefaults>false</excludeDefaults>
-                  <includes>
-                    <include>io/metastore/client/GrpcProvider</include>
-                  </includes>
-                </filter>
-                <filter>
-                  <!-- Loaded by name. -->
-                  <artifact>com.google.protobuf:protobuf-java</artifact>
-                  <excludeDefaults>false</excludeDefaults>
-                  <includes>
-                    <include>com/google/protobuf/*Full</include>
-                    <include>com/google/protobuf/DescriptorMessageInfoFactory</include>
-                    <include>com/google/protobuf/UnknownFieldSetSchema</include>
-                  </includes>
-                </filter>
-              </filters>
             </configuration>
           </execution>
         </executions>

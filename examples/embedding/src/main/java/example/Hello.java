@@ -1,17 +1,12 @@
 package example;
 
-import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
-import java.nio.file.Path;
+import io.metastore.api.*;
 
-/** Program that writes a greeting to an embedded store. The argument is the store's directory. */
-public final class Hello {
-  private Hello() {}
-
+public class Hello {
   public static void main(String[] arguments) {
-    try (Metastore store = Metastore.open(OpenOptions.at(Path.of(arguments[0])))) {
+    try (Metastore store = Metastore.open(OpenOptions.inMemory())) {
       store.put("/greeting", "hello");
-      store.get("/greeting").ifPresent(entry -> System.out.println(entry.valueText()));
+      System.out.println(store.get("/greeting").orElseThrow().valueText());
     }
   }
 }

@@ -64,7 +64,7 @@ final class LibraryClash {
                     "the program's version of %s%s does not fit MetaStore: depend on %s, which has its own copy"
                         .formatted(one.name(), one.origin(), remedy))
             .orElse(
-                "a class of MetaStore is missing or does not fit: give all of MetaStore's artifacts"
+                "a class is missing or does not fit: give all of MetaStore's artifacts"
                     + " one version with metastore-bom, and exclude none of their dependencies");
     RefusedException refusal =
         new RefusedException(

@@ -33,14 +33,19 @@ final class LocalPeers {
    */
   static LocalPeer open(NodeOptions options, CloseSequence closing) throws StartException {
     Optional<PeerTransportProvider> provider = InstalledTransports.chosenBy(options);
-    LocalPeer peer = open(options.member(), closing);
-    options.cluster().initialCluster().values().forEach(peer.routes()::addUrls);
-    if (provider.isEmpty() || options.member().peerSockets().isEmpty()) {
-      return peer;
+    try {
+      LocalPeer peer = open(options.member(), closing);
+      options.cluster().initialCluster().values().forEach(peer.routes()::addUrls);
+      if (provider.isEmpty() || options.member().peerSockets().isEmpty()) {
+        return peer;
+      }
+      PeerTransport transport = provider.get().open(options.member().name());
+      closing.add("peer transport", transport::close);
+      return peer.transport(transport);
+    } catch (RuntimeException | Error e) {
+      closing.abandon(e);
+      throw e;
     }
-    PeerTransport transport = provider.get().open(options.member().name());
-    closing.add("peer transport", transport::close);
-    return peer.transport(transport);
   }
 
   private static LocalPeer open(MemberOptions member, CloseSequence closing) throws StartException {

@@ -38,7 +38,7 @@ final class StartingDirectory {
       closing.add("data directory", directory::close);
       directory.identity().founders().forEach(unidentified.routes()::addMember);
       return directory;
-    } catch (StartException | InterruptedException | RuntimeException e) {
+    } catch (StartException | InterruptedException | RuntimeException | Error e) {
       closing.abandon(e);
       throw e;
     }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -20,7 +21,7 @@ record ExampleProject(Path folder) {
     try (Stream<Path> files = Files.walk(source)) {
       for (Path file : files.toList()) {
         Path relative = source.relativize(file);
-        if (!relative.startsWith("target")) {
+        if (!("/" + relative + "/").contains("/target/")) {
           Files.copy(file, folder.resolve(relative.toString()));
         }
       }
@@ -31,6 +32,17 @@ record ExampleProject(Path folder) {
         "--batch-mode\n--no-transfer-progress\n-Dmaven.repo.local=../repository\n"
             + (offline ? "--offline\n" : ""));
     return new ExampleProject(folder);
+  }
+
+  /** Deletes a folder of an earlier run, if there is one. */
+  static void delete(Path folder) throws IOException {
+    if (Files.exists(folder)) {
+      try (Stream<Path> before = Files.walk(folder)) {
+        for (Path path : before.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(path);
+        }
+      }
+    }
   }
 
   /** How many of its tests the build has run; all of them have passed, or the build had not. */

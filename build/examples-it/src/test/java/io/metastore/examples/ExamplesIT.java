@@ -9,7 +9,6 @@ import io.metastore.testkit.Installed;
 import io.metastore.testkit.network.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,13 +38,7 @@ final class ExamplesIT {
 
   @BeforeAll
   static void buildAll() throws Exception {
-    if (Files.exists(FOLDER)) {
-      try (Stream<Path> before = Files.walk(FOLDER)) {
-        for (Path path : before.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(path);
-        }
-      }
-    }
+    ExampleProject.delete(FOLDER);
     LayeredRepository.create(FOLDER.resolve("repository"));
     jobs = ExampleProject.copy("embedding", FOLDER.resolve("embedding"));
     engine = ExampleProject.copy("engine-mvstore", FOLDER.resolve("engine-mvstore"));
@@ -114,7 +107,7 @@ final class ExamplesIT {
 
   @Test
   void firstProgramOfTheGuideSaysHello() throws Exception {
-    assertTrue(EMBEDDING.run(jobs.folder(), "example.Hello data").contains("hello"));
+    assertTrue(EMBEDDING.run(jobs.folder(), "example.Hello").contains("hello"));
   }
 
   @Test

@@ -109,38 +109,47 @@ public final class ClientPort {
             ? http.connections()::configure
             : pipeline -> pipeline.addLast(new GrpcOnly(http.alone().setting()));
     List<Server> servers = new ArrayList<>();
-    for (ListenAddress address : addresses.addresses()) {
-      PortSecurity security = addresses.securityOf(address).orElse(null);
-      NettyServerBuilder builder =
-          NettyServerBuilder.forAddress(
-                  address.socket(), PortNegotiator.credentials(http1, gate, security))
-              .channelFactory(() -> behind(gate, address.newChannel()))
-              .bossEventLoopGroup(acceptor)
-              .workerEventLoopGroup(workers)
-              .addStreamTracerFactory(incoming)
-              .maxInboundMessageSize(messageBytesMax);
-      limit(builder, connections);
-      if (address.isSocketFile()) {
-        // gRPC sets this option, which such sockets do not have, and Netty would warn of it.
-        builder.withChildOption(ChannelOption.SO_KEEPALIVE, null);
-      }
-      services.forEach(builder::addService);
-      builder.fallbackHandlerRegistry(new UnknownMethods(services));
-      servers.add(builder.build());
-    }
     try {
+      for (ListenAddress address : addresses.addresses()) {
+        PortSecurity security = addresses.securityOf(address).orElse(null);
+        NettyServerBuilder builder =
+            NettyServerBuilder.forAddress(
+                    address.socket(), PortNegotiator.credentials(http1, gate, security))
+                .channelFactory(() -> behind(gate, address.newChannel()))
+                .bossEventLoopGroup(acceptor)
+                .workerEventLoopGroup(workers)
+                .addStreamTracerFactory(incoming)
+                .maxInboundMessageSize(messageBytesMax);
+        limit(builder, connections);
+        if (address.isSocketFile()) {
+          // gRPC sets this option, which such sockets do not have, and Netty would warn of it.
+          builder.withChildOption(ChannelOption.SO_KEEPALIVE, null);
+        }
+        services.forEach(builder::addService);
+        builder.fallbackHandlerRegistry(new UnknownMethods(services));
+        servers.add(builder.build());
+      }
       for (Server server : servers) {
         server.start();
       }
       List<Channel> httpSockets =
           HttpSockets.open(http.alone(), http.connections(), gate, acceptor, workers);
       return new ClientPort(servers, httpSockets, http.connections(), acceptor, workers);
-    } catch (IOException | StartException e) {
+    } catch (IOException e) {
+      abandon(servers, acceptor, workers);
+      throw new StartException(addresses.setting() + ": " + AddressCheck.reason(e), e);
+    } catch (StartException | RuntimeException | Error e) {
+      abandon(servers, acceptor, workers);
+      throw e;
+    }
+  }
+
+  private static void abandon(
+      List<Server> servers, EventLoopGroup acceptor, EventLoopGroup workers) {
+    try {
       servers.forEach(Server::shutdownNow);
+    } finally {
       stop(acceptor, workers);
-      throw e instanceof IOException failure
-          ? new StartException(addresses.setting() + ": " + AddressCheck.reason(failure), e)
-          : (StartException) e;
     }
   }
 

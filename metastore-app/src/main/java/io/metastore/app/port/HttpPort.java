@@ -39,7 +39,7 @@ public final class HttpPort {
             CONNECTIONS_MAX, CONNECTIONS_MAX, "limit of a port for health and metrics");
     try {
       return new HttpPort(http, loop, HttpSockets.open(addresses, http, gate, loop, loop));
-    } catch (StartException e) {
+    } catch (StartException | RuntimeException | Error e) {
       stop(loop);
       throw e;
     }

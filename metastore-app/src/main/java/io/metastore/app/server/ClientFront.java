@@ -144,12 +144,11 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       Node node, Addresses addresses, Monitoring monitoring, Limits limits, AuthOptions auth)
       throws StartException {
     PrometheusRegistry registry = monitoring.registry();
-    TaskScope scope = TaskScope.open("clients");
-    ScopeTimer timer = ScopeTimer.start(scope);
     Passwords passwords = new Passwords(auth.bcryptCost());
-    CompletableFuture<?> prepared =
-        node.auth().enabled().thenCompose(enabled -> passwords.prepare());
+    TaskScope scope = TaskScope.open("clients");
     try {
+      ScopeTimer timer = ScopeTimer.start(scope);
+      CompletableFuture<?> prepared = node.auth().enabled().thenCompose(on -> passwords.prepare());
       NodeGauges.register(registry, node);
       node.report().addDetails(() -> ReportFigures.of(registry, node.storeStatistics()));
       AtomicBoolean serving = new AtomicBoolean(true);
@@ -196,11 +195,11 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
             limits.drain(),
             scope,
             passwords);
-      } catch (StartException | RuntimeException e) {
+      } catch (StartException | RuntimeException | Error e) {
         metrics.close(Duration.ZERO);
         throw e;
       }
-    } catch (StartException | RuntimeException e) {
+    } catch (StartException | RuntimeException | Error e) {
       passwords.close();
       scope.close();
       throw e;

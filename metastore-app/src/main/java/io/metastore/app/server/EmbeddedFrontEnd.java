@@ -35,7 +35,7 @@ public final class EmbeddedFrontEnd implements FrontEndProvider {
     PortAddresses addresses = addresses(port);
     try {
       return open(node, addresses, electionTimeout, requestTimeout);
-    } catch (StartException | RuntimeException e) {
+    } catch (StartException | RuntimeException | Error e) {
       addresses.security().ifPresent(PortSecurity::close);
       throw e;
     }

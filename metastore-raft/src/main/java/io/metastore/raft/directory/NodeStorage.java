@@ -54,7 +54,7 @@ public final class NodeStorage {
     } catch (StorageException e) {
       engine.close();
       throw options.unusable(e);
-    } catch (IOException | RuntimeException | StartException e) {
+    } catch (IOException | RuntimeException | StartException | Error e) {
       engine.close();
       throw e;
     }

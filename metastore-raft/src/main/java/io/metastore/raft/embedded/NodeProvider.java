@@ -128,6 +128,7 @@ public final class NodeProvider implements EmbeddedProvider {
     List<URI> endpoints = planned == null ? List.of() : List.of(planned.url(options));
     NodeOptions ofNode = nodeOptions(options, engine, directory.path(), endpoints);
     EmbeddedNode embedded = EmbeddedNode.start(ofNode, () -> start(ofNode, options, planned));
+    try {
     Metastore store =
         new TypedMetastore(
             new NodePort(embedded::node, new NodeAdminPort(embedded::node)),
@@ -136,6 +137,10 @@ public final class NodeProvider implements EmbeddedProvider {
             embedded.failure(),
             () -> close(embedded, directory));
     return new Member(store, embedded.node());
+    } catch (RuntimeException | Error e) {
+      embedded.close();
+      throw e;
+    }
   }
 
   private static EmbeddedNode.Run start(
@@ -252,6 +257,10 @@ public final class NodeProvider implements EmbeddedProvider {
             .append("; add metastore-store-")
             .append(name)
             .append(" to the module path or class path");
+    if (NodeProvider.class.getResource("/io/metastore/store/" + name + "/package-info.class")
+        != null) {
+      message.append(", or in a fat jar merge the files of META-INF/services");
+    }
     installed.warnings().forEach(warning -> message.append("; ").append(warning));
     return refused(message.toString());
   }

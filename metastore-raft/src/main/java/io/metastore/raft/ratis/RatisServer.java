@@ -166,7 +166,7 @@ public final class RatisServer implements AutoCloseable {
       running = built;
       server.start();
       UnfinishedChange.resume(built.division());
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) {
       running = null;
       server.close();
       throw e;

@@ -53,6 +53,7 @@ final class NativeLibrary {
               + ", from where programs must be allowed to run: set -Djava.io.tmpdir to another one",
           e);
     }
+    SecondRocksDb.checkLoaded();
   }
 
   /** Returns the folder {@code native} beside {@code lib} in a distribution; empty elsewhere. */

@@ -20,11 +20,13 @@ public final class RocksDbEngineProvider implements StorageEngineProvider {
 
   @Override
   public StorageEngine open(StorageOptions options) {
+    SecondRocksDb.checkJars();
     return RocksDbEngine.open(options.directory(), RocksDbSettings.of(options));
   }
 
   @Override
   public void restore(Path checkpoint, Path directory) {
+    SecondRocksDb.checkJars();
     CheckpointRestorer.restore(checkpoint, directory);
   }
 }

@@ -327,6 +327,10 @@
                     <shadedPattern>${relocation.package}.com.fasterxml</shadedPattern>
                   </relocation>
                   <relocation>
+                    <pattern>com.github.difflib</pattern>
+                    <shadedPattern>${relocation.package}.com.github.difflib</shadedPattern>
+                  </relocation>
+                  <relocation>
                     <pattern>com.google</pattern>
                     <shadedPattern>${relocation.package}.com.google</shadedPattern>
                   </relocation>
@@ -353,6 +357,10 @@
                   <relocation>
                     <pattern>org.jose4j</pattern>
                     <shadedPattern>${relocation.package}.org.jose4j</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>org.snakeyaml</pattern>
+                    <shadedPattern>${relocation.package}.org.snakeyaml</shadedPattern>
                   </relocation>
                   <relocation>
                     <pattern>ratis-version</pattern>
@@ -387,8 +395,9 @@
                       <include>**/com/google/protobuf/*Full</include>
                       <include>**/com/google/protobuf/DescriptorMessageInfoFactory</include>
                       <include>**/com/google/protobuf/UnknownFieldSetSchema</include>
-                      <include>org/apache/ratis/*/DisabledDataStream*Factory</include>
-                      <include>org/apache/ratis/server/impl/ServerImplUtils</include>
+                      <include>org/apache/ratis/client/**</include>
+                      <include>org/apache/ratis/metrics/**</include>
+                      <include>org/apache/ratis/server/**</include>
                     </includes>
                     <excludes>
                       <exclude>module-info.class</exclude>

@@ -39,6 +39,12 @@
       </exclusions>
     </dependency>
     <dependency>
+      <groupId>io.metastore</groupId>
+      <artifactId>metastore-transport-grpc</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.ow2.asm</groupId>
       <artifactId>asm</artifactId>
       <scope>test</scope>

@@ -117,11 +117,13 @@
                   <include>com.google.guava:failureaccess</include>
                   <include>com.google.guava:guava</include>
                   <include>com.google.protobuf:protobuf-java</include>
+                  <include>io.github.java-diff-utils</include>
                   <include>io.grpc</include>
                   <include>io.netty</include>
                   <include>io.perfmark</include>
                   <include>io.prometheus</include>
                   <include>org.bitbucket.b_c</include>
+                  <include>org.snakeyaml</include>
                 </includes>
               </artifactSet>
             </configuration>

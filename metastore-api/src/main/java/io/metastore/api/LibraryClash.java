@@ -44,7 +44,7 @@ final class LibraryClash {
   private LibraryClash() {}
 
   /**
-   * Returns the exception for the caller, whose cause is the error.
+   * Returns the exception for the caller, whose message ends with the error.
    *
    * @param remedy the artifact that has a relocated copy of the library
    */
@@ -66,11 +66,8 @@ final class LibraryClash {
             .orElse(
                 "a class is missing or does not fit: give all of MetaStore's artifacts"
                     + " one version with metastore-bom, and exclude none of their dependencies");
-    RefusedException refusal =
-        new RefusedException(
-            ErrorCode.OTHER,
-            explanation + "; " + (error.getMessage() == null ? causes.getLast() : error));
-    refusal.initCause(error);
-    return refusal;
+    return new RefusedException(
+        ErrorCode.OTHER,
+        explanation + "; " + (error.getMessage() == null ? causes.getLast() : error));
   }
 }

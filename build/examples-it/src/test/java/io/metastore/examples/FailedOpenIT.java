@@ -1,6 +1,6 @@
 package io.metastore.examples;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Metastore;
 import io.metastore.api.OpenOptions;
@@ -37,7 +37,8 @@ final class FailedOpenIT {
       // Threads inherit this loader, which tells them from the threads of other tests.
       caller.setContextClassLoader(loader);
       try {
-        assertEquals("java.lang.NoClassDefFoundError: " + missing.replace('.', '/'), opening.get());
+        String refusal = String.valueOf(opening.get());
+        assertTrue(refusal.endsWith("NoClassDefFoundError: " + missing.replace('.', '/')), refusal);
       } finally {
         caller.setContextClassLoader(before);
       }
@@ -58,7 +59,7 @@ final class FailedOpenIT {
         .toList();
   }
 
-  /** Opens a store, and returns the cause of the refusal as text. */
+  /** Opens a store, and returns the message of the refusal. */
   public static final class Opening implements Supplier<String> {
     @Override
     public String get() {
@@ -67,7 +68,7 @@ final class FailedOpenIT {
         Metastore.open(OpenOptions.inMemory().servingClients(any)).close();
         return "opened";
       } catch (RefusedException e) {
-        return String.valueOf(e.getCause() == null ? e : e.getCause());
+        return String.valueOf(e.getMessage());
       }
     }
   }

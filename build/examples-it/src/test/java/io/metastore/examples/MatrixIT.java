@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Metastore;
 import io.metastore.api.OpenOptions;
+import io.metastore.testkit.ShortJvm;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -130,7 +131,7 @@ final class MatrixIT {
   void rocksDbOfKafkaStreamsIsNamedAndTheRemedyWorks() throws Exception {
     assertSays(
         java("-cp", path(jars("kafka-streams", ".*")), KAFKA, "rocksdb", "memory"),
-        "refused: .*the program's RocksDB .*/rocksdbjni-10.*engine memory.*",
+        "refused: .*the program's RocksDB .*/rocksdbjni-9.*engine memory.*",
         // SLF4J 1.7 has no keys of its own.
         ".* INFO .* member started name=.* storage=memory.*",
         MEMORY,
@@ -142,7 +143,7 @@ final class MatrixIT {
     String path = path(jars("kafka-streams", OURS), jars("kafka-streams", ".*"));
     assertSays(
         java("-cp", path, PROBE, "rocksdb"),
-        ".* WARN .*hides the program's .*/rocksdbjni-10.*engine memory.*",
+        ".* WARN .*hides the program's .*/rocksdbjni-9.*engine memory.*",
         ROCKSDB);
   }
 
@@ -191,8 +192,7 @@ final class MatrixIT {
   }
 
   private List<String> java(String... arguments) throws Exception {
-    return Program.run(
-        folder, Stream.concat(Stream.of("java"), Stream.of(arguments)).toArray(String[]::new));
+    return Program.run(folder, ShortJvm.command(arguments).toArray(String[]::new));
   }
 
   private static String built(String module, String file) {

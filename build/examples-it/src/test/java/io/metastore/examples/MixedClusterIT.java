@@ -1,14 +1,13 @@
 package io.metastore.examples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.metastore.api.AccessControl;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
 import io.metastore.api.OpenOptions;
 import io.metastore.api.RemoteProvider;
-import io.metastore.api.error.RefusedException;
 import io.metastore.core.tls.TrialCertificates;
 import io.metastore.raft.embedded.NodeProvider;
 import io.metastore.testkit.Await;
@@ -17,11 +16,16 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
@@ -72,14 +76,38 @@ final class MixedClusterIT {
   }
 
   @Test
-  void otherTransportsAreLeftToThePlainProvider() {
-    OpenOptions options =
-        OpenOptions.inMemory().asMember(OpenOptions.Member.alone().withPeerTransport("other"));
-    RefusedException refusal = assertThrows(RefusedException.class, () -> Metastore.open(options));
-    assertTrue(
-        List.of(refusal.getStackTrace()).stream()
-            .anyMatch(frame -> frame.getClassName().equals(NodeProvider.class.getName())),
-        refusal::toString);
+  void grpcTransportIsLeftToThePlainProvider() {
+    OpenOptions.Member member = OpenOptions.Member.alone().withPeerTransport("grpc");
+    try (Metastore store = Metastore.open(OpenOptions.inMemory().asMember(member))) {
+      assertFalse(store.getClass().getName().contains(".shaded."));
+    }
+  }
+
+  @Test
+  void relocatedPortServesHttpAndPasswords() throws Exception {
+    InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    try (Metastore opened = Metastore.open(OpenOptions.inMemory().servingClients(any));
+        HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      Metastore store = opened.withTimeout(TIMEOUT);
+      URI url = store.endpoints().getFirst();
+      store.put("a", "first\n");
+      store.put("a", "second\n");
+      for (String path :
+          List.of("/version", "/metrics", "/ui/", "/ui/vendor/htm.umd.js", "/diff/a?from=2")) {
+        HttpResponse<String> response =
+            http.send(HttpRequest.newBuilder(url.resolve(path)).build(), BodyHandlers.ofString());
+        assertEquals(200, response.statusCode(), () -> path + ": " + response.body());
+      }
+      AccessControl access = store.admin().access();
+      access.addUser("root", "secret");
+      access.addRole("root");
+      access.grantRole("root", "root");
+      access.enable();
+      ConnectOptions root = ConnectOptions.to(url.toString()).asUser("root", "secret");
+      try (Metastore client = Metastore.connect(root.withRequestTimeout(TIMEOUT))) {
+        assertEquals("second\n", client.get("a").orElseThrow().valueText());
+      }
+    }
   }
 
   private void openMembers(TrialCertificates files, Set<String> plain) {
@@ -98,11 +126,12 @@ final class MixedClusterIT {
     }
   }
 
-  private static void lead(Metastore member) {
+  private void lead(Metastore member) {
     long id = Await.answer("the status", member::status).member().id();
     Await.answer(
         "the leadership",
         () -> {
+          members.forEach(other -> assertEquals(Optional.empty(), other.failure()));
           member.admin().moveLeader(id);
           return id;
         });

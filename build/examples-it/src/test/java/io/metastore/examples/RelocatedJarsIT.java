@@ -167,7 +167,7 @@ final class RelocatedJarsIT {
   }
 
   private static List<String> values(String element, String xml) {
-    Pattern value = Pattern.compile("<" + element + ">([^<]+)<");
+    Pattern value = Pattern.compile("<" + element + ">([^<\\s]+)<");
     return value.matcher(xml).results().map(found -> found.group(1)).toList();
   }
 }

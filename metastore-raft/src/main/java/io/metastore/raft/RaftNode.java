@@ -27,7 +27,6 @@ import io.metastore.raft.options.StartException;
 import io.metastore.raft.peer.PeerHealthLog;
 import io.metastore.raft.ratis.RatisMembership;
 import io.metastore.raft.ratis.RatisStateMachine;
-import io.metastore.raft.ratis.SecondRatis;
 import io.metastore.raft.snapshot.SnapshotInstaller;
 import io.metastore.raft.snapshot.StoreReplacement;
 import io.metastore.raft.testing.TestHooks;
@@ -219,7 +218,6 @@ final class RaftNode implements Node, TestHooks {
    * @throws StartException if the options or the data cannot be used; nothing is left running
    */
   static RaftNode start(NodeOptions options) throws StartException, InterruptedException {
-    SecondRatis.check();
     NodeOptionsCheck.check(options);
     CloseSequence closing = new CloseSequence(options.member().name(), CLOSE_STEP_MAX);
     LocalPeer unidentified = LocalPeers.open(options, closing);

@@ -129,14 +129,14 @@ public final class NodeProvider implements EmbeddedProvider {
     NodeOptions ofNode = nodeOptions(options, engine, directory.path(), endpoints);
     EmbeddedNode embedded = EmbeddedNode.start(ofNode, () -> start(ofNode, options, planned));
     try {
-    Metastore store =
-        new TypedMetastore(
-            new NodePort(embedded::node, new NodeAdminPort(embedded::node)),
-            options.requestTimeout(),
-            endpoints,
-            embedded.failure(),
-            () -> close(embedded, directory));
-    return new Member(store, embedded.node());
+      Metastore store =
+          new TypedMetastore(
+              new NodePort(embedded::node, new NodeAdminPort(embedded::node)),
+              options.requestTimeout(),
+              endpoints,
+              embedded.failure(),
+              () -> close(embedded, directory));
+      return new Member(store, embedded.node());
     } catch (RuntimeException | Error e) {
       embedded.close();
       throw e;

@@ -26,7 +26,6 @@ import java.util.TreeMap;
  * @param next the revision at which the next page begins; 0 if this page is the last one
  */
 record PrefixChanges(List<Change> changes, long next, long oldestRevision) {
-  private static final long FIRST_WINDOW = 128;
   private static final long REVISIONS_MAX = 100_000;
   private static final Duration POLL = Duration.ofMillis(5);
   private static final Duration WINDOW_TIME_MAX = Duration.ofMinutes(1);
@@ -57,7 +56,7 @@ record PrefixChanges(List<Change> changes, long next, long oldestRevision) {
     long start = from == 0 ? now : from;
     NavigableMap<Long, Change> found = new TreeMap<>();
     long to = start;
-    for (long window = FIRST_WINDOW;
+    for (long window = limit + 1L;
         to >= oldest && found.size() <= limit && start - to < REVISIONS_MAX;
         window *= 2) {
       long first = Math.max(oldest, to - window + 1);

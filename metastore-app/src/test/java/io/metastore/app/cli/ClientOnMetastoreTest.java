@@ -58,6 +58,7 @@ final class ClientOnMetastoreTest extends ClientClusterContract {
     run("get a" + nobody).failed(ExitCodes.UNAVAILABLE, "http://127.0.0.1:");
     assertEquals(2, run("status" + nobody).exitCode());
     assertEquals(2, run("status --user a:b" + nobody).exitCode());
+    assertEquals(2, run("status --user a --password-file absent" + nobody).exitCode());
   }
 
   @Test

@@ -2,7 +2,6 @@ package io.metastore.tools.command;
 
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
-import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.terminal.CommandFailure;
@@ -14,7 +13,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -131,33 +129,10 @@ abstract class ClientCommand implements Callable<Integer> {
           ConnectOptions options = access.resolve(streams()).connection(streams());
           endpoints =
               options.endpoints().stream().map(URI::toString).collect(Collectors.joining(","));
-          try (Metastore store = connect(options)) {
+          try (Metastore store = Metastore.connect(options)) {
             return work.run(store);
           }
         });
-  }
-
-  /** Connects. As in etcdctl, the user is ignored while authentication is off. */
-  static Metastore connect(ConnectOptions options) {
-    Metastore store = Metastore.connect(options);
-    try {
-      if (options.user().isPresent()) {
-        // The first request logs in.
-        store.status();
-      }
-    } catch (MetastoreException e) {
-      if (e.code() == ErrorCode.PERMISSION_DENIED) {
-        return store;
-      }
-      store.close();
-      if (e.code() != ErrorCode.AUTH_NOT_ENABLED) {
-        throw e;
-      }
-      return Metastore.connect(
-          new ConnectOptions(
-              options.endpoints(), options.requestTimeout(), options.tls(), Optional.empty()));
-    }
-    return store;
   }
 
   /** Makes one change, and prints a sentence or {@code {"ok":true}}. */

@@ -198,7 +198,7 @@ final class CompletionCommand implements Callable<Integer> {
     tolerateMistakes(top);
     top.parseArgs(before.toArray(String[]::new));
     ConnectOptions options = client.access().resolve(streams).connection(streams);
-    try (Metastore store = ClientCommand.connect(options.withRequestTimeout(TIMEOUT))) {
+    try (Metastore store = Metastore.connect(options.withRequestTimeout(TIMEOUT))) {
       return KeyTree.read(store, Bytes.of(typed), Bytes.EMPTY, 0, KEYS_MAX).children().stream()
           .flatMap(child -> SafeText.utf8(child.path()).stream());
     }

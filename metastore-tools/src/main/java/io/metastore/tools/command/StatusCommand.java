@@ -33,7 +33,7 @@ final class StatusCommand extends ClientCommand {
     return health.level().exitCode;
   }
 
-  /** Makes a login without an answer critical, like any other request. */
+  /** Makes a failure to connect critical: the usual exit code 1 would mean degraded. */
   @Override
   CommandFailure explain(MetastoreException e) {
     CommandFailure failure = super.explain(e);

@@ -116,7 +116,7 @@ public record ClusterAccess(Map<String, String> settings) {
   }
 
   /** Returns the options of a connection. Asks for the user's password if there is none. */
-  public ConnectOptions connection(StandardStreams streams) throws IOException {
+  public ConnectOptions connection(StandardStreams streams) {
     ConnectOptions options = anonymousConnection();
     Optional<String> user = get("user");
     return user.isEmpty() ? options : options.asUser(user.get(), password(user.get(), streams));
@@ -154,11 +154,13 @@ public record ClusterAccess(Map<String, String> settings) {
     }
   }
 
-  private String password(String user, StandardStreams streams) throws IOException {
+  private String password(String user, StandardStreams streams) {
     Optional<String> file = get("password-file");
     if (file.isPresent() && !hasPassword()) {
       try (InputStream in = Files.newInputStream(Path.of(file.get()))) {
         return StandardStreams.firstLine(in);
+      } catch (IOException e) {
+        throw CommandFailure.usage("--password-file=" + file.get() + ": is missing or unreadable");
       }
     }
     return get("password")

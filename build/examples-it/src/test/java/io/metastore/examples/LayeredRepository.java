@@ -34,7 +34,12 @@ final class LayeredRepository {
     Path artifacts = Files.createDirectory(folder.resolve("io/metastore"));
     Files.copy(ROOT.resolve("pom.xml"), file(artifacts, "metastore", ".pom"));
     Files.copy(ROOT.resolve("metastore-bom/pom.xml"), file(artifacts, "metastore-bom", ".pom"));
-    for (Path modules : List.of(ROOT, ROOT.resolve("integrations"), ROOT.resolve("relocated"), ROOT.resolve("third-party"))) {
+    for (Path modules :
+        List.of(
+            ROOT,
+            ROOT.resolve("integrations"),
+            ROOT.resolve("relocated"),
+            ROOT.resolve("third-party"))) {
       try (Stream<Path> targets =
           Files.list(modules).map(module -> module.resolve("target")).filter(Files::exists)) {
         for (Path target : targets.toList()) {

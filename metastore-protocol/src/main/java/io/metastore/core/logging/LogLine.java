@@ -13,11 +13,14 @@ import org.slf4j.spi.LoggingEventBuilder;
 /**
  * Builder of a log line, in place of SLF4J's {@code atInfo()} and its like. Those came with SLF4J
  * 2, and a program that embeds MetaStore may have 1.7. With 1.7 the keys and values follow the
- * message as text, and so they do with the system property {@code metastore.log.inline}. Belongs to one thread.
+ * message as text, and so they do with the system property {@code metastore.log.inline}. Belongs to
+ * one thread.
  */
 public final class LogLine {
   private static final boolean FLUENT =
-      !Boolean.getBoolean("metastore.log.inline") && Arrays.stream(Logger.class.getMethods()).anyMatch(one -> one.getName().equals("atLevel"));
+      !Boolean.getBoolean("metastore.log.inline")
+          && Arrays.stream(Logger.class.getMethods())
+              .anyMatch(one -> one.getName().equals("atLevel"));
 
   private record Pair(String key, @Nullable Object value) {}
 

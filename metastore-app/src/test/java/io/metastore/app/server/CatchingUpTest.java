@@ -2,6 +2,7 @@ package io.metastore.app.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -169,8 +170,9 @@ final class CatchingUpTest {
       String listening = "listening for clients, waiting for the cluster";
       assertEquals(List.of("memory limits", listening), messages(events));
       caughtUp.complete(null);
-      assertEquals(
-          List.of("memory limits", listening, "ready to serve client requests"), messages(events));
+      assertLinesMatch(
+          List.of("memory limits", listening, "every web .*", "ready to serve client requests"),
+          messages(events));
     } finally {
       logger.detachAppender(events);
       logger.setLevel(before);

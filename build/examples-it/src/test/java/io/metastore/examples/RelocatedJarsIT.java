@@ -34,7 +34,7 @@ final class RelocatedJarsIT {
 
   private static final List<Jar> JARS = new ArrayList<>();
 
-  private record Jar(String name, ModuleDescriptor module, Map<String, byte[]> files) {
+  record Jar(String name, ModuleDescriptor module, Map<String, byte[]> files) {
     String shaded() {
       return "io/metastore/" + name + "/shaded/";
     }

@@ -59,7 +59,8 @@ final class ClusterConnection implements AutoCloseable {
     loop =
         new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("metastore-client", true), NioIoHandler.newFactory());
-    session = options.user().map(user -> new Session(this, user)).orElse(null);
+    Duration timeout = options.requestTimeout();
+    session = options.user().map(user -> new Session(this, user, timeout)).orElse(null);
     channel =
         NettyChannelBuilder.forTarget(
                 EndpointResolver.target(options.endpoints()),

@@ -18,17 +18,21 @@ final class Session {
   /** Token while authentication is off. It is not sent. */
   static final String NO_TOKEN = "";
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  /** A login checks a password, which may take longer than a short request timeout. */
+  private static final Duration TIMEOUT_MIN = Duration.ofSeconds(5);
+
   private static final CompletableFuture<String> NONE =
       CompletableFuture.failedFuture(new IllegalStateException("no token was requested"));
 
   private final ClusterConnection connection;
+  private final Duration timeout;
   private volatile User user;
   private final ReentrantLock lock = new ReentrantLock();
   private CompletableFuture<String> token = NONE; // guarded by lock
 
-  Session(ClusterConnection connection, User user) {
+  Session(ClusterConnection connection, User user, Duration requestTimeout) {
     this.connection = connection;
+    this.timeout = requestTimeout.compareTo(TIMEOUT_MIN) > 0 ? requestTimeout : TIMEOUT_MIN;
     this.user = user;
   }
 
@@ -79,7 +83,7 @@ final class Session {
     AuthenticateRequest request =
         AuthenticateRequest.newBuilder().setName(user.name()).setPassword(user.password()).build();
     CompletableFuture<Void> unused =
-        RetryingCall.send(connection, EtcdMethods.AUTHENTICATE, request, TIMEOUT, Integer.MAX_VALUE)
+        RetryingCall.send(connection, EtcdMethods.AUTHENTICATE, request, timeout, Integer.MAX_VALUE)
             .handle(
                 (AuthenticateResponse answer, Throwable failure) -> {
                   if (failure == null) {

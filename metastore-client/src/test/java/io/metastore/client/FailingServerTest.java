@@ -3,11 +3,14 @@ package io.metastore.client;
 import static java.util.Collections.nCopies;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
+import io.grpc.Context;
+import io.grpc.Deadline;
 import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
 import io.grpc.Server;
@@ -38,6 +41,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +60,9 @@ final class FailingServerTest {
 
   /** Next answers by method. After them, a method answers with an empty message. */
   private final Map<String, Queue<Answer>> script = new ConcurrentHashMap<>();
+
+  /** Deadline of the last call of each method. */
+  private final Map<String, Deadline> deadlines = new ConcurrentHashMap<>();
 
   private Server server;
   private Metastore store;
@@ -78,6 +85,7 @@ final class FailingServerTest {
               .setFullMethodName(name)
               .build(),
           (call, headers) -> {
+            deadlines.compute(name, (method, last) -> Context.current().getDeadline());
             call.request(1);
             return new ServerCall.Listener<>() {
               @Override
@@ -108,6 +116,19 @@ final class FailingServerTest {
   void stop() {
     store.close();
     server.shutdownNow();
+  }
+
+  @Test
+  void loginMayTakeAsLongAsARequest() {
+    ConnectOptions options = ConnectOptions.to("http://127.0.0.1:" + server.getPort());
+    try (Metastore patient =
+        new GrpcProvider()
+            .connect(options.asUser("a", "b").withRequestTimeout(Duration.ofHours(10)))) {
+      patient.put("key", "value");
+    }
+    Deadline inAnHour = Deadline.after(1, TimeUnit.HOURS);
+    Deadline login = deadlines.getOrDefault("etcdserverpb.Auth/Authenticate", inAnHour);
+    assertTrue(inAnHour.isBefore(login), login::toString);
   }
 
   @Test

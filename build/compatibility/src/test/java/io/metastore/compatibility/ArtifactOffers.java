@@ -12,7 +12,9 @@ final class ArtifactOffers {
   private ArtifactOffers() {}
 
   static void addTo(Set<String> offers, Path root) throws IOException {
-    for (String module : elements("module", Files.readString(root.resolve("pom.xml")))) {
+    // Plug-ins have elements of the same name.
+    String modules = Files.readString(root.resolve("pom.xml")).replaceFirst("(?s)</modules>.*", "");
+    for (String module : elements("module", modules)) {
       String pom = Files.readString(root.resolve(module).resolve("pom.xml"));
       if (elements("maven.deploy.skip", pom).isEmpty()) {
         String own = pom.replaceFirst("(?s)<parent>.*</parent>", "");

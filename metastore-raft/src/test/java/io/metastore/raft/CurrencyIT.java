@@ -76,7 +76,11 @@ final class CurrencyIT {
     try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 3)) {
       String name = cluster.leader();
       RaftNode leader = (RaftNode) cluster.node(name);
-      get(leader.ready());
+      // An entry of a member's start that is in flight at the cut would hold back the put.
+      for (Node node : cluster.nodes()) {
+        get(node.ready());
+      }
+      Nodes.put(leader, "key", "committed");
       cluster.isolate(leader);
       long before = leader.parts().log.lastIndex();
       var unused = Nodes.putAsync(leader, "key", "not committed");

@@ -1,6 +1,7 @@
 package io.metastore.bench;
 
 import io.metastore.bench.http2.ServerAddress;
+import io.metastore.bench.load.Arrivals;
 import io.metastore.bench.load.HistoryShape;
 import io.metastore.bench.load.ListKind;
 import java.time.Duration;
@@ -21,12 +22,17 @@ import picocli.CommandLine.Command;
       RangeCommand.class,
       ListCommand.class,
       TxnCommand.class,
+      MixCommand.class,
+      CompareAndPutCommand.class,
       WatchCommand.class,
       WatchLatencyCommand.class,
       WatchHistoryCommand.class,
       LeaseKeepAliveCommand.class,
       CompactCommand.class,
+      FailoverCommand.class,
       VerifyCommand.class,
+      DelayCommand.class,
+      BatchCommand.class,
     },
     synopsisSubcommandLabel = "COMMAND",
     footer = {
@@ -49,6 +55,7 @@ public final class BenchCommand extends CommandWithHelp {
         .registerConverter(double.class, rate)
         .registerConverter(Duration.class, new OptionValues.Time())
         .registerConverter(ServerAddress.class, new OptionValues.Address())
+        .registerConverter(Arrivals.class, new OptionValues.Choice<>(Arrivals.values()))
         .registerConverter(ListKind.class, new OptionValues.Choice<>(ListKind.values()))
         .registerConverter(HistoryShape.class, new OptionValues.Choice<>(HistoryShape.values()))
         .setParameterExceptionHandler(

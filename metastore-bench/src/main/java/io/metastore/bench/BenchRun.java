@@ -3,8 +3,11 @@ package io.metastore.bench;
 import io.metastore.bench.http2.Connection;
 import io.metastore.bench.http2.ConnectionPool;
 import io.metastore.bench.http2.Requester;
+import io.metastore.bench.load.AckLog;
 import io.metastore.bench.load.ClosedLoop;
+import io.metastore.bench.load.KeySequence;
 import io.metastore.bench.load.Limits;
+import io.metastore.bench.load.Loop;
 import io.metastore.bench.load.Measurements;
 import io.metastore.bench.load.Progress;
 import io.metastore.bench.load.Workload;
@@ -17,6 +20,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import picocli.CommandLine;
 
 /**
@@ -89,10 +93,18 @@ final class BenchRun {
     }
   }
 
+  /** Puts a value to every key of the key space, without measuring it. */
+  void prefill(KeyOptions keys, LoadOptions load) throws IOException, InterruptedException {
+    KeySequence all = keys.inOrder();
+    Workload puts = Workload.puts(all, keys.valueSize(), AckLog.none());
+    prepare("prefill", puts, all.space(), load.preparingClients());
+  }
+
   /** Warms up and measures. */
   Measurements measure(String operation, Workload workload, LoadOptions load)
       throws InterruptedException {
-    return measure(operation, workload, connections(), load.clients(), load.limits());
+    warmUp(workload, load);
+    return load.loop(workload, load.limits(), connections()).run(progress(operation));
   }
 
   /** Warms up and measures. Client i uses requester i modulo their number. */
@@ -103,16 +115,19 @@ final class BenchRun {
       int clients,
       Limits limits)
       throws InterruptedException {
-    warmUp(workload, requesters, clients, limits);
+    warmUp(limits, warmup -> new ClosedLoop(workload, warmup, requesters, clients));
     return new ClosedLoop(workload, limits, requesters, clients).run(progress(operation));
   }
 
   /** Loads the server for the warm-up time, without a result. */
-  void warmUp(Workload workload, List<? extends Requester> requesters, int clients, Limits limits)
-      throws InterruptedException {
+  void warmUp(Workload workload, LoadOptions load) throws InterruptedException {
+    warmUp(load.limits(), warmup -> load.loop(workload, warmup, connections()));
+  }
+
+  private void warmUp(Limits limits, Function<Limits, Loop> loop) throws InterruptedException {
     if (!options.warmup().isZero()) {
-      Limits warmup = limits.ending(Long.MAX_VALUE, options.warmup());
-      var unused = new ClosedLoop(workload, warmup, requesters, clients).run(progress("warm-up"));
+      var unused =
+          loop.apply(limits.ending(Long.MAX_VALUE, options.warmup())).run(progress("warm-up"));
     }
   }
 

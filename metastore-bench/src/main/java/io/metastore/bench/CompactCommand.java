@@ -2,8 +2,8 @@ package io.metastore.bench;
 
 import io.metastore.bench.http2.EtcdMethod;
 import io.metastore.bench.load.AckLog;
-import io.metastore.bench.load.ClosedLoop;
 import io.metastore.bench.load.Limits;
+import io.metastore.bench.load.Loop;
 import io.metastore.bench.load.Measurements;
 import io.metastore.bench.load.SingleCalls;
 import io.metastore.bench.load.Workload;
@@ -52,11 +52,11 @@ final class CompactCommand extends CheckedCommand {
     Workload puts = Workload.puts(keys.keys(), keys.valueSize(), AckLog.none());
     Limits unlimited = load.limits().ending(Long.MAX_VALUE, Limits.UNLIMITED);
     Limits limits = unlimited.ending(Long.MAX_VALUE, around);
-    Measurements before = run.measure("before", puts, run.connections(), load.clients(), limits);
+    run.warmUp(puts, load);
+    Measurements before = load.loop(puts, limits, run.connections()).run(run.progress("before"));
     long revision = SingleCalls.revision(run.connections().getFirst());
     Measurements during = during(run, puts, unlimited, revision);
-    Measurements after =
-        new ClosedLoop(puts, limits, run.connections(), load.clients()).run(run.progress("after"));
+    Measurements after = load.loop(puts, limits, run.connections()).run(run.progress("after"));
 
     Map<String, Object> settings = new LinkedHashMap<>();
     load.run().describe(settings);
@@ -92,7 +92,7 @@ final class CompactCommand extends CheckedCommand {
   /** Loads the server until it answers the compaction. */
   private Measurements during(BenchRun run, Workload puts, Limits limits, long revision)
       throws IOException, InterruptedException {
-    ClosedLoop loop = new ClosedLoop(puts, limits, run.connections(), load.clients());
+    Loop loop = load.loop(puts, limits, run.connections());
     byte[] request =
         CompactionRequest.newBuilder()
             .setRevision(revision)

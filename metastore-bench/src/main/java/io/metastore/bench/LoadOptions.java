@@ -1,13 +1,22 @@
 package io.metastore.bench;
 
+import io.metastore.bench.http2.Requester;
+import io.metastore.bench.load.Arrivals;
+import io.metastore.bench.load.ClosedLoop;
 import io.metastore.bench.load.Limits;
+import io.metastore.bench.load.Loop;
+import io.metastore.bench.load.OpenLoop;
+import io.metastore.bench.load.Workload;
+import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Options of a load of single requests: the number of clients and their rate. */
+/** Options of a load of single requests: the clients or the arrivals, and the rate. */
 final class LoadOptions implements CheckedOptions {
   private static final int CLIENTS_MAX = 1_000_000;
+  private static final int PREPARING_CLIENTS = 100;
 
   @Mixin private RunOptions run = new RunOptions();
 
@@ -20,23 +29,59 @@ final class LoadOptions implements CheckedOptions {
 
   @Mixin private RateOption rate = new RateOption();
 
+  @Option(
+      names = "--arrivals",
+      paramLabel = "<kind>",
+      description =
+          "Send each request when it is due at --rate, however many are outstanding, in place of"
+              + " --clients: 'random' (Poisson) or 'even'. Requests take turns over the connections.")
+  private @Nullable Arrivals arrivals;
+
+  @Option(
+      names = "--arrivals-seed",
+      paramLabel = "<n>",
+      defaultValue = "1",
+      description = "Seed of random arrivals (${DEFAULT-VALUE}).")
+  private long arrivalsSeed;
+
+  @Option(
+      names = "--round-robin",
+      description =
+          "Send each request on the next connection, as etcd's Go client does (a client keeps its"
+              + " connection).")
+  private boolean roundRobin;
+
   @Override
   public void check(OptionChecks checks) {
     checks.between("--clients", clients, 1, CLIENTS_MAX);
     run.check(checks);
+    if (arrivals != null) {
+      checks.allow(rate.perSecond() < Limits.UNPACED, "--arrivals", arrivals, "needs --rate");
+      checks.allow(clients == 1, "--clients", clients, "must not be given with --arrivals");
+    }
     checks.allow(
-        run.conns() <= clients,
+        run.conns() <= clients || arrivals != null || roundRobin,
         "--conns",
         run.conns(),
         "must not be more than --clients, " + clients);
+  }
+
+  /** Returns a run of a workload by these clients or with these arrivals. */
+  Loop loop(Workload workload, Limits limits, List<? extends Requester> connections) {
+    Requester inTurns = Requester.inTurns(connections);
+    return arrivals == null
+        ? new ClosedLoop(
+            workload, limits, roundRobin ? List.of(inTurns) : connections, (int) clients)
+        : new OpenLoop(workload, limits, inTurns, arrivals, arrivalsSeed);
   }
 
   RunOptions run() {
     return run;
   }
 
-  int clients() {
-    return (int) clients;
+  /** Returns the number of clients that prepare a measurement. */
+  int preparingClients() {
+    return arrivals == null ? (int) clients : PREPARING_CLIENTS;
   }
 
   /** Returns the limits of a measurement. */
@@ -46,7 +91,15 @@ final class LoadOptions implements CheckedOptions {
 
   /** Adds the settings to those that are printed with a result. */
   void describe(Map<String, Object> settings) {
-    settings.put("clients", clients);
+    if (arrivals == null) {
+      settings.put("clients", clients);
+    } else {
+      settings.put("arrivals", arrivals);
+      settings.put("arrivalsSeed", arrivalsSeed);
+    }
+    if (roundRobin) {
+      settings.put("roundRobin", true);
+    }
     rate.describe(settings);
   }
 }

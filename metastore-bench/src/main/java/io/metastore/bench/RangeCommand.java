@@ -1,7 +1,5 @@
 package io.metastore.bench;
 
-import io.metastore.bench.load.AckLog;
-import io.metastore.bench.load.KeySequence;
 import io.metastore.bench.load.Workload;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -33,12 +31,7 @@ final class RangeCommand extends CheckedCommand {
 
   private int run(BenchRun run) throws IOException, InterruptedException {
     if (prefill) {
-      KeySequence all = keys.inOrder();
-      run.prepare(
-          "prefill",
-          Workload.puts(all, keys.valueSize(), AckLog.none()),
-          all.space(),
-          load.clients());
+      run.prefill(keys, load);
     }
     Map<String, Object> settings = new LinkedHashMap<>();
     load.describe(settings);

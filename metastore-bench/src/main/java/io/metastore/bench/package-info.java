@@ -8,9 +8,9 @@
  * waits and shows progress while the event loops of the connections send and receive.
  *
  * <p>The packages below depend on each other in one direction: {@code result} prints the
- * measurements of {@code load}, and {@code load} sends its requests through {@code http2}. Only
- * this package uses picocli. The load generator uses etcd's messages and a few utilities of
- * metastore-protocol, and nothing else of the server.
+ * measurements of {@code load}, and {@code load} sends its requests through {@code http2}. {@code
+ * delay} stands alone. Only this package uses picocli. The load generator uses etcd's messages and
+ * a few utilities of metastore-protocol, and nothing else of the server.
  */
 @NullMarked
 package io.metastore.bench;

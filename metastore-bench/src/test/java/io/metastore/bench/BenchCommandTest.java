@@ -59,6 +59,14 @@ final class BenchCommandTest {
           watch-history --shapes x  | --shapes       | 'x'    | must be one of own, own-prev
           compact --around 0s       | --around       | '0'    | must be longer than 0s
           verify --acked /nowhere/x | --acked        | '/nowhere/x' | must be a file that can be read
+          put --arrivals random     | --arrivals     | 'random' | needs --rate
+          put --arrivals x --rate 1 | --arrivals     | 'x'    | must be one of even, random
+          put --arrivals even --rate 1 --clients 2 | --clients | '2' | must not be given with --arrivals
+          mix --gets 0 --puts 0     | --puts         | '0'    | must be above 0 if --gets is 0
+          compare-and-put --ranges 2000 | --range-keys | '100' | must be from 1 to 50
+          delay --forward host:1    | --forward      | 'host:1' | must be two ports of 127.0.0.1
+          delay --forward 1:70000   | --forward      | '70000' | must be from 1 to 65535
+          delay --forward 1:2,2:1   | --forward      | '2:1'  | must not repeat a port
           range --frobnicate        | --frobnicate   | Unknown | option
           range --serializable --linearizable | --serializable | --linearizable | mutually exclusive
           """)
@@ -86,6 +94,11 @@ final class BenchCommandTest {
         "watch --help",
         "watch-latency --help",
         "lease-keepalive --help",
+        "mix --help",
+        "compare-and-put --help",
+        "failover --help",
+        "delay --help",
+        "batch --help",
         "compact --help"
       })
   void helpDescribesEveryOption(String args) {

@@ -9,6 +9,7 @@ import io.grpc.stub.StreamObserver;
 import io.metastore.bench.http2.EtcdMethod;
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.CompactionResponse;
+import io.metastore.core.message.Compare;
 import io.metastore.core.message.DeleteRangeRequest;
 import io.metastore.core.message.DeleteRangeResponse;
 import io.metastore.core.message.KeyValue;
@@ -18,6 +19,7 @@ import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.ResponseHeader;
+import io.metastore.core.message.ResponseOp;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
 import java.io.IOException;
@@ -148,6 +150,10 @@ final class FakeKv implements AutoCloseable {
   /** Executes the success branch, if the transaction has one comparison and puts no key twice. */
   private void txn(TxnRequest request, StreamObserver<TxnResponse> out) {
     txns.incrementAndGet();
+    if (request.getFailureCount() > 0) {
+      answer(Status.OK, watches.locked(() -> compareAndPut(request)), out);
+      return;
+    }
     Set<ByteString> keys = new HashSet<>();
     for (RequestOp operation : request.getSuccessList()) {
       PutRequest put = operation.getRequestPut();
@@ -166,6 +172,26 @@ final class FakeKv implements AutoCloseable {
             .setSucceeded(txnSucceeds && request.getCompareCount() == 1)
             .build(),
         out);
+  }
+
+  /** Puts if the mod revision is equal, and gets otherwise. */
+  private TxnResponse compareAndPut(TxnRequest request) {
+    Compare compare = request.getCompare(0);
+    KeyValue current = watches.newest(compare.getKey());
+    if (compare.getTarget() == Compare.CompareTarget.MOD
+        && compare.getResult() == Compare.CompareResult.EQUAL
+        && compare.getModRevision() == current.getModRevision()) {
+      long put = put(request.getSuccess(0).getRequestPut());
+      return TxnResponse.newBuilder()
+          .setHeader(ResponseHeader.newBuilder().setRevision(put))
+          .setSucceeded(true)
+          .build();
+    }
+    KeyValue got = watches.newest(request.getFailure(0).getRequestRange().getKey());
+    return TxnResponse.newBuilder()
+        .addResponses(
+            ResponseOp.newBuilder().setResponseRange(RangeResponse.newBuilder().addKvs(got)))
+        .build();
   }
 
   /** Answers after {@link #compactionPuts} more puts. */

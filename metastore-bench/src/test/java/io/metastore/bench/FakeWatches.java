@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 
 /** Fake watch service, which loses events, repeats them or cancels watches on demand. */
 final class FakeWatches {
@@ -65,6 +66,21 @@ final class FakeWatches {
     } finally {
       lock.unlock();
     }
+  }
+
+  /** Returns the result of an action during which no other thread puts. */
+  <T> T locked(Supplier<T> action) {
+    lock.lock();
+    try {
+      return action.get();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Returns the newest record of a key; an empty one if it was never put. */
+  KeyValue newest(ByteString key) {
+    return locked(() -> newest.getOrDefault(key, KeyValue.getDefaultInstance()));
   }
 
   /** Sends an event to all watches of a key. The lock keeps events in the order of revisions. */

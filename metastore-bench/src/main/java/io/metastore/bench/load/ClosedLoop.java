@@ -3,14 +3,12 @@ package io.metastore.bench.load;
 import io.metastore.bench.http2.Requester;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.HdrHistogram.AtomicHistogram;
 
 /**
  * Run of a workload by clients that each have one request outstanding.
@@ -19,13 +17,7 @@ import org.HdrHistogram.AtomicHistogram;
  * instance is used for one run. {@link #run} blocks its caller; everything else runs on the
  * connections' event loops and on the timer's thread.
  */
-public final class ClosedLoop {
-  /** Highest latency that is recorded; the histogram takes about 200 kB for it. */
-  private static final long LATENCY_MAX_NANOS = TimeUnit.MINUTES.toNanos(10);
-
-  private static final long LATENCY_UNIT_NANOS = 1_000;
-  private static final int LATENCY_DIGITS = 3;
-
+public final class ClosedLoop implements Loop {
   /** Pause of a client after a failed request, to spare a server that is down. */
   private static final long ERROR_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -35,9 +27,7 @@ public final class ClosedLoop {
   private final Limits limits;
   private final List<? extends Requester> requesters;
   private final int clients;
-  private final AtomicHistogram latencies =
-      new AtomicHistogram(LATENCY_UNIT_NANOS, LATENCY_MAX_NANOS, LATENCY_DIGITS);
-  private final ErrorCounts errors = new ErrorCounts();
+  private final Tally tally;
   private final AtomicLong taken = new AtomicLong();
   private final AtomicInteger inFlight = new AtomicInteger();
   private final CountDownLatch running;
@@ -60,16 +50,17 @@ public final class ClosedLoop {
     this.limits = limits;
     this.requesters = requesters;
     this.clients = clients;
+    this.tally = new Tally(workload);
     this.running = new CountDownLatch(clients);
     this.pacer = new Pacer(limits.perSecond(), System::nanoTime);
   }
 
-  /** Ends the run as its limits do: no further request is sent. May be called by any thread. */
+  @Override
   public void end() {
     ended = true;
   }
 
-  /** Runs until a limit is reached, and returns the measurements. */
+  @Override
   public Measurements run(Progress progress) throws InterruptedException {
     Duration cpuBefore = cpuTime();
     try {
@@ -79,7 +70,7 @@ public final class ClosedLoop {
       while (!running.await(WATCH_PERIOD_NANOS, TimeUnit.NANOSECONDS) && !stopped) {
         long now = System.nanoTime();
         stopped = now - lastSuccessNanos > limits.giveUp().toNanos();
-        progress.show(latencies.getTotalCount(), errors.total(), now - startNanos);
+        tally.show(progress, now - startNanos);
       }
       return outcome(cpuTime().minus(cpuBefore));
     } finally {
@@ -92,13 +83,8 @@ public final class ClosedLoop {
   private Measurements outcome(Duration cpu) {
     // The silence before giving up is not part of the measured time.
     long end = stopped ? lastSuccessNanos : System.nanoTime();
-    // A copy, because answers may still arrive after giving up.
-    return new Measurements(
-        latencies.copy(),
-        errors.byText(),
-        Duration.ofNanos(end - startNanos),
-        cpu,
-        stopped ? inFlight.get() : 0);
+    return tally.measurements(
+        Duration.ofNanos(end - startNanos), cpu, stopped ? inFlight.get() : 0);
   }
 
   /** Returns the CPU time of this process so far; zero where the system does not report it. */
@@ -147,12 +133,7 @@ public final class ClosedLoop {
     public void onMessage(byte[] message) {
       long now = System.nanoTime();
       inFlight.decrementAndGet();
-      Optional<String> error = workload.check(number, message);
-      if (error.isPresent()) {
-        errors.add(error.get());
-      } else {
-        latencies.recordValue(Math.clamp(now - dueNanos, 0, LATENCY_MAX_NANOS));
-      }
+      tally.answered(number, message, now - dueNanos);
       lastSuccessNanos = now;
       next();
     }
@@ -160,7 +141,7 @@ public final class ClosedLoop {
     @Override
     public void onError(String text) {
       inFlight.decrementAndGet();
-      errors.add(text);
+      tally.failed(text);
       after(ERROR_PAUSE_NANOS, this::next);
     }
 

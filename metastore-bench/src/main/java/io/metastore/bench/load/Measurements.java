@@ -1,6 +1,7 @@
 package io.metastore.bench.load;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.SortedMap;
 import org.HdrHistogram.AbstractHistogram;
 
@@ -8,6 +9,7 @@ import org.HdrHistogram.AbstractHistogram;
  * Measurements of a run.
  *
  * @param latencyNanos latencies of the requests that succeeded
+ * @param byKind the same for each kind of request; empty if there is only one kind
  * @param errors number of failed requests for each error text
  * @param elapsed time from the first request to the last answer
  * @param cpu CPU time of this process during the run
@@ -15,6 +17,7 @@ import org.HdrHistogram.AbstractHistogram;
  */
 public record Measurements(
     AbstractHistogram latencyNanos,
+    Map<String, AbstractHistogram> byKind,
     SortedMap<String, Long> errors,
     Duration elapsed,
     Duration cpu,

@@ -13,6 +13,9 @@ import java.util.Arrays;
  * objects for each would be too expensive. Used by one thread.
  */
 final class WatchMessage {
+  /** Time of an event whose value is too short to have one. */
+  static final long NO_TIME = Long.MIN_VALUE;
+
   private long watchId;
   private boolean created;
   private boolean canceled;
@@ -26,8 +29,7 @@ final class WatchMessage {
   /**
    * Decodes a message, which replaces the last one.
    *
-   * @throws IOException if it is malformed, or has an event of a put that is not by {@link
-   *     WatchedPuts}
+   * @throws IOException if it is malformed
    */
   void read(byte[] buffer, int offset, int length) throws IOException {
     watchId = 0;
@@ -73,15 +75,14 @@ final class WatchMessage {
       sent = Arrays.copyOf(sent, 2 * events);
     }
     int outer = in.pushLimit(in.readRawVarint32());
-    boolean stamped = false;
+    sent[events] = NO_TIME;
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       switch (WireFormat.getTagFieldNumber(tag)) {
         case KeyValue.MOD_REVISION_FIELD_NUMBER -> revisions[events] = in.readInt64();
         case KeyValue.VERSION_FIELD_NUMBER -> version = in.readInt64();
         case KeyValue.VALUE_FIELD_NUMBER -> {
           int size = in.readRawVarint32();
-          stamped = size >= Long.BYTES;
-          if (stamped) {
+          if (size >= Long.BYTES) {
             sent[events] = WatchedPuts.sentNanos(buffer, offset + in.getTotalBytesRead());
           }
           in.skipRawBytes(size);
@@ -90,9 +91,6 @@ final class WatchMessage {
       }
     }
     in.popLimit(outer);
-    if (!stamped) {
-      throw new IOException("an event of another program's write");
-    }
     events++;
   }
 
@@ -127,7 +125,7 @@ final class WatchMessage {
     return revisions[event];
   }
 
-  /** Returns the time at which the put of an event was sent. */
+  /** Returns the time at which the put of an event was sent, or {@link #NO_TIME}. */
   long sentNanos(int event) {
     return sent[event];
   }

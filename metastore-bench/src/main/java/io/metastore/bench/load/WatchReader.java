@@ -60,7 +60,9 @@ final class WatchReader implements Connection.Receiver {
         fleet.failed(DISORDER);
       }
       revisions[i] = message.revision(event);
-      fleet.delay(now - message.sentNanos(event));
+      if (message.sentNanos(event) != WatchMessage.NO_TIME) {
+        fleet.delay(now - message.sentNanos(event));
+      }
     }
     counts[i] += message.events();
     fleet.delivered(message, now);

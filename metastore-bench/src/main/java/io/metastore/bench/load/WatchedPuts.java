@@ -31,7 +31,7 @@ public final class WatchedPuts extends Workload {
   @Override
   byte[] request(long number) {
     byte[] value = filling.clone();
-    LONGS.set(value, 0, System.nanoTime());
+    stamp(value);
     return PutRequest.newBuilder()
         .setKey(UnsafeByteOperations.unsafeWrap(keys.forRequest(number)))
         .setValue(UnsafeByteOperations.unsafeWrap(value))
@@ -43,6 +43,13 @@ public final class WatchedPuts extends Workload {
   Optional<String> error(long number, byte[] response) {
     acknowledged.incrementAndGet(plan.blockOfPut(number));
     return Optional.empty();
+  }
+
+  /** Writes the present time at the beginning of a value, if it has room for it. */
+  static void stamp(byte[] value) {
+    if (value.length >= Long.BYTES) {
+      LONGS.set(value, 0, System.nanoTime());
+    }
   }
 
   /** Returns the time at which a value was sent, by {@link System#nanoTime}. */

@@ -38,6 +38,12 @@ public abstract class Workload {
     return new RangeWorkload(keys, serializable);
   }
 
+  /** Returns linearizable gets and puts at random; {@code putShare} of them, 0 to 1, are puts. */
+  public static Workload mix(KeySequence keys, int valueSize, double putShare) {
+    return new MixedWorkload(
+        gets(keys, false), puts(keys, valueSize, AckLog.none()), putShare, keys.seed());
+  }
+
   /** Returns transactions of {@code operations}, of which the first {@code gets} are gets. */
   public static Workload transactions(KeySequence keys, int valueSize, int operations, int gets) {
     return new TxnWorkload(keys, valueSize, operations, gets);
@@ -65,21 +71,19 @@ public abstract class Workload {
    * Checks the answer to the request with a number.
    *
    * @return the error, as a text to count it by; empty if the answer is correct
-   */
-  final Optional<String> check(long number, byte[] response) {
-    try {
-      return error(number, response);
-    } catch (IOException e) {
-      return Optional.of(MALFORMED);
-    }
-  }
-
-  /**
-   * Returns the error in an answer, as {@link #check} does.
-   *
    * @throws IOException if the answer is malformed
    */
   abstract Optional<String> error(long number, byte[] response) throws IOException;
+
+  /** Returns the names of the kinds of requests whose latencies are reported apart. */
+  List<String> kinds() {
+    return List.of();
+  }
+
+  /** Returns the index in {@link #kinds} of a request that got a correct answer. */
+  int kindOf(long number, byte[] response) throws IOException {
+    return 0;
+  }
 
   /**
    * Reads an encoded message up to a field; returns false if it has none. The rest is not decoded:

@@ -5,6 +5,7 @@ import java.util.Formatter;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import org.HdrHistogram.AbstractHistogram;
 
 /**
  * Result of a load of single requests.
@@ -27,9 +28,16 @@ public record Report(String operation, Map<String, Object> settings, Measurement
         "%s: %,d requests in %.2f s, %,.0f per second%n",
         operation, outcome.succeeded(), seconds(), outcome.perSecond());
     settings.forEach((name, value) -> text.format("  %-15s %s%n", name, value));
-    text.format("latency in milliseconds%n");
-    Figures.millis(outcome.latencyNanos())
-        .forEach((name, value) -> text.format("  %-15s %.3f%n", name, value));
+    latencies(text, "latency in milliseconds", outcome.latencyNanos());
+    outcome
+        .byKind()
+        .forEach(
+            (kind, nanos) ->
+                latencies(
+                    text,
+                    String.format(
+                        Locale.ROOT, "of these %,d of kind %s", nanos.getTotalCount(), kind),
+                    nanos));
     text.format("client CPU        %.2f cores, %.1f µs per request%n", cores(), cpuMicros());
     if (outcome.outstanding() > 0) {
       text.format("gave up with %,d requests not answered%n", outcome.outstanding());
@@ -43,8 +51,20 @@ public record Report(String operation, Map<String, Object> settings, Measurement
     return text.toString();
   }
 
+  private static void latencies(Formatter text, String heading, AbstractHistogram nanos) {
+    text.format("%s%n", heading);
+    Figures.millis(nanos).forEach((name, value) -> text.format("  %-15s %.3f%n", name, value));
+  }
+
   @Override
   public String json() {
+    Map<String, Object> fields = figures();
+    fields.put("errors", outcome.errors());
+    return JsonEncoder.write(fields) + "\n";
+  }
+
+  /** Returns the fields of the JSON form without the errors, in a new map that keeps its order. */
+  public Map<String, Object> figures() {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("operation", operation);
     fields.put("settings", settings);
@@ -54,9 +74,15 @@ public record Report(String operation, Map<String, Object> settings, Measurement
     fields.put("seconds", seconds());
     fields.put("perSecond", outcome.perSecond());
     fields.put("latencyMillis", Figures.millis(outcome.latencyNanos()));
+    outcome
+        .byKind()
+        .forEach(
+            (kind, nanos) -> {
+              fields.put(kind + "s", nanos.getTotalCount());
+              fields.put(kind + "LatencyMillis", Figures.millis(nanos));
+            });
     fields.put("clientCpuCores", cores());
-    fields.put("errors", outcome.errors());
-    return JsonEncoder.write(fields) + "\n";
+    return fields;
   }
 
   private double seconds() {

@@ -19,7 +19,7 @@ final class ReportTest {
       nanos.recordValue(millis * 1_000_000L);
     }
     return new Measurements(
-        nanos, new TreeMap<>(), Duration.ofSeconds(4), Duration.ofMillis(480), 0);
+        nanos, Map.of(), new TreeMap<>(), Duration.ofSeconds(4), Duration.ofMillis(480), 0);
   }
 
   @Test
@@ -56,6 +56,7 @@ final class ReportTest {
     Measurements none =
         new Measurements(
             new AtomicHistogram(1_000, 600_000_000_000L, 3),
+            Map.of(),
             new TreeMap<>(Map.of("UNAVAILABLE: gone", 3L)),
             Duration.ZERO,
             Duration.ZERO,

@@ -24,6 +24,8 @@ PORT=${PORT:-23790}
 START_SECONDS_MAX=${START_SECONDS_MAX:-120}
 MEMBERS=${MEMBERS:-1}
 TLS=${TLS:-}
+# With a proxy on the peer ports, members listen so many ports higher.
+PEER_LISTEN_OFFSET=0
 
 results=$WORK/results
 mkdir -p "$results"
@@ -43,8 +45,8 @@ metrics_port() { # member
   echo $((PORT + 100 + $1))
 }
 
-peer_url() { # member
-  echo "http://127.0.0.1:$((PORT + 2 * ($1 - 1) + 1))"
+peer_url() { # member [offset]
+  echo "http://127.0.0.1:$((PORT + 2 * ($1 - 1) + 1 + ${2:-0}))"
 }
 
 # Puts commas between words.
@@ -87,7 +89,7 @@ launch() { # name member
     --listen-client-urls "$(endpoints "$2")" \
     --advertise-client-urls "$(endpoints "$2")" \
     "${secure[@]}" \
-    --listen-peer-urls "$(peer_url "$2")" \
+    --listen-peer-urls "$(peer_url "$2" "$PEER_LISTEN_OFFSET")" \
     --initial-advertise-peer-urls "$(peer_url "$2")" \
     --initial-cluster "$(joined "${cluster[@]}")" \
     >>"$WORK/server-$1-m$2.log" 2>&1 </dev/null &

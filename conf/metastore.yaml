@@ -19,5 +19,7 @@
 # storage: rocksdb                     # or memory, or the engine of a plug-in
 # plugins-dir: plugins                 # beside lib/
 
+# memory-limit: 2.5GiB                 # for the whole process; less in a smaller container
+
 # log-level: info                      # debug, info, warn, error
 # log-format: console                  # or json

@@ -66,7 +66,7 @@ final class ExhaustionIT {
           idle.add(connected(port, port == peerPort ? new byte[0] : HTTP_2));
         }
       }
-      // The log needs file descriptors too, one for each segment of 16 MB.
+      // The log needs file descriptors too, one for each segment.
       putMany(client, value, 50);
       assertEquals(200, TestServer.http(server.clientPort(), "GET", "/health").status());
       for (Socket socket : idle) {

@@ -19,7 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +52,8 @@ final class Startup implements AutoCloseable {
   private final RatisRaftLog log;
   private final LogReader entries;
   private final BooleanSupplier intact;
-  private final AtomicBoolean behind = new AtomicBoolean();
+  // Has a permit while a fall behind is not yet recorded.
+  private final Semaphore behind = new Semaphore(0);
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
 
   /**
@@ -85,7 +86,7 @@ final class Startup implements AutoCloseable {
   /** Records that the member needs a snapshot, so that a restart does not trust its store. */
   void fellBehind() {
     currency.fellBehind();
-    behind.set(true);
+    behind.release();
   }
 
   /** Runs until interrupted. */
@@ -95,7 +96,7 @@ final class Startup implements AutoCloseable {
     }
     boolean recorded = false;
     while (true) {
-      if (behind.getAndSet(false)) {
+      if (behind.drainPermits() > 0) {
         recordJoin(false);
         recorded = false;
       }
@@ -108,7 +109,13 @@ final class Startup implements AutoCloseable {
           ready.complete(null);
         }
       }
-      TaskScope.pause((ready.isDone() ? READY_INTERVAL : LOOK_INTERVAL).toNanos());
+      if (ready.isDone() && recorded) {
+        // Nothing is left to do until the member falls behind.
+        behind.acquire();
+        behind.release();
+      } else {
+        TaskScope.pause((ready.isDone() ? READY_INTERVAL : LOOK_INTERVAL).toNanos());
+      }
     }
   }
 

@@ -187,10 +187,10 @@ class LauncherTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "0::/|memory.max|536870912| -Xms32m -Xmx204m ",
-        "0::/a/b|a/b/memory.max|1073741824| -Xms32m -Xmx409m ",
-        "0::/outside/the/container|memory.max|1073741824| -Xms32m -Xmx409m ",
-        "4:memory:/a|memory/a/memory.limit_in_bytes|536870912| -Xms32m -Xmx204m ",
+        "0::/|memory.max|536870912| -Xmx204m ",
+        "0::/a/b|a/b/memory.max|1073741824| -Xmx409m ",
+        "0::/outside/the/container|memory.max|1073741824| -Xmx409m ",
+        "4:memory:/a|memory/a/memory.limit_in_bytes|536870912| -Xmx204m ",
         "0::/|memory.max|max|''",
         "0::/|memory.max|2684354560|''",
         "4:memory:/|memory/memory.limit_in_bytes|9223372036854771712|''",

@@ -12,6 +12,8 @@ public enum MemoryShare {
   CALLS(Area.HEAP, 4),
   /** Cache of the most recently written records. */
   RECORD_CACHE(Area.HEAP, 16, 64L << 20, 1),
+  /** Cache of the Raft log: the segment that is being written, and the one before it. */
+  LOG_CACHE(Area.HEAP, 64, 32L << 20, 1),
   /** One reply that is built as a whole, on the apply thread or one of two scan threads. */
   REPLY(Area.HEAP, 8, Long.MAX_VALUE, 3),
   /** Records of lists that are in memory until their clients have received them. */

@@ -3,6 +3,7 @@ package io.metastore.app.cli;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.app.config.ConfigException;
 import io.metastore.app.config.EtcdFlags;
+import io.metastore.app.config.MemoryLimit;
 import io.metastore.app.config.ServerConfig;
 import io.metastore.app.config.Settings;
 import io.metastore.app.config.value.Names;
@@ -53,6 +54,9 @@ import picocli.CommandLine.Model.OptionSpec;
 final class ServeCommand implements Callable<Integer> {
   private static final Logger LOG = LoggerFactory.getLogger(ServeCommand.class);
   private static final int FLAG_WIDTH = 40;
+
+  /** System property with which {@code bin/metastore} asks for the memory limit, not a server. */
+  private static final String PRINT_MEMORY_LIMIT = "metastore.print-memory-limit";
 
   private final Map<String, String> environment;
   private final PrintStream out;
@@ -133,6 +137,10 @@ final class ServeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws ConfigException, StartException, InterruptedException {
+    if (Boolean.getBoolean(PRINT_MEMORY_LIMIT)) {
+      MemoryLimit.given(SettingFlags.given(spec), environment).ifPresent(out::println);
+      return 0;
+    }
     ServerConfig config = ServerConfig.of(SettingFlags.given(spec), environment);
     ServerConfig.LogSettings log = config.service().log();
     try {

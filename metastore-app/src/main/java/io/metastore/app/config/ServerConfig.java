@@ -161,7 +161,7 @@ public record ServerConfig(
             listen.metrics()),
         new EngineSettings(
             found.get(Settings.STORAGE_ENGINE),
-            found.get(Settings.STORAGE_OPTION),
+            MemoryLimit.engineSettings(found, MemoryLimit.heapBytes()),
             pluginsDirectory(found),
             raftLog(found),
             SnapshotSettings.options(found)),
@@ -268,6 +268,7 @@ public record ServerConfig(
       throws ConfigException {
     List<String> warnings = new ArrayList<>(ignored.warnings());
     warnings.addAll(ofUrls);
+    MemoryLimit.warning(found, MemoryLimit.heapBytes()).ifPresent(warnings::add);
     if (found.get(RaftLogSettings.UNSAFE_NO_FSYNC)) {
       warnings.add(
           found.value(RaftLogSettings.UNSAFE_NO_FSYNC).spelled() + ": " + RaftLogSettings.UNSAFE);

@@ -316,6 +316,7 @@ public final class Settings {
           QUOTA_AUTO_DISARM,
           AUTO_COMPACTION_MODE,
           AUTO_COMPACTION_RETENTION,
+          MemoryLimit.MEMORY_LIMIT,
           PROPOSAL_QUEUE_MAX,
           REQUEST_TIMEOUT,
           CONFIG_FILE);

@@ -11,7 +11,7 @@ import java.util.List;
  * <p>Belongs to one task.
  */
 public final class EarlyFlushes {
-  /** Size of a segment of the log, which is the least that a purge removes. */
+  /** Largest size of a segment of the log. A purge removes whole segments. */
   static final long SEGMENT_BYTES = 16L << 20;
 
   static final Duration INTERVAL = Duration.ofSeconds(2);

@@ -1,5 +1,6 @@
 package io.metastore.raft.membership;
 
+import io.metastore.api.error.MetastoreException;
 import io.metastore.core.logging.LogLine;
 import io.metastore.core.message.Member;
 import io.metastore.raft.directory.MemberIds;
@@ -34,6 +35,9 @@ final class Reconfigurer {
   private static final Logger LOG = LoggerFactory.getLogger(Reconfigurer.class);
 
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(200);
+
+  /** Pause while the configuration matches the table. A change of the table ends it. */
+  private static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
 
   /**
    * Longest wait for a transfer of leadership. Clients' writes wait as well. A transfer may still
@@ -81,14 +85,26 @@ final class Reconfigurer {
 
   /** Runs until interrupted. */
   void run() throws InterruptedException {
+    boolean idle = false;
     while (true) {
-      boolean woken = wake.tryAcquire(LOOK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-      if (woken) {
+      Duration pause = idle ? IDLE_INTERVAL : LOOK_INTERVAL;
+      if (wake.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS)) {
         wake.drainPermits();
       }
       if (log.isLeaderReady()) {
         step();
       }
+      idle = isIdle();
+    }
+  }
+
+  // Also a follower looks, because it must go on with a change as soon as it leads.
+  private boolean isIdle() {
+    try {
+      return settled();
+    } catch (MetastoreException e) {
+      // The store is closed, because the node stops.
+      return true;
     }
   }
 

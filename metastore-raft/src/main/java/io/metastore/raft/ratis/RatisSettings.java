@@ -1,5 +1,7 @@
 package io.metastore.raft.ratis;
 
+import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryShare;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.ratis.file.LogFiles;
 import java.io.File;
@@ -35,6 +37,7 @@ final class RatisSettings {
       NodeOptions options, Path logDirectory, boolean alone, long entryBytesMax) {
     RaftProperties properties = new RaftProperties();
     storage(properties, logDirectory, entryBytesMax + ENTRY_OVERHEAD_BYTES);
+    segments(properties, new MemoryBudget(options.tuning().memoryBytes()));
     // If enabled, an entry counts as written before it is on the disk.
     RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, !options.member().log().synced());
     elections(properties, options, alone);
@@ -54,10 +57,6 @@ final class RatisSettings {
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
     // Entries are sent at once, because the proposer has batched them already.
     RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
-    // Written entries stay on the heap for followers, within these limits.
-    RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
-    RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("48MB"));
-    RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("16MB"));
     RaftServerConfigKeys.Log.setPreallocatedSize(
         properties, SizeInBytes.valueOf(LogFiles.PREALLOCATED_BYTES));
     // The largest entry must fit into both buffers. Ratis requires a slightly larger write buffer.
@@ -71,6 +70,14 @@ final class RatisSettings {
     // The flusher decides when the store is flushed, by the size of the log.
     RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, false);
     RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(properties, false);
+  }
+
+  // Written entries stay on the heap for followers. Ratis evicts whole segments, and only when it
+  // begins a new one.
+  private static void segments(RaftProperties properties, MemoryBudget memory) {
+    long bytes = Math.max(memory.bytes(MemoryShare.LOG_CACHE) / 2, LogFiles.PREALLOCATED_BYTES);
+    RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(bytes));
+    RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 1);
   }
 
   private static void elections(RaftProperties properties, NodeOptions options, boolean alone) {

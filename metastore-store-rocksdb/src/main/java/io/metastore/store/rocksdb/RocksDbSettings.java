@@ -68,8 +68,10 @@ record RocksDbSettings(Memory memory, Files files, int backgroundJobs, int openF
   // One to flush and one to compact: with a single one, a long compaction would delay every flush.
   private static final int JOBS_MIN = 2;
   private static final int JOBS_MAX = 64;
-  // With a quarter, merging files takes twice the time. Reads have what commits do not use.
-  private static final int WRITE_BUFFER_SHARE = 2;
+  // Any steady load of writes fills the buffer, however small the store is. A smaller one than this
+  // makes merging files a large part of the cost of a put.
+  private static final long WRITE_BUFFER_DEFAULT = 48L << 20;
+  private static final int WRITE_BUFFER_SHARE = 8;
   private static final long WRITE_BUFFER_MIN = 4L << 20;
   // For records of a few hundred bytes, it holds more of what gets read than a cache of blocks.
   private static final int ROW_CACHE_SHARE = 4;
@@ -121,7 +123,7 @@ record RocksDbSettings(Memory memory, Files files, int backgroundJobs, int openF
         number(
             settings,
             WRITE_BUFFER_BYTES,
-            memory / WRITE_BUFFER_SHARE,
+            Math.min(memory / 2, Math.max(WRITE_BUFFER_DEFAULT, memory / WRITE_BUFFER_SHARE)),
             WRITE_BUFFER_MIN,
             // At most half, to leave memory for reads.
             memory / 2);

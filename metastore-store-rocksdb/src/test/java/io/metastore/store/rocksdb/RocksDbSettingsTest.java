@@ -61,7 +61,7 @@ final class RocksDbSettingsTest {
     assertEquals(256L << 20, settings.memory().totalBytes());
     assertEquals(CompressionType.LZ4_COMPRESSION, settings.files().compression());
     assertTrue(settings.backgroundJobs() >= 2);
-    assertEquals(128L << 20, settings.memory().writeBufferBytes());
+    assertEquals(48L << 20, settings.memory().writeBufferBytes());
     assertEquals(64L << 20, settings.memory().rowCacheBytes());
   }
 
@@ -77,17 +77,19 @@ final class RocksDbSettingsTest {
   void writeBufferIsAPartOfTheMemory() {
     Map<String, String> small = Map.of("memory-bytes", "16777216");
     assertEquals(8L << 20, read(small).memory().writeBufferBytes());
+    Map<String, String> large = Map.of("memory-bytes", "1073741824");
+    assertEquals(128L << 20, read(large).memory().writeBufferBytes());
     // The maximum is half of 256 MB.
     assertRefused("write-buffer-bytes", "134217729", "4194304 to 134217728");
   }
 
   @Test
   void rowCacheIsAPartOfTheMemoryBesideWriteBuffers() {
-    // The maximum is half of 128 MB.
-    assertRefused("row-cache-bytes", "67108865", "0 to 67108864");
-    Map<String, String> lessForCommits =
+    // The maximum is half of 208 MB.
+    assertRefused("row-cache-bytes", "109051905", "0 to 109051904");
+    Map<String, String> moreForCommits =
         Map.of("write-buffer-bytes", "67108864", "row-cache-bytes", "100663296");
-    assertEquals(96L << 20, read(lessForCommits).memory().rowCacheBytes());
+    assertEquals(96L << 20, read(moreForCommits).memory().rowCacheBytes());
     assertEquals(0, read(Map.of("row-cache-bytes", "0")).memory().rowCacheBytes());
   }
 

@@ -12,7 +12,6 @@ import io.metastore.raft.transport.PeerListener;
 import io.metastore.raft.transport.RequestKind;
 import io.metastore.raft.transport.SerialConnection;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -26,9 +25,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -37,7 +33,6 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
@@ -45,12 +40,10 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
-import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.impl.Candidacy;
-import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,9 +61,6 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
 
   /** Interval at which connections to the other members are opened again. */
   private static final Duration CONNECT_INTERVAL = Duration.ofMillis(100);
-
-  /** Interval at which a request for a vote checks that this member is still a candidate. */
-  private static final Duration CANDIDACY_INTERVAL = Duration.ofMillis(10);
 
   /**
    * Settings of a transport.
@@ -119,7 +109,8 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
   private final RatisStanding standing;
   private final AdmissionRounds admission;
   private final LocalPeer introduced;
-  private final Votes votes;
+  private final ElectionRequests elections;
+  private final Failover failover;
   private final PeerRequests requests;
   private final PeerLink link;
   private final TaskScope heartbeats;
@@ -149,12 +140,14 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
                 settings.silenceMax(),
                 member.addresses().unanimous()));
     this.introduced = settings.own().handshake(admission.introductions());
-    this.votes =
-        new Votes(member.identity().memberId(), member.incarnation(), member.removals(), lock);
+    LeaderLoss loss = new LeaderLoss(this);
+    Votes votes = new Votes(member, lock, loss);
     this.requests = new PeerRequests(this, admission, lock, votes);
     String name = RatisIds.peer(settings.own().greeting().member()).toString();
     this.link =
         new PeerLink(name + "/raft", introduced, settings.timing().timer(), settings.silenceMax());
+    this.elections = new ElectionRequests(this, link, votes);
+    this.failover = new Failover(this, loss, elections);
     this.heartbeats = TaskScope.open(name + "/heartbeats");
     this.tasks = TaskScope.open(name + "/peers", member.failed());
   }
@@ -205,6 +198,12 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
     }
   }
 
+  /** See {@link PeerListener#connectedSince}. */
+  Map<Long, Long> connectedSince() {
+    PeerListener port = listener;
+    return port == null ? Map.of() : port.connectedSince();
+  }
+
   /** Creates a connection to a member, for entries or heartbeats. */
   SerialConnection connection(RaftPeerId id, Duration answerTimeout) throws IOException {
     return new SerialConnection(reachable(id), introduced, settings.silenceMax(), answerTimeout);
@@ -231,7 +230,8 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
     }
   }
 
-  private PeerAddress reachable(RaftPeerId id) throws IOException {
+  /** Returns the target of a connection to a member. */
+  PeerAddress reachable(RaftPeerId id) throws IOException {
     return address(id)
         .map(address -> new PeerAddress(RatisIds.member(id), address))
         .orElseThrow(() -> new IOException("member " + id + " has no address"));
@@ -266,9 +266,11 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
             standing.standing().getBlank(),
             member.past().unrecordedFounder() ? List.of(member.identity().memberId()) : List.of());
     if (!settings.listen().isEmpty()) {
-      listener =
+      PeerListener port =
           PeerListener.open(
               server.getId() + "/peers", settings.listen(), settings.own(), requests::handle);
+      listener = port;
+      tasks.forkPlatform("failover", () -> failover.run(port));
       tasks.forkEvery("connections", CONNECT_INTERVAL, this::connect);
     }
     // A platform thread, because it waits for the monitor of Ratis' server.
@@ -328,17 +330,13 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
 
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-    DivisionInfo info = division().getInfo();
-    // A request of a later term waits until the election has ended; see TermLock.
-    return votes.count(
-        request, ask(RequestKind.VOTE, request.getServerRequest(), request, info::isCandidate));
+    return elections.vote(request);
   }
 
   @Override
   public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
       throws IOException {
-    return StartLeaderElectionReplyProto.parseFrom(
-        ask(RequestKind.ELECTION, request.getServerRequest(), request, () -> true));
+    return elections.transfer(request);
   }
 
   @Override
@@ -349,33 +347,6 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
   @Override
   public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) {
     throw new UnsupportedOperationException("snapshots are announced by EntrySender");
-  }
-
-  private static RaftPeerId target(RaftRpcRequestProto request) {
-    return RaftPeerId.valueOf(request.getReplyId());
-  }
-
-  /** Sends a request, and waits for its answer as long as that is wanted. */
-  private byte[] ask(
-      RequestKind kind, RaftRpcRequestProto header, MessageLite request, BooleanSupplier wanted)
-      throws IOException {
-    CompletableFuture<byte[]> answer =
-        link.ask(reachable(target(header)), kind, request.toByteArray(), settings.silenceMax());
-    try {
-      while (wanted.getAsBoolean()) {
-        try {
-          return answer.get(CANDIDACY_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (TimeoutException e) {
-          LOG.trace("no answer to {} yet", kind);
-        }
-      }
-      throw new IOException("the answer to " + kind + " is no longer needed");
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException(kind + " interrupted");
-    } catch (ExecutionException e) {
-      throw new IOException(String.valueOf(e.getCause()), e.getCause());
-    }
   }
 
   /** Ends the admission and opens no further connections, because the log is closed next. */

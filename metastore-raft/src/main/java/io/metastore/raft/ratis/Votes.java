@@ -24,13 +24,15 @@ final class Votes {
   private final Incarnation incarnation;
   private final Removals removals;
   private final TermLock lock;
+  private final LeaderLoss loss;
   private final Ballot ballot;
 
-  Votes(long self, Incarnation incarnation, Removals removals, TermLock lock) {
-    this.incarnation = incarnation;
-    this.removals = removals;
+  Votes(LocalMember member, TermLock lock, LeaderLoss loss) {
+    this.incarnation = member.incarnation();
+    this.removals = member.removals();
     this.lock = lock;
-    this.ballot = new Ballot(self, incarnation);
+    this.loss = loss;
+    this.ballot = new Ballot(member.identity().memberId(), incarnation);
   }
 
   /** Returns the encoded answer to a candidate. */
@@ -61,7 +63,7 @@ final class Votes {
       // It changes nothing, and so needs no lock.
       return incarnation.isBelowFloor(last)
           ? UnfinishedChange.refuse(division, request)
-          : UnfinishedChange.vote(division, request);
+          : preVote(division, request);
     }
     // Two candidates of one term both go on, and do not vote for each other.
     return lock.alone(
@@ -74,6 +76,21 @@ final class Votes {
                     || incarnation.isBelowFloor(last)
                 ? UnfinishedChange.refuse(division, request)
                 : UnfinishedChange.vote(division, request));
+  }
+
+  /** Ratis refuses for an election timeout after the leader's last message, even if it is gone. */
+  private RequestVoteReplyProto preVote(
+      RaftServer.Division division, RequestVoteRequestProto request) throws IOException {
+    RequestVoteReplyProto reply = UnfinishedChange.vote(division, request);
+    TermIndex own = TermIndex.valueOf(reply.getLastEntry());
+    if (reply.getServerReply().getSuccess()
+        || own.compareTo(TermIndex.valueOf(request.getCandidateLastEntry())) > 0
+        || !loss.isConfirmed()) {
+      return reply;
+    }
+    return reply.toBuilder()
+        .setServerReply(reply.getServerReply().toBuilder().setSuccess(true))
+        .build();
   }
 
   /**

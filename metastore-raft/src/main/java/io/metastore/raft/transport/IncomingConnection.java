@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.ProtocolException;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ public final class IncomingConnection implements AutoCloseable {
   private final RequestHandler handler;
   private final SocketAddress remote;
   private final Runnable end;
+  private final long acceptedNanos = System.nanoTime();
   private volatile @Nullable Greeting peer;
   private volatile boolean closed;
 
@@ -47,12 +49,25 @@ public final class IncomingConnection implements AutoCloseable {
   public void greeted(Greeting from) throws ProtocolException {
     own.greeting().requireSameCluster(from);
     peer = from;
-    if (from.member() != 0 && from.cluster() == own.greeting().cluster()) {
+    if (member().isPresent()) {
+      all.changed();
       own.routes().accepted(from.member(), remote, this);
       if (closed) {
         own.routes().ended(this);
       }
     }
+  }
+
+  /** Returns the member of this cluster that has greeted; empty for any other caller. */
+  OptionalLong member() {
+    Greeting from = peer;
+    return from != null && from.member() != 0 && from.cluster() == own.greeting().cluster()
+        ? OptionalLong.of(from.member())
+        : OptionalLong.empty();
+  }
+
+  long acceptedNanos() {
+    return acceptedNanos;
   }
 
   /** Returns true if a greeting was accepted. */

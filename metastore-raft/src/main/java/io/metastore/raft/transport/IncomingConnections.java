@@ -3,10 +3,13 @@ package io.metastore.raft.transport;
 import io.metastore.core.logging.LogLine;
 import io.metastore.raft.options.DescriptorShares;
 import java.net.SocketAddress;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * of the oldest one that has not proved to be a member's. So nobody can keep members out by
  * connections that stay silent. If there is none, the new one is closed at once.
  *
- * <p>Thread-safe; nothing blocks.
+ * <p>Thread-safe; only {@link #awaitChange} blocks.
  */
 public final class IncomingConnections {
   private static final Logger LOG = LoggerFactory.getLogger(IncomingConnections.class);
@@ -28,6 +31,7 @@ public final class IncomingConnections {
   private final RequestHandler handler;
   // Nearly always empty, and read for every request.
   private volatile Set<Long> unheard = Set.of();
+  private final Semaphore changes = new Semaphore(0);
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, and in the order of their arrival.
   private final Set<IncomingConnection> open = new LinkedHashSet<>();
@@ -80,10 +84,35 @@ public final class IncomingConnections {
   void remove(IncomingConnection ended) {
     lock.lock();
     try {
-      open.remove(ended);
+      if (open.remove(ended) && ended.isGreeted()) {
+        changed();
+      }
     } finally {
       lock.unlock();
     }
+  }
+
+  /** Called when a member has connected or disconnected. */
+  void changed() {
+    changes.release();
+  }
+
+  void awaitChange() throws InterruptedException {
+    changes.acquire();
+    changes.drainPermits();
+  }
+
+  Map<Long, Long> connectedSince() {
+    Map<Long, Long> since = new HashMap<>();
+    lock.lock();
+    try {
+      for (IncomingConnection connection : open) {
+        connection.member().ifPresent(id -> since.putIfAbsent(id, connection.acceptedNanos()));
+      }
+    } finally {
+      lock.unlock();
+    }
+    return since;
   }
 
   /** Closes all connections. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -47,6 +48,19 @@ public final class PeerListener implements AutoCloseable {
   /** Returns the first address that it listens on, which must be a host and a port. */
   public InetSocketAddress address() {
     return (InetSocketAddress) port.address();
+  }
+
+  /**
+   * Returns the members that have a connection to this port, each with the {@link System#nanoTime}
+   * at which its oldest one was accepted.
+   */
+  public Map<Long, Long> connectedSince() {
+    return callers.connectedSince();
+  }
+
+  /** Waits until a member has connected or disconnected since the last call. For one thread. */
+  public void awaitChange() throws InterruptedException {
+    callers.awaitChange();
   }
 
   /**

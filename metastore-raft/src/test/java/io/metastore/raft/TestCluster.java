@@ -53,6 +53,7 @@ public final class TestCluster implements AutoCloseable {
   private final Path directory;
   private final String engine;
   private final Map<String, Integer> ports = new TreeMap<>();
+  private final Map<String, Integer> proxiedPorts = new TreeMap<>();
   private final Map<String, Node> nodes = new LinkedHashMap<>();
   private final Map<String, Figures> figures = new TreeMap<>();
   private final Duration heartbeat;
@@ -96,6 +97,14 @@ public final class TestCluster implements AutoCloseable {
     return start(new TestCluster(directory, engine, heartbeat, heartbeat.multipliedBy(5)), members);
   }
 
+  /** Plans a cluster whose members need proxies at their peer URLs, and starts none. */
+  static TestCluster behindProxies(Path directory, List<String> names, Duration heartbeat) {
+    TestCluster cluster = new TestCluster(directory, "memory", heartbeat, heartbeat.multipliedBy(5));
+    names.forEach(name -> cluster.ports.put(name, FreePorts.next()));
+    names.forEach(name -> cluster.proxiedPorts.put(name, FreePorts.next()));
+    return cluster;
+  }
+
   private static TestCluster start(TestCluster cluster, int members) throws Exception {
     for (int i = 1; i <= members; i++) {
       cluster.ports.put("n" + i, FreePorts.next());
@@ -136,6 +145,10 @@ public final class TestCluster implements AutoCloseable {
 
   URI peerUrl(String name) {
     return URI.create("http://127.0.0.1:" + ports.get(name));
+  }
+
+  int listenPort(String name) {
+    return proxiedPorts.getOrDefault(name, peerUrl(name).getPort());
   }
 
   Path data(String name) {
@@ -234,7 +247,7 @@ public final class TestCluster implements AutoCloseable {
             name,
             data(name),
             Optional.of(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), peerUrl(name).getPort())),
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), listenPort(name))),
             List.of(peerUrl(name)),
             List.of(URI.create("http://client-of-" + name + ":2379")),
             Optional.empty(),

@@ -14,7 +14,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.impl.Candidacy;
+import org.apache.ratis.server.impl.EarlyElection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,7 +92,7 @@ final class Failover {
   private OptionalInt preVote(RaftServer.Division division, Absence absence)
       throws IOException, InterruptedException {
     List<RequestVoteRequestProto> asked =
-        Candidacy.preVotes(division, absence.term(), absence.leader());
+        EarlyElection.preVotes(division, absence.term(), absence.leader());
     if (asked.isEmpty()
         || !peers.settings().receivers().electable().getAsBoolean()
         || !loss.isConfirmed()) {
@@ -101,14 +101,14 @@ final class Failover {
     // Two round trips: each voter tries the leader, too.
     Duration answerMax = peers.settings().heartbeatInterval().multipliedBy(2);
     PreVoteTally tally = PreVoteTally.of(asked.getFirst(), requests.askAll(asked, answerMax));
-    return Candidacy.isMajority(division, tally.granted())
+    return EarlyElection.isMajority(division, tally.granted())
         ? OptionalInt.of(tally.ahead())
         : OptionalInt.empty();
   }
 
   private boolean stand(RaftServer.Division division, Absence absence) throws IOException {
     if (!loss.absence().equals(Optional.of(absence))
-        || !Candidacy.stand(division, absence.term())) {
+        || !EarlyElection.stand(division, absence.term())) {
       return false;
     }
     LogLine.info(LOG)

@@ -104,6 +104,7 @@ final class Director implements Moment.Listener {
       case DEPOSE -> Decision.of(verb, millis + 2 * Plan.ELECTION.toMillis());
       case CUT, MISROUTE ->
           other.equals(member) ? Decision.NONE : Decision.of(verb, member, other, millis);
+      case SEVER -> Decision.of(verb, member, dice.chance(0.7) ? ALL : other, millis / 4);
       case SHAKE -> Decision.of(verb, member, millis / 3);
       case STALL, STOP -> Decision.of(verb, member, millis);
       case CRASH, KILL, LOSE, ROLL_BACK ->
@@ -157,6 +158,9 @@ final class Director implements Moment.Listener {
                   target ->
                       stage.tasks.fork(
                           () -> cluster.network().misroute(member, target, step.millis())));
+      case SEVER ->
+          named(step.word(2))
+              .forEach(other -> cluster.network().sever(member, other, step.millis()));
       case SHAKE -> member.run().ifPresent(run -> run.pauses().shake(step.millis()));
       case STALL -> member.run().ifPresent(run -> run.pauses().stall(step.millis()));
       case CRASH, KILL, STOP, LOSE, ROLL_BACK -> {

@@ -10,6 +10,8 @@ enum Fault {
   DEPOSE,
   /** Messages from one member to another are held. */
   CUT,
+  /** A running member looks dead to one or all others: connections are closed, and refused. */
+  SEVER,
   /** The address of one member leads to another. */
   MISROUTE,
   /** The threads of a member pause where they leave locks. */

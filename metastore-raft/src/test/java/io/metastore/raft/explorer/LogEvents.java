@@ -95,6 +95,11 @@ final class LogEvents {
     run.applied(entry.getIndex());
   }
 
+  void standing() {
+    stage.trace.event(name + " takes its leader for dead");
+    stage.trace.count("early candidacies");
+  }
+
   void elected(Division server) {
     long term = server.getInfo().getCurrentTerm();
     Position last = Position.of(server.getRaftLog().getLastEntryTermIndex());

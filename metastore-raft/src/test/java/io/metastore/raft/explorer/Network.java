@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Proxy between the members. Each member advertises a port of it, and listens on another one.
@@ -25,11 +26,15 @@ import java.util.concurrent.TimeUnit;
 final class Network implements AutoCloseable {
   private record Detour(Member target, long untilNanos) {}
 
+  /** Names of the members at the ends of a connection. */
+  private record Ends(String from, String to) {}
+
   private final Stage stage;
   private final Map<String, Member> members = new ConcurrentSkipListMap<>();
   private final Map<String, Detour> detours = new ConcurrentHashMap<>();
   private final Queue<ServerSocket> ports = new ConcurrentLinkedQueue<>();
-  private final Map<Connection, Member> addressees = new ConcurrentHashMap<>();
+  private final Map<Ends, Long> severedUntilNanos = new ConcurrentHashMap<>();
+  private final Map<Connection, Ends> connections = new ConcurrentHashMap<>();
 
   Network(Stage stage) {
     this.stage = stage;
@@ -77,15 +82,16 @@ final class Network implements AutoCloseable {
       Optional<Member> from = member(stage.name(RatisIds.peer(id).toString()));
       Optional<Run> sender = from.flatMap(Member::run);
       Optional<Run> receiver = target(addressee).run();
-      if (receiver.isEmpty() || (from.isPresent() && sender.isEmpty())) {
+      Ends ends = new Ends(from.map(Member::name).orElse(""), addressee.name());
+      if (receiver.isEmpty() || isSevered(ends) || (from.isPresent() && sender.isEmpty())) {
         return;
       }
       try (Connection connection = new Connection(stage, this, sender, receiver.get(), greeting)) {
-        addressees.put(connection, addressee);
+        connections.put(connection, ends);
         try {
           connection.relay(near);
         } finally {
-          addressees.remove(connection);
+          connections.remove(connection);
         }
       }
     } catch (IOException ended) {
@@ -109,10 +115,27 @@ final class Network implements AutoCloseable {
     disconnect(addressee);
   }
 
+  /** Ends the connections between two members, and closes new ones at once for a time. */
+  void sever(Member one, Member other, long millis) {
+    long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis * stage.tempo);
+    severedUntilNanos.put(new Ends(one.name(), other.name()), until);
+    severedUntilNanos.put(new Ends(other.name(), one.name()), until);
+    disconnect(this::isSevered);
+  }
+
+  private boolean isSevered(Ends ends) {
+    Long until = severedUntilNanos.get(ends);
+    return until != null && stage.choices.isOpen() && until - System.nanoTime() > 0;
+  }
+
   private void disconnect(Member addressee) {
-    addressees.forEach(
-        (connection, member) -> {
-          if (member.equals(addressee)) {
+    disconnect(ends -> ends.to().equals(addressee.name()));
+  }
+
+  private void disconnect(Predicate<Ends> which) {
+    connections.forEach(
+        (connection, ends) -> {
+          if (which.test(ends)) {
             connection.close();
           }
         });
@@ -123,6 +146,6 @@ final class Network implements AutoCloseable {
     for (ServerSocket port : ports) {
       port.close();
     }
-    addressees.keySet().forEach(Connection::close);
+    connections.keySet().forEach(Connection::close);
   }
 }

@@ -130,6 +130,11 @@ public final class Probes {
     owner(server).ifPresent(run -> new LogEvents(run).applying((LogEntryProto) entry));
   }
 
+  /** Precedes a candidacy without an election timeout. */
+  public static void standing(Object failover, Object server) {
+    owner(server).ifPresent(run -> new LogEvents(run).standing());
+  }
+
   /** Precedes the change from a candidate to a leader, under the server's monitor. */
   public static void elected(Object server) {
     owner(server).ifPresent(run -> new LogEvents(run).elected((Division) server));

@@ -22,6 +22,7 @@ final class Probing extends ClassVisitor {
       Map.of(
           "RaftServerImpl.start/0", "starting",
           "RaftServerImpl.changeToLeader/0", "elected",
+          "Failover.stand/2", "standing",
           "RaftServerImpl.applyLogToStateMachine/1", "applying",
           "RaftServerImpl.appendEntriesAsync/1", "handling",
           "RaftServerImpl.installSnapshot/1", "handling",

@@ -14,6 +14,9 @@ import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.RequestKind;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -83,7 +86,9 @@ final class LoneFollower implements AutoCloseable {
   final List<Long> failures = new CopyOnWriteArrayList<>();
   final Set<Long> removed = ConcurrentHashMap.newKeySet();
 
-  private final String nobody = "127.0.0.1:" + FreePorts.next();
+  private final int othersPort = FreePorts.next();
+  private final String nobody = "127.0.0.1:" + othersPort;
+  private final List<SocketAddress> listen;
   private final RaftServer server;
 
   /** State machine whose flush is part of each write to the log. */
@@ -138,6 +143,13 @@ final class LoneFollower implements AutoCloseable {
    * @param admitted false for a member that waits for the others
    */
   LoneFollower(Path folder, boolean impatient, boolean admitted) throws Exception {
+    this(folder, impatient, admitted, List.of());
+  }
+
+  /** Starts the member with a peer port. */
+  LoneFollower(Path folder, boolean impatient, boolean admitted, List<SocketAddress> listen)
+      throws Exception {
+    this.listen = listen;
     RatisThreads.leaveProcessAlone();
     LogWorkers.watch();
     RaftProperties properties =
@@ -177,7 +189,7 @@ final class LoneFollower implements AutoCloseable {
             new DataDirectory.Identity(CLUSTER, SELF, "n1", "memory", founders, false),
             incarnation,
             new LocalMember.Past(false, false),
-            new LocalMember.Addresses(List.of(), nobody, Set.of(), false),
+            new LocalMember.Addresses(listen, nobody, Set.of(), false),
             removals,
             new PeerVersions(() -> version.record(), outdated::complete),
             failure -> {}),
@@ -203,6 +215,11 @@ final class LoneFollower implements AutoCloseable {
 
   private List<RaftPeer> peers(long... members) {
     return Arrays.stream(members).mapToObj(id -> RatisIds.reachable(id, nobody, false)).toList();
+  }
+
+  /** Returns the address of all other members, where nothing listens by itself. */
+  InetSocketAddress others() {
+    return new InetSocketAddress(InetAddress.getLoopbackAddress(), othersPort);
   }
 
   static Greeting greeting(long member) {

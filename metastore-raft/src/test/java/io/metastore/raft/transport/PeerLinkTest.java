@@ -81,6 +81,18 @@ class PeerLinkTest {
   }
 
   @Test
+  void thePortKnowsWhichMembersAreConnected() throws Exception {
+    long before = System.nanoTime();
+    link.connect(address);
+    listener.awaitChange();
+    assertEquals(Set.of(CLIENT.member()), listener.connectedSince().keySet());
+    assertTrue(listener.connectedSince().get(CLIENT.member()) - before >= 0);
+    link.disconnect();
+    listener.awaitChange();
+    assertEquals(Set.of(), listener.connectedSince().keySet());
+  }
+
+  @Test
   void answersComeInAnyOrder() throws Exception {
     List<CompletableFuture<byte[]>> answers = new ArrayList<>();
     CompletableFuture<Void> both = new CompletableFuture<>();

@@ -168,6 +168,17 @@ final class GrpcTransportTest {
   }
 
   @Test
+  void thePortKnowsWhichMembersAreConnected() throws Exception {
+    try (SerialConnection connection = ends.connect(ends.grpc(CLIENT))) {
+      var unused = connection.peer();
+      listener.awaitChange();
+      assertEquals(Set.of(CLIENT.member()), listener.connectedSince().keySet());
+    }
+    listener.awaitChange();
+    assertEquals(Set.of(), listener.connectedSince().keySet());
+  }
+
+  @Test
   void theReplyToACommitIsNotTakenForThatToEntries() throws IOException {
     SerialConnection connection = ends.connect(ends.grpc(CLIENT));
     connection.tell(RequestKind.COMMIT, request(RequestKind.COMMIT, CALL - 1, 0));

@@ -271,7 +271,7 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
               server.getId() + "/peers", settings.listen(), settings.own(), requests::handle);
       listener = port;
       tasks.forkPlatform("failover", () -> failover.run(port));
-      tasks.forkEvery("connections", CONNECT_INTERVAL, this::connect);
+      tasks.fork("connections", this::connectLoop);
     }
     // A platform thread, because it waits for the monitor of Ratis' server.
     tasks.forkPlatform("admission", admission::run);
@@ -289,6 +289,15 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
    * Keeps a connection to each other member. So followers know each other's runs, and an election
    * does not wait for connections.
    */
+  private void connectLoop() throws InterruptedException {
+    while (true) {
+      TaskScope.pause(CONNECT_INTERVAL.toNanos());
+      connect();
+      // Not for ever, because members are added and moved.
+      link.awaitLoss(settings.heartbeatInterval().multipliedBy(10));
+    }
+  }
+
   private void connect() {
     try {
       for (RaftPeerId other : others(division().getRaftConf())) {

@@ -7,6 +7,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Requests to other members over one connection for each address, which is made when it is first
  * needed and again after a failure.
  *
- * <p>Thread-safe; nothing blocks. Closing twice is harmless.
+ * <p>Thread-safe; only {@link #awaitLoss} blocks. Closing twice is harmless.
  */
 public final class PeerLink implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
@@ -28,6 +30,7 @@ public final class PeerLink implements AutoCloseable {
   private final ScopeTimer timer;
   private final TaskScope scope;
   private final Map<PeerAddress, SharedConnection> connections = new ConcurrentHashMap<>();
+  private final Semaphore losses = new Semaphore(0);
   // By address: when a request had no answer last.
   private final Map<PeerAddress, Long> failedNanos = new ConcurrentHashMap<>();
 
@@ -75,6 +78,7 @@ public final class PeerLink implements AutoCloseable {
       var unused = connection(address);
     } catch (IOException e) {
       LOG.debug("no connection to {}", address, e);
+      losses.release();
     }
   }
 
@@ -91,11 +95,23 @@ public final class PeerLink implements AutoCloseable {
           address,
           (key, now) ->
               now == null || now.isEnded()
-                  ? SharedConnection.open(address, own, connectTimeout, scope, timer)
+                  ? open(address)
                   : now);
     } catch (IllegalStateException e) {
       throw new IOException("this member stops", e);
     }
+  }
+
+  private SharedConnection open(PeerAddress address) {
+    SharedConnection opened = SharedConnection.open(address, own, connectTimeout, scope, timer);
+    opened.onEnd(losses::release);
+    return opened;
+  }
+
+  /** Waits until a connection has failed or ended since the last call, or a time has passed. */
+  public void awaitLoss(Duration max) throws InterruptedException {
+    boolean unused = losses.tryAcquire(max.toNanos(), TimeUnit.NANOSECONDS);
+    losses.drainPermits();
   }
 
   /** Returns true if a request to an address had no answer at some time since a moment. */

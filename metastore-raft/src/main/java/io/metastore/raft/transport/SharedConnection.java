@@ -26,6 +26,7 @@ final class SharedConnection implements AutoCloseable {
   private final AtomicLong lastCall = new AtomicLong();
   private final ScopeTimer timer;
   private final AtomicReference<@Nullable IOException> ended = new AtomicReference<>();
+  private final CompletableFuture<Void> whenEnded = new CompletableFuture<>();
   private volatile @Nullable PeerChannel channel;
   private volatile long heardNanos = System.nanoTime();
 
@@ -148,6 +149,11 @@ final class SharedConnection implements AutoCloseable {
     return ended.get() != null;
   }
 
+  /** Runs an action, which must not block, when the connection has ended. */
+  void onEnd(Runnable action) {
+    CompletableFuture<Void> unused = whenEnded.thenRun(action);
+  }
+
   private void end(IOException cause) {
     if (!ended.compareAndSet(null, cause)) {
       return;
@@ -158,6 +164,7 @@ final class SharedConnection implements AutoCloseable {
       open.close();
     }
     calls.values().forEach(call -> call.completeExceptionally(cause));
+    whenEnded.complete(null);
   }
 
   @Override

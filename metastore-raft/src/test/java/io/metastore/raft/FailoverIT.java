@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.EarlyElection;
@@ -48,8 +49,7 @@ class FailoverIT {
     names.sort(Comparator.comparingLong(this::id));
     TestCluster.until("all are admitted", () -> names.stream().allMatch(this::isAdmitted));
     awaitConnected();
-    TestCluster.until(
-"the first member stands", () -> EarlyElection.stand(division(leader()), 0));
+    TestCluster.until("the first member stands", () -> EarlyElection.stand(division(leader()), 0));
     cluster.awaitReady();
     cluster.awaitPublished();
   }
@@ -90,7 +90,7 @@ class FailoverIT {
   }
 
   private void closeProxy(String name) throws InterruptedException {
-    proxies.remove(name).close();
+    Objects.requireNonNull(proxies.remove(name)).close();
     TestCluster.until("no connections", () -> Callers.of(division(name)).isEmpty());
   }
 

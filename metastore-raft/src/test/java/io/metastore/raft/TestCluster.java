@@ -99,7 +99,8 @@ public final class TestCluster implements AutoCloseable {
 
   /** Plans a cluster whose members need proxies at their peer URLs, and starts none. */
   static TestCluster behindProxies(Path directory, List<String> names, Duration heartbeat) {
-    TestCluster cluster = new TestCluster(directory, "memory", heartbeat, heartbeat.multipliedBy(5));
+    TestCluster cluster =
+        new TestCluster(directory, "memory", heartbeat, heartbeat.multipliedBy(5));
     names.forEach(name -> cluster.ports.put(name, FreePorts.next()));
     names.forEach(name -> cluster.proxiedPorts.put(name, FreePorts.next()));
     return cluster;
@@ -246,8 +247,7 @@ public final class TestCluster implements AutoCloseable {
         new MemberOptions(
             name,
             data(name),
-            Optional.of(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), listenPort(name))),
+            Optional.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), listenPort(name))),
             List.of(peerUrl(name)),
             List.of(URI.create("http://client-of-" + name + ":2379")),
             Optional.empty(),

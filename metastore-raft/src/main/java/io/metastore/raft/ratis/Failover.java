@@ -69,7 +69,8 @@ final class Failover {
   /** Tries until the leader is back, another term has begun, or the election timeout takes over. */
   private void replace(RaftServer.Division division, Absence absence)
       throws IOException, InterruptedException {
-    long end = absence.sinceNanos() + division.properties().minRpcTimeout().toLong(TimeUnit.NANOSECONDS);
+    long end =
+        absence.sinceNanos() + division.properties().minRpcTimeout().toLong(TimeUnit.NANOSECONDS);
     long pauseNanos = PAUSE_MIN.toNanos();
     // Time of the first majority. Turns count from it: a member before this one may notice late.
     OptionalLong supported = OptionalLong.empty();

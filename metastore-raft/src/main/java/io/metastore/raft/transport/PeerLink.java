@@ -92,11 +92,7 @@ public final class PeerLink implements AutoCloseable {
     }
     try {
       return connections.compute(
-          address,
-          (key, now) ->
-              now == null || now.isEnded()
-                  ? open(address)
-                  : now);
+          address, (key, now) -> now == null || now.isEnded() ? open(address) : now);
     } catch (IllegalStateException e) {
       throw new IOException("this member stops", e);
     }

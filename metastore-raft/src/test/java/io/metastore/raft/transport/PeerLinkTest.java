@@ -86,7 +86,7 @@ class PeerLinkTest {
     link.connect(address);
     listener.awaitChange();
     assertEquals(Set.of(CLIENT.member()), listener.connectedSince().keySet());
-    assertTrue(listener.connectedSince().get(CLIENT.member()) - before >= 0);
+    assertTrue(listener.connectedSince().values().stream().allMatch(since -> since - before >= 0));
     link.disconnect();
     listener.awaitChange();
     assertEquals(Set.of(), listener.connectedSince().keySet());

@@ -28,7 +28,14 @@ final class LeaderLossMeasurement {
   @TempDir private Path folder;
 
   @ParameterizedTest
-  @CsvSource({"rocksdb, KILL", "etcd, KILL", "rocksdb, STOP", "etcd, STOP", "rocksdb, TERM", "etcd, TERM"})
+  @CsvSource({
+    "rocksdb, KILL",
+    "etcd, KILL",
+    "rocksdb, STOP",
+    "etcd, STOP",
+    "rocksdb, TERM",
+    "etcd, TERM"
+  })
   void writesAreAcceptedAgain(String server, String signal) throws Exception {
     List<Long> millis = new ArrayList<>();
     try (ProcessCluster cluster =
@@ -45,7 +52,9 @@ final class LeaderLossMeasurement {
         long from = System.nanoTime();
         cluster.signal(leader, signal);
         long nanos =
-            signal.equals("TERM") ? slowest(writer, value) : firstAcknowledged(writer, value) - from;
+            signal.equals("TERM")
+                ? slowest(writer, value)
+                : firstAcknowledged(writer, value) - from;
         millis.add(TimeUnit.NANOSECONDS.toMillis(nanos));
         if (signal.equals("STOP")) {
           cluster.signal(leader, "CONT");

@@ -104,7 +104,12 @@ final class Director implements Moment.Listener {
       case DEPOSE -> Decision.of(verb, millis + 2 * Plan.ELECTION.toMillis());
       case CUT, MISROUTE ->
           other.equals(member) ? Decision.NONE : Decision.of(verb, member, other, millis);
-      case SEVER -> Decision.of(verb, member, dice.chance(0.7) ? ALL : other, millis / 4);
+      case SEVER ->
+          Decision.of(
+              verb,
+              stage.logs.latestLeader().orElse(member),
+              dice.chance(0.8) ? ALL : other,
+              millis / 4);
       case SHAKE -> Decision.of(verb, member, millis / 3);
       case STALL, STOP -> Decision.of(verb, member, millis);
       case CRASH, KILL, LOSE, ROLL_BACK ->

@@ -10,7 +10,7 @@ enum Fault {
   DEPOSE,
   /** Messages from one member to another are held. */
   CUT,
-  /** A running member looks dead to one or all others: connections are closed, and refused. */
+  /** The running leader looks dead to one or all others: connections are closed, and refused. */
   SEVER,
   /** The address of one member leads to another. */
   MISROUTE,

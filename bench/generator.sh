@@ -32,7 +32,7 @@ generate() { # json-file command-with-options [last-arguments]
   # shellcheck disable=SC2046,SC2086  # the members are meant to be split into words
   (echo "${2//$'\n'/ } --json --endpoints $(endpoints ${AT:-$(members)})" \
     "${TLS:+--cacert \"$WORK/server.crt\"} ${3:-}" >&4) || true
-  while IFS= read -r line <&5; do
+  while read -r line <&5; do
     case $line in
       'exit '*) return "${line#exit }" ;;
       *) echo "$line" >>"$1" ;;

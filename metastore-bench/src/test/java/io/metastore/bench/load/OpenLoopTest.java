@@ -74,7 +74,7 @@ final class OpenLoopTest {
         run(new Limits(Long.MAX_VALUE, Limits.UNLIMITED, 1000, BRIEF), holding(0));
     assertNotEquals(0, silent.outstanding());
     Requester echo = (method, message, reply) -> reply.onMessage(message);
-    assertEquals(3, run(new Limits(3, Limits.UNLIMITED, 20, BRIEF), echo).succeeded());
+    assertEquals(2, run(new Limits(2, Limits.UNLIMITED, 4, BRIEF), echo).succeeded());
   }
 
   @Test

@@ -51,9 +51,11 @@ class BehavioursTest {
           () -> "a behaviour names its tests or says why there is none: " + behaviour.group());
       LISTED.add(Map.entry(Integer.valueOf(behaviour.group(1)), tests));
     }
-    for (Path file : tree.matching(file -> file.toString().matches(".*/src/test/java/.*\\.java"))) {
+    List<Path> files = tree.matching(file -> file.toString().matches(".*/src/test/java/.*\\.java"));
+    for (JavaSource source : JavaSource.read(tree.root(), files)) {
+      Path file = source.path();
       String type = file.getFileName().toString().replace(".java", "");
-      for (DisplayNames.Named test : DisplayNames.of(JavaSource.read(tree.root(), file))) {
+      for (DisplayNames.Named test : DisplayNames.of(source)) {
         for (int number : test.numbers()) {
           TESTED.computeIfAbsent(number, unseen -> new TreeSet<>()).add(type + "." + test.method());
         }

@@ -9,6 +9,8 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
@@ -31,33 +33,53 @@ final class JavaSource {
     this.trees = trees;
   }
 
-  /** Reads and parses {@code root/path}. */
-  static JavaSource read(Path root, Path path) {
+  /** Reads and parses files below {@code root}. */
+  static List<JavaSource> read(Path root, List<Path> paths) throws IOException {
+    List<Text> texts = new ArrayList<>();
+    for (Path path : paths) {
+      texts.add(new Text(path, Files.readString(root.resolve(path))));
+    }
+    return parse(texts);
+  }
+
+  /** Parses {@code text} as if it stood at {@code path}. */
+  static JavaSource parse(Path path, String text) {
+    return parse(List.of(new Text(path, text))).getFirst();
+  }
+
+  /** Parses all texts with one task, because each task keeps half a megabyte. */
+  private static List<JavaSource> parse(List<Text> texts) {
+    // -proc:none: no annotation processor is wanted for a mere parse.
+    JavacTask task =
+        (JavacTask)
+            ToolProvider.getSystemJavaCompiler()
+                .getTask(null, null, null, List.of("-proc:none"), null, texts);
     try {
-      return parse(path, Files.readString(root.resolve(path)));
+      Iterator<? extends CompilationUnitTree> units = task.parse().iterator();
+      List<JavaSource> sources = new ArrayList<>();
+      for (Text text : texts) {
+        sources.add(new JavaSource(text.path, text.content, units.next(), Trees.instance(task)));
+      }
+      return sources;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  /** Parses {@code text} as if it stood at {@code path}. */
-  static JavaSource parse(Path path, String text) {
-    JavaFileObject file =
-        new SimpleJavaFileObject(URI.create("string:///" + path), JavaFileObject.Kind.SOURCE) {
-          @Override
-          public CharSequence getCharContent(boolean ignoreEncodingErrors) {
-            return text;
-          }
-        };
-    // -proc:none: no annotation processor is wanted for a mere parse.
-    JavacTask task =
-        (JavacTask)
-            ToolProvider.getSystemJavaCompiler()
-                .getTask(null, null, null, List.of("-proc:none"), null, List.of(file));
-    try {
-      return new JavaSource(path, text, task.parse().iterator().next(), Trees.instance(task));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  /** Source file in memory. */
+  private static final class Text extends SimpleJavaFileObject {
+    private final Path path;
+    private final String content;
+
+    Text(Path path, String content) {
+      super(URI.create("string:///" + path), JavaFileObject.Kind.SOURCE);
+      this.path = path;
+      this.content = content;
+    }
+
+    @Override
+    public CharSequence getCharContent(boolean ignoreEncodingErrors) {
+      return content;
     }
   }
 

@@ -29,7 +29,7 @@ class TidyTest {
   @BeforeAll
   static void parseTheTree() throws IOException {
     tree = SourceTree.find();
-    sources = tree.mainJava().stream().map(file -> JavaSource.read(tree.root(), file)).toList();
+    sources = JavaSource.read(tree.root(), tree.mainJava());
   }
 
   @TestFactory

@@ -332,7 +332,7 @@
               Each class has its own processes and folders, and some classes mostly wait. Without a
               limit for the pool, JUnit starts a further class whenever one waits. More classes at a
               time take longer, because their background loads last longer. Long classes are @Order(0), so
-              that none runs alone at the end.
+              that none runs alone at the end. Classes with a heavy steady load are @Isolated, and run last.
             -->
             <configurationParameters>
               junit.jupiter.execution.parallel.enabled=true

@@ -154,6 +154,7 @@ final class ClientLoad {
         if (stop.await(PACE_MILLIS / 2 + random.nextLong(PACE_MILLIS), TimeUnit.MILLISECONDS)) {
           return;
         }
+        cluster.starts().giveWay();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -15,8 +15,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Test of a cluster with random faults, for each storage engine and each transport. */
+@Isolated // Its load takes both processors for as long as the test lasts.
 abstract class ClusterFaults {
   /** Texts, separated by commas, one of which the names of the selected faults have. */
   private static final List<String> ONLY =

@@ -1,10 +1,8 @@
 package io.metastore.app.cluster;
 
 import java.util.List;
-import org.junit.jupiter.api.Order;
 
 /** Faults of members with Ratis' gRPC transport. A build has half of the families. */
-@Order(0)
 final class GrpcClusterFaultsIT extends ClusterFaults {
   GrpcClusterFaultsIT() {
     super("memory", true, "grpc");

@@ -56,15 +56,16 @@ final class LockLoad {
     LockLoad load = new LockLoad(name);
     for (String member : cluster.names()) {
       MemberClient client = connections.client(cluster, member);
-      load.threads.add(TestThread.start(() -> load.contend(client)));
+      load.threads.add(TestThread.start(() -> load.contend(client, cluster.starts())));
     }
     return load;
   }
 
-  private void contend(MemberClient client) {
+  private void contend(MemberClient client, MemberStarts starts) {
     try {
       while (!stop.await(
           ThreadLocalRandom.current().nextLong(HELD_MILLIS), TimeUnit.MILLISECONDS)) {
+        starts.giveWay();
         long lease = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
         try {
           var unused =

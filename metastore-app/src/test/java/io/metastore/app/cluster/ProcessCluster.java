@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * Cluster of processes, each with a folder and ports of its own. The members are connected through
- * a {@link MemberNetwork}. Not thread-safe, except {@link #client}.
+ * a {@link MemberNetwork}. Not thread-safe, except {@link #client} and {@link #starts}.
  */
 final class ProcessCluster implements AutoCloseable {
   static final long DEADLINE_SECONDS = ServerProcess.DEADLINE_SECONDS;
@@ -54,6 +54,7 @@ final class ProcessCluster implements AutoCloseable {
   private final Map<String, MemberClient> clients = new LinkedHashMap<>();
   private final Map<String, Link> clientLinks = new LinkedHashMap<>();
   private final Map<String, MemberClient> linkedClients = new LinkedHashMap<>();
+  private final MemberStarts starts = new MemberStarts();
 
   private ProcessCluster(
       Path folder,
@@ -265,6 +266,12 @@ final class ProcessCluster implements AutoCloseable {
             clientPort,
             variables,
             arguments.toArray(String[]::new)));
+    starts.add(process(name));
+  }
+
+  /** Returns the members that are starting, to which clients give way. */
+  MemberStarts starts() {
+    return starts;
   }
 
   /** Sends SIGKILL and waits until the process has ended. */
@@ -344,6 +351,7 @@ final class ProcessCluster implements AutoCloseable {
         throw new AssertionError("not within " + DEADLINE_SECONDS + " s: " + what + "\n" + logs());
       }
       TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+      starts.giveWay();
     }
   }
 

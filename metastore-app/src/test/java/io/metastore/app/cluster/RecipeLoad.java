@@ -239,6 +239,7 @@ final class RecipeLoad implements AutoCloseable {
     run(
         () -> {
           while (!stop.await(PACE_MILLIS, TimeUnit.MILLISECONDS)) {
+            cluster.starts().giveWay();
             try {
               step.run();
             } catch (MetastoreException e) {

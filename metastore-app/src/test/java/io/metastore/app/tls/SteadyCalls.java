@@ -77,6 +77,8 @@ final class SteadyCalls implements AutoCloseable {
         () -> {
           while (!Thread.currentThread().isInterrupted()) {
             call(CALLS_PER_CONNECTION);
+            // A client that is refused would otherwise do nothing but handshakes.
+            BackgroundLoad.pause();
           }
         });
   }

@@ -55,8 +55,11 @@
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
     <maven.compiler.showWarnings>true</maven.compiler.showWarnings>
-    <!-- The JVM of tests. They are short: the compiler's options are those of the testkit's ShortJvm. -->
-    <argLine>-XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow -XX:+UseParallelGC -Xshare:auto -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.25 -XX:+UseTransparentHugePages --enable-native-access=${native.access}</argLine>
+    <!--
+      The JVM of tests. They are short: the compiler's options are those of the testkit's ShortJvm. With these the code
+      cache would have only 48 MB, and would cause full collections as it fills. So would the metaspace.
+    -->
+    <argLine>-XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow -XX:+UseParallelGC -Xshare:auto -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.25 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -XX:+UseTransparentHugePages --enable-native-access=${native.access}</argLine>
     <native.access>ALL-UNNAMED</native.access>
     <trimStackTrace>false</trimStackTrace>
     <!-- Tests run on the module path, unless a module says otherwise. -->
@@ -79,6 +82,7 @@
     <!-- 10.26.5 to 10.26.9 accept JSON objects as elements. -->
     <preact.version>10.26.4</preact.version>
     <jsr305.version>3.0.2</jsr305.version>
+    <nullaway.version>0.14.3</nullaway.version>
     <protobuf.version>4.36.2</protobuf.version>
     <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
     <ratis.version>3.3.0</ratis.version>
@@ -658,7 +662,7 @@
                 <path>
                   <groupId>com.uber.nullaway</groupId>
                   <artifactId>nullaway</artifactId>
-                  <version>0.14.3</version>
+                  <version>${nullaway.version}</version>
                 </path>
               </annotationProcessorPaths>
             </configuration>

@@ -21,10 +21,13 @@ import java.util.concurrent.TimeUnit;
 public final class ServerProcess implements AutoCloseable {
   /**
    * JVM options for a server that runs for seconds only. With the method profiles in the start
-   * cache it would compile far more than it needs.
+   * cache it would compile far more than it needs. Its code cache has the size that it has with
+   * both compilers, because a small one causes collections.
    */
   public static final String JAVA_OPTIONS =
-      ShortJvm.OPTIONS + " -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining";
+      ShortJvm.OPTIONS
+          + " -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining"
+          + " -XX:ReservedCodeCacheSize=240m";
 
   /** Longest time to wait, in seconds. Only a failing test reaches it, even on a slow machine. */
   public static final long DEADLINE_SECONDS = 300;

@@ -14,6 +14,10 @@ import java.util.concurrent.TimeUnit;
 final class Program {
   private static final long DEADLINE_SECONDS = 900;
 
+  /** With room for code and classes, because their growth would cause collections. */
+  private static final String JAVA_OPTIONS =
+      ShortJvm.OPTIONS + " -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m";
+
   private Program() {}
 
   /** Prepares a process whose output and errors go to one file. */
@@ -32,7 +36,7 @@ final class Program {
     // The default of 7 s is too short for a busy machine.
     builder.environment().put("METASTORE_REQUEST_TIMEOUT", "60000");
     // For every JVM, also for those that a JVM starts.
-    builder.environment().put("JDK_JAVA_OPTIONS", ShortJvm.OPTIONS);
+    builder.environment().put("JDK_JAVA_OPTIONS", JAVA_OPTIONS);
     return builder;
   }
 

@@ -9,6 +9,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import javax.management.ObjectName;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -16,6 +17,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.AutoCloseableLock;
 import org.apache.ratis.util.AwaitToRun;
 import org.apache.ratis.util.SizeInBytes;
+import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +50,16 @@ class ServerDefectsIT {
     Defect.shown(
         !ManagementFactory.getPlatformMBeanServer().queryNames(beans, null).isEmpty(),
         "JmxRegister");
+  }
+
+  @Test
+  void aThreadMeasuresPausesThatHaveNoConsequence() throws Exception {
+    TimeDuration never = TimeDuration.valueOf(365, TimeUnit.DAYS);
+    RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(group.settings, never);
+    RaftServerConfigKeys.setCloseThreshold(group.settings, never);
+    group.start("a", "abc");
+
+    Defect.shown(!Threads.named("JvmPauseMonitor").isEmpty(), "PauseMonitors");
   }
 
   /** The log's thread looks for the close only after it has waited a second for a task. */

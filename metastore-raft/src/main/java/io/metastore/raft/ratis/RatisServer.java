@@ -40,6 +40,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.PauseMonitors;
 import org.apache.ratis.server.impl.UnfinishedChange;
 import org.apache.ratis.server.raftlog.segmented.LogWorkers;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -165,6 +166,7 @@ public final class RatisServer implements AutoCloseable {
       // This is set before the start, because the start calls the state machine.
       running = built;
       server.start();
+      PauseMonitors.stop(server);
       UnfinishedChange.resume(built.division());
     } catch (IOException | RuntimeException | Error e) {
       running = null;

@@ -7,6 +7,8 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
@@ -42,7 +44,7 @@ final class NativeOptions implements AutoCloseable {
   private final Statistics statistics;
   private final RateLimiter fileRate;
   private final DBOptions database;
-  private final Options compactOnDeletes;
+  private final Options ofAllFamilies;
   private final WriteOptions write;
   private final FlushOptions flush;
 
@@ -56,11 +58,21 @@ final class NativeOptions implements AutoCloseable {
     statistics.setStatsLevel(StatsLevel.EXCEPT_DETAILED_TIMERS);
     fileRate = own(new RateLimiter(FileWriteRate.BYTES_PER_SECOND_MIN));
     database = own(databaseOptions(create));
-    compactOnDeletes = own(new Options());
-    compactOnDeletes.setTablePropertiesCollectorFactory(List.of(own(deletionCollector())));
+    ofAllFamilies = own(new Options(own(new DBOptions()), own(uncaching())));
+    ofAllFamilies.setTablePropertiesCollectorFactory(List.of(own(deletionCollector())));
     // The Raft log is the write-ahead log.
     write = own(new WriteOptions().setDisableWAL(true));
     flush = own(new FlushOptions().setWaitForFlush(true));
+  }
+
+  // The blocks of a merged file leave the cache with the file. Otherwise they would stay until the
+  // cache is full, however small the store is. 300 is the value that RocksDB recommends. The Java
+  // binding has no setter for the option.
+  private static ColumnFamilyOptions uncaching() {
+    Properties properties = new Properties();
+    properties.setProperty("uncache_aggressiveness", "300");
+    return Objects.requireNonNull(
+        ColumnFamilyOptions.getColumnFamilyOptionsFromProps(properties), "uncache_aggressiveness");
   }
 
   // Files with many deletes, in total or in a row, are merged soon, even if no level is full.
@@ -163,7 +175,7 @@ final class NativeOptions implements AutoCloseable {
 
   private ColumnFamilyOptions family(BlockBasedTableConfig table) {
     return own(
-        new ColumnFamilyOptions(compactOnDeletes)
+        new ColumnFamilyOptions(ofAllFamilies)
             .setTableFormatConfig(table)
             // As large as the limit for all families together, so only that limit causes flushes.
             .setWriteBufferSize(settings.memory().writeBufferBytes())

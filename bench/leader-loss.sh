@@ -2,7 +2,7 @@
 # Measures how long no write is accepted when the leader of a cluster of three goes, of MetaStore and
 # of etcd, with default settings, and prints a Markdown table: milliseconds from the signal (KILL, or
 # STOP: the leader is silent, and nobody is told) to the acknowledgement of a put that was sent to
-# another member after it. For TERM it is the longest pause of writes in the next second.
+# another member after it.
 #
 #   bench/leader-loss.sh > table.md
 #

@@ -115,7 +115,7 @@ final class RaftNode implements Node, TestHooks {
     closing.add("proposer", parts.proposer::close);
     closing.add("members", parts.membership::close);
     closing.add("watch streams", parts.watches::close);
-    closing.add("leadership", () -> handOver(listener));
+    closing.add("leadership", () -> Departure.handOver(parts, listener));
 
     parts.applyLoop.start(scope);
     parts.ratis.start(
@@ -195,13 +195,6 @@ final class RaftNode implements Node, TestHooks {
         .start(scope);
     new DiskGuard(options.member().name(), options.tuning().electionTimeout(), parts).start(scope);
     new SpaceGuard(options.member().name(), parts).start(scope);
-  }
-
-  private void handOver(NodeLogListener listener) {
-    listener.closing();
-    if (parts.log.status().isLeader() && parts.log.hasQuorum()) {
-      parts.membership.transferLeadership(NodeParts.DRAIN_MAX);
-    }
   }
 
   private void closeLog() throws IOException {

@@ -8,8 +8,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,27 +19,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Measurement of the time without accepted writes when the leader of three members ends, with
  * default settings. It lasts from the signal to the acknowledgement of a put that was sent to
- * another member after it. A leader that stops in order accepts some more writes, so then the
- * slowest put counts. Started by {@code bench/leader-loss.sh}.
+ * another member after it. Started by {@code bench/leader-loss.sh}.
  */
 final class LeaderLossMeasurement {
   private static final int TIMES = Integer.getInteger("metastore.it.times", 20);
 
-  private static final long PACE_MILLIS = 10;
+  private static final long PACE_MILLIS = 20;
 
   @TempDir private Path folder;
 
   @ParameterizedTest
-  @CsvSource({
-    "rocksdb, KILL",
-    "etcd, KILL",
-    "rocksdb, STOP",
-    "etcd, STOP",
-    "rocksdb, TERM",
-    "etcd, TERM"
-  })
+  @CsvSource({"rocksdb, KILL", "etcd, KILL", "rocksdb, STOP", "etcd, STOP"})
   void writesAreAcceptedAgain(String server, String signal) throws Exception {
     List<Long> millis = new ArrayList<>();
+    List<Long> electedMillis = new ArrayList<>();
     try (ProcessCluster cluster =
         server.equals("etcd")
             ? ProcessCluster.startEtcd(folder)
@@ -51,11 +46,10 @@ final class LeaderLossMeasurement {
         assertTrue(writer.run("k", new Action.Put(value)).isAcknowledged());
         long from = System.nanoTime();
         cluster.signal(leader, signal);
-        long nanos =
-            signal.equals("TERM")
-                ? slowest(writer, value)
-                : firstAcknowledged(writer, value) - from;
-        millis.add(TimeUnit.NANOSECONDS.toMillis(nanos));
+        CompletableFuture<Long> elected = elected(writer);
+        long accepted = firstAcknowledged(writer, value);
+        millis.add(TimeUnit.NANOSECONDS.toMillis(accepted - from));
+        electedMillis.add(TimeUnit.NANOSECONDS.toMillis(elected.get() - from));
         if (signal.equals("STOP")) {
           cluster.signal(leader, "CONT");
         } else {
@@ -65,6 +59,7 @@ final class LeaderLossMeasurement {
         cluster.awaitServing();
       }
     }
+    System.out.println(server + ", " + signal + ", leader known after: " + electedMillis);
     System.out.println(server + ", " + signal + ", put acknowledged after: " + millis);
     Collections.sort(millis);
     System.out.printf(
@@ -72,29 +67,20 @@ final class LeaderLossMeasurement {
         server, signal, TIMES, millis.getFirst(), millis.get(TIMES / 2), millis.getLast());
   }
 
-  /**
-   * Sends puts for a second. Returns the longest time from the start of one to the acknowledgement
-   * of that or a later one, because etcd drops puts during a transfer.
-   */
-  private static long slowest(MemberClient writer, String value) throws Exception {
-    List<Long> starts = new ArrayList<>();
-    List<CompletableFuture<Long>> ends = new ArrayList<>();
-    for (int i = 0; i < 1000 / PACE_MILLIS; i++) {
-      Action put = new Action.Put(value + "-" + i);
-      starts.add(System.nanoTime());
-      ends.add(
-          CompletableFuture.supplyAsync(
-              () -> writer.run("k", put).isAcknowledged() ? System.nanoTime() : Long.MAX_VALUE,
-              TestThread::start));
-      TimeUnit.MILLISECONDS.sleep(PACE_MILLIS);
-    }
-    long end = firstAcknowledged(writer, value + "-last");
-    long slowest = 0;
-    for (int i = starts.size() - 1; i >= 0; i--) {
-      end = Math.min(end, ends.get(i).getNow(end));
-      slowest = Math.max(slowest, end - starts.get(i));
-    }
-    return slowest;
+  /** Returns the time at which a member knows a new leader. */
+  private static CompletableFuture<Long> elected(MemberClient member) {
+    long old = member.leadership().orElseThrow().leader();
+    return CompletableFuture.supplyAsync(
+        () -> {
+          while (true) {
+            Optional<MemberClient.Leadership> now = member.leadership();
+            if (now.isPresent() && now.get().leader() != 0 && now.get().leader() != old) {
+              return System.nanoTime();
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PACE_MILLIS));
+          }
+        },
+        TestThread::start);
   }
 
   /**

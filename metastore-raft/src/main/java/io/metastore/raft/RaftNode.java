@@ -115,7 +115,7 @@ final class RaftNode implements Node, TestHooks {
     closing.add("proposer", parts.proposer::close);
     closing.add("members", parts.membership::close);
     closing.add("watch streams", parts.watches::close);
-    closing.add("leadership", () -> Departure.handOver(parts, listener));
+    closing.add("leadership", () -> LeaderHandover.run(parts, listener));
 
     parts.applyLoop.start(scope);
     parts.ratis.start(

@@ -270,6 +270,7 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
           PeerListener.open(
               server.getId() + "/peers", settings.listen(), settings.own(), requests::handle);
       listener = port;
+      // A platform thread, because it waits for the monitor of Ratis' server.
       tasks.forkPlatform("failover", () -> failover.run(port));
       tasks.fork("connections", this::connectLoop);
     }

@@ -9,19 +9,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** First step of a member that stops in order: it leaves the cluster with a leader. Stateless. */
-final class Departure {
-  private static final Logger LOG = LoggerFactory.getLogger(Departure.class);
+final class LeaderHandover {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaderHandover.class);
 
   /** Time for a new leader to commit its first entry. */
   private static final Duration SUCCESSOR_MAX = Duration.ofMillis(250);
 
-  private Departure() {}
+  private LeaderHandover() {}
 
   /**
    * Transfers the leadership, and stays until the successor serves. So this member's copy counts
    * for the successor's first entry, and writes do not wait for the slowest of the others.
    */
-  static void handOver(NodeParts parts, NodeLogListener listener) throws InterruptedException {
+  static void run(NodeParts parts, NodeLogListener listener) throws InterruptedException {
     listener.closing();
     if (!parts.log.status().isLeader() || !parts.log.hasQuorum()) {
       return;

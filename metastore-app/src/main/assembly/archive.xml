@@ -15,7 +15,7 @@
       <useDefaultExcludes>false</useDefaultExcludes>
       <excludes>
         <!-- Valid only for the path where it was created. -->
-        <exclude>cache/start.aot</exclude>
+        <exclude>cache/start.*</exclude>
         <exclude>cache/made-for</exclude>
       </excludes>
     </fileSet>

@@ -27,4 +27,4 @@ if [ "$(cat "$kept/made-from" 2>/dev/null)" != "$made_from" ]; then
   exit 0
 fi
 mkdir "$folder/cache"
-cp -p "$kept/start.aot" "$kept/made-for" "$kept"/client.* "$folder/cache"
+cp -p "$kept"/start.* "$kept/made-for" "$kept"/client.* "$folder/cache"

@@ -21,12 +21,12 @@ import java.util.concurrent.TimeUnit;
 public final class ServerProcess implements AutoCloseable {
   /**
    * JVM options for a server that runs for seconds only. With the method profiles in the start
-   * cache it would compile far more than it needs. Its code cache has the size that it has with
-   * both compilers, because a small one causes collections.
+   * cache it would compile far more than it needs, and wait for that. Its code cache has the size
+   * that it has with both compilers, because a small one causes collections.
    */
   public static final String JAVA_OPTIONS =
       ShortJvm.OPTIONS
-          + " -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining"
+          + " -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -Dmetastore.warm-up="
           + " -XX:ReservedCodeCacheSize=240m";
 
   /** Longest time to wait, in seconds. Only a failing test reaches it, even on a slow machine. */

@@ -160,7 +160,9 @@ class LauncherTest {
     String option = " -XX:AOTCache=" + home + "/cache/start.aot ";
     assertFalse(machine.run(launcher).output().contains("AOTCache"), "no cache");
     Files.writeString(madeFor, home + "\n");
-    assertTrue(machine.run(launcher).output().contains(option));
+    String command = machine.run(launcher).output();
+    assertTrue(command.contains(option), command);
+    assertTrue(command.contains(" -Dmetastore.warm-up=" + home + "/cache "), command);
     Files.writeString(madeFor, "/elsewhere\n");
     assertFalse(machine.run(launcher).output().contains("AOTCache"), "moved");
   }

@@ -149,6 +149,7 @@ final class ServeCommand implements Callable<Integer> {
       throw new ConfigException(
           config.spelled("log-outputs") + ": cannot be written: " + e.getMessage());
     }
+    WarmUp warmUp = WarmUp.begin();
     if (!config.remarks().ignored().isEmpty()) {
       LOG.atInfo()
           .addKeyValue("flags", String.join(" ", config.remarks().ignored()))
@@ -160,17 +161,26 @@ final class ServeCommand implements Callable<Integer> {
     warn(engines.warnings());
     StorageEngineProvider engine = engines.named(config.engine().name(), config.spelled("storage"));
     try (ServiceNotifier notifier = ServiceNotifier.start(environment)) {
-      return serve(config, engine, notifier);
+      return serve(config, engine, notifier, warmUp);
     }
   }
 
-  private int serve(ServerConfig config, StorageEngineProvider engine, ServiceNotifier notifier)
+  private int serve(
+      ServerConfig config, StorageEngineProvider engine, ServiceNotifier notifier, WarmUp warmUp)
       throws InterruptedException {
     ProcessEnd end = new ProcessEnd(notifier::stopping);
+    Server.NodeStarter nodes =
+        options -> {
+          // The node is first, so that it votes and replicates during the warm-up.
+          Node node = Node.start(options);
+          warmUp.initializeClasses();
+          return node;
+        };
     try {
-      Server server = end.start(() -> Server.start(config, engine, Node::start));
-      notifier.listening(server.node());
+      Server server = end.start(() -> Server.start(config, engine, nodes, warmUp.finished()));
+      notifier.listening(server.node(), warmUp.finished());
       Banner.print(config, out);
+      warmUp.finish(server.terminated()::isDone);
       return end.await(server);
     } catch (StartException e) {
       if (end.isSignalled()) {

@@ -59,6 +59,7 @@ public final class HealthEndpoints {
   private final BooleanSupplier leaderKnown;
   private final BooleanSupplier learner;
   private final Supplier<Optional<String>> diskTrouble;
+  private final CompletableFuture<Void> warm;
   private final BooleanSupplier serving;
   private final Consumer<Boolean> checked;
   private final ScopeTimer timer;
@@ -70,11 +71,13 @@ public final class HealthEndpoints {
    * @param leaderKnown true while the cluster has a leader
    * @param learner true while this member is a learner
    * @param diskTrouble what is wrong with a disk that stalls; empty if none does
+   * @param warm completes when the process has warmed up. Linearizable reads wait for it
    */
   public record MemberState(
       BooleanSupplier leaderKnown,
       BooleanSupplier learner,
-      Supplier<Optional<String>> diskTrouble) {}
+      Supplier<Optional<String>> diskTrouble,
+      CompletableFuture<Void> warm) {}
 
   /**
    * Creates the endpoints of a node.
@@ -95,6 +98,7 @@ public final class HealthEndpoints {
     this.leaderKnown = member.leaderKnown();
     this.learner = member.learner();
     this.diskTrouble = member.diskTrouble();
+    this.warm = member.warm();
     this.serving = serving;
     this.checked = checked;
     this.timer = timer;
@@ -244,8 +248,9 @@ public final class HealthEndpoints {
   }
 
   private CompletableFuture<Outcome> read(String name, RangeRequest request) {
-    return store
-        .range(request, timeout)
+    return (request.getSerializable()
+            ? store.range(request, timeout)
+            : warm.thenCompose(done -> store.range(request, timeout)))
         .handle(
             (response, failure) ->
                 new Outcome(name, failure == null ? "" : FailureText.text(failure)));

@@ -105,8 +105,13 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
    * @param registry registry for the metrics of the node and of calls
    * @param process counts health checks
    * @param callTimes true to measure the time that calls take
+   * @param warm completes when the process has warmed up; checks of readiness wait for it
    */
-  record Monitoring(PrometheusRegistry registry, ProcessGauges process, boolean callTimes) {}
+  record Monitoring(
+      PrometheusRegistry registry,
+      ProcessGauges process,
+      boolean callTimes,
+      CompletableFuture<Void> warm) {}
 
   /** Open ports, and their TLS if they have any. */
   private record Ports(ClientPort clients, HttpPort metrics, Optional<PortSecurity> security) {}
@@ -159,7 +164,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
           () -> Stream.of(node.backlogs(), services.backlogs()).flatMap(List::stream).toList());
       InfoEndpoints info = new InfoEndpoints(registry, timer);
       Map<String, Endpoint> watched = new HashMap<>(info.metrics());
-      watched.putAll(health(node, serving, monitoring.process(), limits, timer).endpoints());
+      watched.putAll(health(node, serving, monitoring, limits, timer).endpoints());
       Map<String, Endpoint> all = new HashMap<>(info.process());
       all.putAll(watched);
       List<ServerServiceDefinition> definitions =
@@ -226,15 +231,16 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
   }
 
   private static HealthEndpoints health(
-      Node node, AtomicBoolean serving, ProcessGauges process, Limits limits, ScopeTimer timer) {
+      Node node, AtomicBoolean serving, Monitoring monitoring, Limits limits, ScopeTimer timer) {
     return new HealthEndpoints(
         node.store(),
         new HealthEndpoints.MemberState(
             () -> node.consensus().hasLeader(),
             () -> node.consensus().learner(),
-            node::diskTrouble),
+            node::diskTrouble,
+            monitoring.warm()),
         serving::get,
-        process::healthChecked,
+        monitoring.process()::healthChecked,
         timer,
         limits.requestTimeout());
   }

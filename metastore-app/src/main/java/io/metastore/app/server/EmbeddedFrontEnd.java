@@ -18,6 +18,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Provider of the client port for a node that is embedded in another program. Thread-safe. */
 public final class EmbeddedFrontEnd implements FrontEndProvider {
@@ -72,7 +73,8 @@ public final class EmbeddedFrontEnd implements FrontEndProvider {
     return ClientFront.open(
         node,
         new ClientFront.Addresses(addresses, PortAddresses.NONE, PortAddresses.NONE),
-        new ClientFront.Monitoring(registry, new ProcessGauges(registry), false),
+        new ClientFront.Monitoring(
+            registry, new ProcessGauges(registry), false, CompletableFuture.completedFuture(null)),
         new ClientFront.Limits(
             electionTimeout,
             requestTimeout,

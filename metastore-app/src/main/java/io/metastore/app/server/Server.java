@@ -86,9 +86,32 @@ public final class Server implements AutoCloseable {
     return start(config, storage, nodes, ClientFront.DRAIN);
   }
 
+  /**
+   * Starts a server whose process warms up. The server answers calls at once, but reports that it
+   * is ready only when {@code warm} has completed. See the other method.
+   */
+  public static Server start(
+      ServerConfig config,
+      StorageEngineProvider storage,
+      NodeStarter nodes,
+      CompletableFuture<Void> warm)
+      throws StartException, InterruptedException {
+    return start(config, storage, nodes, ClientFront.DRAIN, warm);
+  }
+
   /** Starts a server that waits so long for running calls when it stops. See the other method. */
   static Server start(
       ServerConfig config, StorageEngineProvider storage, NodeStarter nodes, Duration drain)
+      throws StartException, InterruptedException {
+    return start(config, storage, nodes, drain, CompletableFuture.completedFuture(null));
+  }
+
+  private static Server start(
+      ServerConfig config,
+      StorageEngineProvider storage,
+      NodeStarter nodes,
+      Duration drain,
+      CompletableFuture<Void> warm)
       throws StartException, InterruptedException {
     ServerConfig.MemberSettings member = config.member();
     AddressCheck check = new AddressCheck();
@@ -121,7 +144,7 @@ public final class Server implements AutoCloseable {
                 node,
                 addresses,
                 new ClientFront.Monitoring(
-                    registry, process, config.service().metrics() == MetricsDetail.EXTENSIVE),
+                    registry, process, config.service().metrics() == MetricsDetail.EXTENSIVE, warm),
                 new ClientFront.Limits(
                     config.tuning().electionTimeout(),
                     config.service().requestTimeout(),
@@ -133,7 +156,7 @@ public final class Server implements AutoCloseable {
         Server server =
             new Server(
                 member.name(), node, frontEnd, snapshots(config, node, registry).orElse(null));
-        server.started(config);
+        server.started(config, warm);
         return server;
       } catch (StartException | InterruptedException | RuntimeException e) {
         node.close();
@@ -166,7 +189,7 @@ public final class Server implements AutoCloseable {
   }
 
   /** Logs the memory budget, that the ports are open, and later that the member is ready. */
-  private void started(ServerConfig config) {
+  private void started(ServerConfig config, CompletableFuture<Void> warm) {
     MemoryBudget memory = new MemoryBudget(node.memoryBytes());
     LogLine.info(LOG)
         .addKeyValue("name", name)
@@ -180,11 +203,15 @@ public final class Server implements AutoCloseable {
       log(config, "listening for clients, waiting for the cluster");
     }
     var unused =
-        ready.thenRun(
-            () -> {
-              warnOfWebPages(config);
-              log(config, "ready to serve client requests");
-            });
+        ready
+            .thenRun(() -> warnOfWebPages(config))
+            .runAfterBoth(
+                warm,
+                () -> {
+                  if (!closing.get()) {
+                    log(config, "ready to serve client requests");
+                  }
+                });
   }
 
   /**

@@ -40,6 +40,8 @@ import java.io.ByteArrayInputStream;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
@@ -151,7 +153,26 @@ final class CatchingUpTest {
   }
 
   @Test
-  void readinessIsLoggedWhenTheNodeIsReady() throws Exception {
+  void onlyChecksOfReadinessWaitForTheWarmUp() throws Exception {
+    CompletableFuture<Void> warm = new CompletableFuture<>();
+    try (ExecutorService probes = Executors.newCachedThreadPool();
+        TestServer server =
+            new TestServer((config, engine, nodes) -> Server.start(config, engine, nodes, warm))) {
+      var ready = probes.submit(() -> server.http("GET", "/readyz"));
+      var healthy = probes.submit(() -> server.http("GET", "/health"));
+      for (String path : List.of("/livez", "/health?serializable=true", "/metrics")) {
+        assertEquals(200, server.http("GET", path).status(), path);
+      }
+      assertEquals(200, server.http("POST", "/v3/maintenance/status").status());
+      assertFalse(ready.isDone() || healthy.isDone());
+      warm.complete(null);
+      assertEquals(200, ready.get().status());
+      assertEquals(200, healthy.get().status());
+    }
+  }
+
+  @Test
+  void readinessIsLoggedWhenTheNodeIsReadyAndWarm() throws Exception {
     Logger logger = (Logger) LoggerFactory.getLogger(Server.class);
     Level before = logger.getLevel();
     ListAppender<ILoggingEvent> events = new ListAppender<>();
@@ -161,15 +182,19 @@ final class CatchingUpTest {
     FakeNode node = new FakeNode();
     CompletableFuture<Void> caughtUp = new CompletableFuture<>();
     node.catchUpBy(caughtUp);
+    CompletableFuture<Void> warm = new CompletableFuture<>();
     try (Server server =
         Server.start(
             TestServer.config(FreePorts.next(), FreePorts.next()),
             new FakeEngine("fake"),
-            options -> node)) {
+            options -> node,
+            warm)) {
       assertFalse(server.addresses().isEmpty());
       String listening = "listening for clients, waiting for the cluster";
       assertEquals(List.of("memory limits", listening), messages(events));
       caughtUp.complete(null);
+      assertLinesMatch(List.of("memory limits", listening, "every web .*"), messages(events));
+      warm.complete(null);
       assertLinesMatch(
           List.of("memory limits", listening, "every web .*", "ready to serve client requests"),
           messages(events));

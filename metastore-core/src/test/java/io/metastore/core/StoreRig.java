@@ -82,8 +82,7 @@ final class StoreRig implements AutoCloseable {
               new Commit(
                   index,
                   4,
-                  List.of(ByteBuffer.wrap(EntryCodec.encode(header, List.of(proposal)))),
-                  new CompletableFuture<>())));
+                  List.of(ByteBuffer.wrap(EntryCodec.encode(header, List.of(proposal)))))));
       return CompletableFuture.completedFuture(reply.orElseThrow());
     }
 

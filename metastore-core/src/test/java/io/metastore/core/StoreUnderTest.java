@@ -26,7 +26,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * State machine on a real engine, with a list as its log. After a restart, the log replays
@@ -171,8 +170,7 @@ public final class StoreUnderTest implements AutoCloseable {
     byte[] entry =
         EntryCodec.encode(
             new EntryCodec.Header(origin, index), log.get(Math.toIntExact(index - 1)));
-    stateMachine.apply(
-        List.of(new Commit(index, 1, List.of(ByteBuffer.wrap(entry)), new CompletableFuture<>())));
+    stateMachine.apply(List.of(new Commit(index, 1, List.of(ByteBuffer.wrap(entry)))));
   }
 
   @Override

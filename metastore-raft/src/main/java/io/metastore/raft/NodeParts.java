@@ -38,6 +38,7 @@ import io.metastore.raft.directory.NodeStorage;
 import io.metastore.raft.disk.MemberDisks;
 import io.metastore.raft.divergence.TableHashes;
 import io.metastore.raft.divergence.WholeHashes;
+import io.metastore.raft.log.Batcher;
 import io.metastore.raft.log.Proposer;
 import io.metastore.raft.log.ReadBarrier;
 import io.metastore.raft.membership.Membership;
@@ -150,7 +151,7 @@ final class NodeParts {
             options,
             directory,
             isAlone(),
-            Proposer.BATCH_BYTES_MAX + options.tuning().limits().requestBytesMax(),
+            Batcher.BYTES_MAX + options.tuning().limits().requestBytesMax(),
             localPeer,
             disks.log(),
             () -> disks.work() && !views.isDistrusted());

@@ -121,12 +121,7 @@ final class RaftNode implements Node, TestHooks {
     parts.ratis.start(
         PeerUrls.address(options.member().advertisePeerUrls()),
         new RatisStateMachine(
-            parts.applyLoop,
-            parts.views.state(),
-            parts.flusher::flushed,
-            listener,
-            parts.log::committed,
-            () -> parts.log.status().committedIndex()),
+            parts.applyLoop, parts.views.state(), parts.flusher::flushed, listener, parts.log),
         parts.log::append,
         listener::answer,
         parts.timer);

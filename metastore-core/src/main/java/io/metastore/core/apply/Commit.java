@@ -2,7 +2,6 @@ package io.metastore.core.apply;
 
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Committed position of the log, on its way to the apply thread.
@@ -11,10 +10,8 @@ import java.util.concurrent.CompletableFuture;
  * @param term Raft term in which the entries were proposed
  * @param entries encoded {@link io.metastore.core.message.Entry entries} of one or more members.
  *     The buffers must not be changed
- * @param applyDone completes when the engine has the entries' effects and readers see them
  */
-public record Commit(
-    long index, long term, List<ByteBuffer> entries, CompletableFuture<Void> applyDone) {
+public record Commit(long index, long term, List<ByteBuffer> entries) {
   /** Returns the size of the entries in bytes. */
   public long bytes() {
     // A loop, like others on the path of a write: a stream costs more than its few elements.

@@ -29,15 +29,6 @@ public interface LocalProposals {
   Optional<List<Proposal>> find(EntryCodec.Header entry);
 
   /**
-   * Called when the proposals of an entry were executed, before their changes are in the engine.
-   * Runs on the apply thread, for entries that {@link #find} returned.
-   *
-   * <p>From this moment on the proposer may send the next entry: the log has it on disk by the time
-   * the engine has this one.
-   */
-  default void executed(EntryCodec.Header entry) {}
-
-  /**
    * Called when an entry was applied and its effects are published. Runs on the apply thread, for
    * entries that {@link #find} returned.
    *

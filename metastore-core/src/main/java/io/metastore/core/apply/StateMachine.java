@@ -164,8 +164,8 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
   }
 
   /**
-   * Applies commits: writes them to the engine in one batch, publishes the result, answers the
-   * proposals of this member and completes the apply-done future of each commit.
+   * Applies commits: writes them to the engine in one batch, publishes the result, and answers the
+   * proposals of this member.
    *
    * @param commits in log order, all after the last applied one; not empty
    * @return the number of proposals in them
@@ -215,7 +215,6 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
     if (!ledger.tokenChanges().isEmpty()) {
       listeners.tokens().accept(ledger.tokenChanges());
     }
-    answers.forEach(answer -> local.executed(answer.entry()));
     engine.commit(batch);
     batch.clear();
     store.publish(store.newest().next(after, engine.view()), ledger.state());
@@ -230,7 +229,6 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
       listeners.members().run();
     }
     answers.forEach(answer -> local.replied(answer.entry(), answer.replies()));
-    commits.forEach(commit -> commit.applyDone().complete(null));
     return proposalCount;
   }
 

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,8 +43,7 @@ class AppliedEntriesTest {
         List.of(
             ByteBuffer.wrap(
                 EntryCodec.encode(
-                    new EntryCodec.Header(origin, batch), List.of(Texts.put("k", "v" + index))))),
-        new CompletableFuture<>());
+                    new EntryCodec.Header(origin, batch), List.of(Texts.put("k", "v" + index))))));
   }
 
   private void apply(long origin, long batch) {

@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Main class of a process whose heap is smaller than the data that it deletes. It puts many keys of
@@ -81,8 +80,7 @@ final class LargeDelete implements LocalProposals, AutoCloseable {
   private void apply(List<Proposal> proposals) {
     long index = machine.state().appliedIndex() + 1;
     byte[] entry = EntryCodec.encode(new EntryCodec.Header(1, index), proposals);
-    machine.apply(
-        List.of(new Commit(index, 1, List.of(ByteBuffer.wrap(entry)), new CompletableFuture<>())));
+    machine.apply(List.of(new Commit(index, 1, List.of(ByteBuffer.wrap(entry)))));
   }
 
   @Override

@@ -34,7 +34,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,7 +101,7 @@ final class SpillTest {
     for (List<Proposal> entry : entries) {
       long index = firstIndex + commits.size();
       byte[] bytes = EntryCodec.encode(new EntryCodec.Header(9, index), entry);
-      commits.add(new Commit(index, 1, List.of(ByteBuffer.wrap(bytes)), new CompletableFuture<>()));
+      commits.add(new Commit(index, 1, List.of(ByteBuffer.wrap(bytes))));
     }
     return commits;
   }

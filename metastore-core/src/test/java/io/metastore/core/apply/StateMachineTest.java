@@ -34,7 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,8 +48,6 @@ final class StateMachineTest {
   private static final class Local implements LocalProposals {
     final Map<Long, List<Proposal>> waiting = new HashMap<>();
     final Map<Long, List<Reply>> replies = new HashMap<>();
-    final List<Long> executed = new ArrayList<>();
-    Runnable onExecuted = () -> {};
     Runnable onReply = () -> {};
 
     @Override
@@ -58,12 +55,6 @@ final class StateMachineTest {
       return entry.origin() == OWN
           ? Optional.ofNullable(waiting.get(entry.batch()))
           : Optional.empty();
-    }
-
-    @Override
-    public void executed(EntryCodec.Header entry) {
-      onExecuted.run();
-      executed.add(entry.batch());
     }
 
     @Override
@@ -100,8 +91,7 @@ final class StateMachineTest {
         List.of(
             ByteBuffer.wrap(
                     EntryCodec.encode(new EntryCodec.Header(origin, index), List.of(proposals)))
-                .asReadOnlyBuffer()),
-        new CompletableFuture<>());
+                .asReadOnlyBuffer()));
   }
 
   private RangeResponse everything() {
@@ -117,19 +107,15 @@ final class StateMachineTest {
     assertEquals(3, machine.apply(List.of(first, second)));
     assertEquals(1, engine.commits());
     assertEquals(new StoreState(7, 5, 4, StoreState.NEVER_COMPACTED, 1, 0), machine.state());
-    assertTrue(first.applyDone().isDone());
-    assertTrue(second.applyDone().isDone());
     assertEquals(1, everything().getCount());
   }
 
   @Test
-  void ownEntriesAreExecutedBeforeTheEngineHasThem() {
+  void ownEntriesAreAnsweredWhenTheEngineHasThem() {
     local.waiting.put(4L, List.of(Texts.put("b", "1")));
-    local.onExecuted = () -> assertEquals(0, engine.commits());
     local.onReply = () -> assertEquals(1, engine.commits());
     machine.apply(
         List.of(commit(3, FOREIGN, Texts.put("a", "1")), commit(4, OWN, Texts.put("b", "1"))));
-    assertEquals(List.of(4L), local.executed);
     assertEquals(Set.of(4L), local.replies.keySet());
   }
 
@@ -176,16 +162,6 @@ final class StateMachineTest {
   }
 
   @Test
-  void anApplyDoneFutureIsCompletedAfterTheReplies() {
-    local.waiting.put(3L, List.of(Texts.put("a", "1")));
-    Commit commit = commit(3, OWN, Texts.put("a", "1"));
-    AtomicBoolean doneFirst = new AtomicBoolean();
-    local.onReply = () -> doneFirst.set(commit.applyDone().isDone());
-    machine.apply(List.of(commit));
-    assertFalse(doneFirst.get());
-  }
-
-  @Test
   void commitsThatComeAgainOrOutOfOrderAreABug() {
     machine.apply(List.of(commit(3, FOREIGN, Texts.put("a", "1"))));
     Commit again = commit(3, FOREIGN, Texts.put("a", "2"));
@@ -195,7 +171,6 @@ final class StateMachineTest {
     List<Commit> swapped =
         List.of(commit(6, FOREIGN, Texts.put("a", "3")), commit(5, FOREIGN, Texts.put("a", "4")));
     assertThrows(IllegalStateException.class, () -> machine.apply(swapped));
-    assertFalse(again.applyDone().isDone());
     assertEquals(new StoreState(3, 5, 2, StoreState.NEVER_COMPACTED, 1, 0), machine.state());
     assertEquals("1", everything().getKvs(0).getValue().toStringUtf8());
   }
@@ -249,7 +224,6 @@ final class StateMachineTest {
     Commit failing = commit(4, OWN, Texts.put("a", "2"));
     engine.failCommits(true);
     assertThrows(StorageException.class, () -> machine.apply(List.of(failing)));
-    assertFalse(failing.applyDone().isDone());
     assertEquals(Map.of(), local.replies);
     assertEquals(new StoreState(3, 5, 2, StoreState.NEVER_COMPACTED, 1, 0), machine.state());
     assertEquals("1", everything().getKvs(0).getValue().toStringUtf8());

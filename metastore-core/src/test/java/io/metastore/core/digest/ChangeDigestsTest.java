@@ -24,7 +24,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,7 +70,7 @@ final class ChangeDigestsTest {
 
   private static Commit commit(long index) {
     byte[] entry = EntryCodec.encode(new EntryCodec.Header(7, index), List.of(proposal(index)));
-    return new Commit(index, 1, List.of(ByteBuffer.wrap(entry)), new CompletableFuture<>());
+    return new Commit(index, 1, List.of(ByteBuffer.wrap(entry)));
   }
 
   private static void apply(StateMachine machine, long from, long to, int drain) {

@@ -120,13 +120,7 @@ final class FakeConsensus implements LocalProposals {
     long index = stateMachine.orElseThrow().state().appliedIndex() + 1;
     stateMachine
         .orElseThrow()
-        .apply(
-            List.of(
-                new Commit(
-                    index,
-                    term.get(),
-                    List.of(ByteBuffer.wrap(entry)),
-                    new CompletableFuture<>())));
+        .apply(List.of(new Commit(index, term.get(), List.of(ByteBuffer.wrap(entry)))));
   }
 
   @Override

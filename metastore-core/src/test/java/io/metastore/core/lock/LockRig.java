@@ -199,9 +199,7 @@ final class LockRig implements AutoCloseable {
       try {
         running = List.of(proposal);
         byte[] entry = EntryCodec.encode(new EntryCodec.Header(1, ++index), running);
-        machine.apply(
-            List.of(
-                new Commit(index, 1, List.of(ByteBuffer.wrap(entry)), new CompletableFuture<>())));
+        machine.apply(List.of(new Commit(index, 1, List.of(ByteBuffer.wrap(entry)))));
         reply = replies.getFirst();
       } finally {
         lock.unlock();

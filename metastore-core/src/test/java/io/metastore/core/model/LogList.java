@@ -78,7 +78,7 @@ final class LogList implements LocalProposals {
 
   private Commit commit(long index) {
     ByteBuffer entry = ByteBuffer.wrap(log.get(Math.toIntExact(index - 1)));
-    return new Commit(index, term, List.of(entry), new CompletableFuture<>());
+    return new Commit(index, term, List.of(entry));
   }
 
   /** Returns an entry as it is archived. The index is its time, too. */

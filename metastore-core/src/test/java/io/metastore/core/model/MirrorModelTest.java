@@ -32,7 +32,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -93,9 +92,7 @@ final class MirrorModelTest {
 
   private static void apply(StateMachine machine, long index, long term, List<Proposal> proposals) {
     byte[] entry = EntryCodec.encode(new EntryCodec.Header(7, index), proposals);
-    machine.apply(
-        List.of(
-            new Commit(index, term, List.of(ByteBuffer.wrap(entry)), new CompletableFuture<>())));
+    machine.apply(List.of(new Commit(index, term, List.of(ByteBuffer.wrap(entry)))));
   }
 
   /** Commands that make a new store equal to a backup. */

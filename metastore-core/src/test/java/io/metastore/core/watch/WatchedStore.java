@@ -31,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * State machine and watch hub on the memory engine, without consensus. Compactions are simulated.
@@ -151,8 +150,7 @@ final class WatchedStore implements PublishedViews, AutoCloseable {
   /** Applies proposals in one drain. Returns the revision after it. */
   long apply(Proposal... proposals) {
     byte[] entry = EntryCodec.encode(new EntryCodec.Header(1, ++index), List.of(proposals));
-    machine.apply(
-        List.of(new Commit(index, 1, List.of(ByteBuffer.wrap(entry)), new CompletableFuture<>())));
+    machine.apply(List.of(new Commit(index, 1, List.of(ByteBuffer.wrap(entry)))));
     return machine.state().revision();
   }
 

@@ -3,13 +3,12 @@
  * log after them.
  *
  * <pre>
- *   Ratis' updater ─▶ bounded stream ─▶ ApplyLoop: one drain ─▶ StateMachine.apply ─▶ engine
- *                                                         └─▶ Flusher ─▶ LogRetention ─▶ purge
+ *   Ratis' updater ─▶ ApplyLoop: one batch ─▶ StateMachine.apply ─▶ engine
+ *                                        └─▶ Flusher ─▶ LogRetention ─▶ purge
  * </pre>
  *
- * <p>The apply thread is the only writer of the engine. It is the loop's own thread, or Ratis'
- * updater while that applies a small commit before which nothing waits. A full stream holds the log
- * back, which bounds the memory of entries that are committed and not yet applied.
+ * <p>The apply thread is the only writer of the engine. It is Ratis' updater for commits, and the
+ * loop's own thread for maintenance. Committed entries wait in the log, not on the heap.
  *
  * <p>This package may use {@code disk} and {@code log}.
  */

@@ -1,13 +1,11 @@
 package io.metastore.raft.log;
 
-import io.metastore.core.consensus.Backlog;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
 /**
@@ -60,21 +58,12 @@ public final class HandoverQueue<T> {
 
   /** Adds an element if there is room, without waiting. */
   public Offer offer(T element) {
-    return offer(element, false);
-  }
-
-  /**
-   * Adds an element without waiting.
-   *
-   * @param always true to add it even if there is no room
-   */
-  Offer offer(T element, boolean always) {
     lock.lock();
     try {
       if (closed) {
         return Offer.CLOSED;
       }
-      if (!always && !hasRoom(element)) {
+      if (!hasRoom(element)) {
         return Offer.FULL;
       }
       add(element);
@@ -165,38 +154,6 @@ public final class HandoverQueue<T> {
       elements.clear();
       waitingWeight = 0;
       return left;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /**
-   * Visits the waiting elements, oldest first. The visitor must be quick, because it holds the
-   * lock.
-   */
-  void forEach(Consumer<T> visitor) {
-    lock.lock();
-    try {
-      elements.forEach(visitor);
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /** Returns the size of a queue whose weights are bytes. */
-  public Backlog backlog(String name) {
-    lock.lock();
-    try {
-      return new Backlog(name, waitingWeight, weightMax);
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  int size() {
-    lock.lock();
-    try {
-      return elements.size();
     } finally {
       lock.unlock();
     }

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -28,11 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Path of proposals into the log: a bounded queue, and one loop that batches all waiting proposals
- * into one log entry. Up to four small entries are in flight, and the leader merges the entries of
- * all members. After any other entry the loop waits for the log's acknowledgement, so batches grow
- * with the load. After a large entry it waits only until that entry has been executed: the log then
- * writes the next entry to disk while the engine commits the large one.
+ * Path of proposals into the log: a {@link Batcher}, and one loop that makes a log entry of each
+ * batch. The loop does not wait for the log's answers.
  *
  * <p>The apply loop reports the outcome of a proposal, through {@link LocalProposals}, so that a
  * caller with an answer can read its own write. The log reports failures only.
@@ -42,22 +40,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Proposer implements Consensus.Log, LocalProposals {
   private static final Logger LOG = LoggerFactory.getLogger(Proposer.class);
-
-  /** Maximum number of proposals in an entry. More would not make the entries fewer. */
-  static final int BATCH_COUNT_MAX = 1024;
-
-  /** Maximum size of an entry in bytes, unless a single proposal is larger. */
-  public static final long BATCH_BYTES_MAX = 1L << 20;
-
-  /**
-   * Minimum number of proposals in a large entry, after which the next one is made early, and which
-   * {@link AnswerLoop} answers. An early entry after a small one would only make entries more and
-   * smaller.
-   */
-  static final int LARGE_MIN = 64;
-
-  /** Maximum number of proposals in a small entry. Small entries are pipelined. */
-  static final int SMALL_MAX = 7;
 
   private static final Duration SWEEP_INTERVAL = Duration.ofMillis(100);
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(20);
@@ -71,11 +53,14 @@ public final class Proposer implements Consensus.Log, LocalProposals {
    *
    * @param submitted true when the log has answered the submission
    */
-  private record Batch(
-      List<PendingProposal> proposals, UnansweredEntries.Entry entry, AtomicBoolean submitted) {
+  private record Batch(Batcher<PendingProposal>.Batch entry, AtomicBoolean submitted) {
+    List<PendingProposal> proposals() {
+      return entry.elements();
+    }
+
     /** Returns true if a caller still waits. */
     boolean isWanted() {
-      return proposals.stream().anyMatch(p -> !p.outcome().isDone());
+      return proposals().stream().anyMatch(p -> !p.outcome().isDone());
     }
   }
 
@@ -84,13 +69,12 @@ public final class Proposer implements Consensus.Log, LocalProposals {
   private final NodeMetrics metrics;
   private final Duration drainMax;
   private final Duration leaderMissedMax;
-  private final HandoverQueue<PendingProposal> queue;
-  private final AnswerLoop answers = new AnswerLoop();
-  private final UnansweredEntries unanswered = new UnansweredEntries();
+  private final Batcher<PendingProposal> queue;
   // By batch number. A batch stays until its proposals are answered or failed.
   private final Map<Long, Batch> batches = new ConcurrentHashMap<>();
   private final CountDownLatch closing = new CountDownLatch(1);
-  private final CountDownLatch drained = new CountDownLatch(1);
+  // Has a permit if something was proposed since the last sweep.
+  private final Semaphore proposed = new Semaphore(0);
   private volatile boolean started;
   // Description for clients of the failure that ends the member.
   private volatile @Nullable String memberFailure;
@@ -116,19 +100,18 @@ public final class Proposer implements Consensus.Log, LocalProposals {
     this.origin = origin;
     this.leaderMissedMax = leaderMissedMax;
     this.queue =
-        new HandoverQueue<>(
-            queueMax, pending -> pending.proposal().getSerializedSize(), queueBytesMax);
+        new Batcher<>(queueMax, pending -> pending.proposal().getSerializedSize(), queueBytesMax);
     this.drainMax = drainMax;
     this.metrics = metrics;
   }
 
   /** Starts the loops as tasks of a scope. Earlier proposals have waited for this. */
   public void start(TaskScope scope, ScopeTimer timer) {
-    answers.start(scope);
     started = true;
     // Created before the first entry, so that it notices every election after that.
     TimeoutCodes timeoutCodes = new TimeoutCodes(log, leaderMissedMax);
-    scope.fork("proposer", () -> proposeLoop(timer));
+    // A platform thread, which a proposal wakes directly, and which may wait for Ratis' monitor.
+    scope.forkPlatform("proposer", () -> proposeLoop(timer));
     scope.fork("proposal-sweeper", () -> sweepLoop(timeoutCodes));
   }
 
@@ -136,7 +119,11 @@ public final class Proposer implements Consensus.Log, LocalProposals {
   public CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {
     PendingProposal pending = PendingProposal.of(proposal, timeout, System.nanoTime());
     switch (queue.offer(pending, isForLeases(proposal))) {
-      case ACCEPTED -> {}
+      case ACCEPTED -> {
+        if (proposed.availablePermits() == 0) {
+          proposed.release();
+        }
+      }
       case FULL -> fail(pending, ErrorCode.REQUEST_TOO_MANY_REQUESTS);
       case CLOSED -> fail(pending, ErrorCode.STOPPED);
     }
@@ -154,7 +141,7 @@ public final class Proposer implements Consensus.Log, LocalProposals {
 
   /** Returns the number of proposals without an outcome, queued ones included. */
   public long pendingCount() {
-    return queue.size()
+    return queue.waiting().size()
         + batches.values().stream().mapToLong(batch -> batch.proposals().size()).sum();
   }
 
@@ -164,43 +151,42 @@ public final class Proposer implements Consensus.Log, LocalProposals {
   }
 
   private void proposeLoop(ScopeTimer timer) throws InterruptedException {
-    long batch = 0;
+    long number = 0;
     try {
-      while (true) {
-        unanswered.awaitRoom();
-        List<PendingProposal> taken = queue.take(BATCH_COUNT_MAX, BATCH_BYTES_MAX);
-        if (taken.isEmpty()) {
-          return;
-        }
-        taken.removeIf(pending -> pending.outcome().isDone());
-        if (!taken.isEmpty()) {
-          submit(new EntryCodec.Header(origin, ++batch), taken, timer);
+      for (var taken = queue.take(); taken != null; taken = queue.take()) {
+        // This thread is the stage: it takes the next batch when it has sent this one.
+        taken.letNext();
+        taken.elements().removeIf(pending -> pending.outcome().isDone());
+        if (taken.elements().isEmpty()) {
+          taken.answered();
+        } else {
+          submit(
+              new EntryCodec.Header(origin, ++number),
+              new Batch(taken, new AtomicBoolean()),
+              timer);
         }
       }
     } catch (InterruptedException e) {
       // The apply loop has ended, too, so nothing answers the entries in the log.
       closing.countDown();
       throw e;
-    } finally {
-      drained.countDown();
     }
   }
 
-  private void submit(EntryCodec.Header header, List<PendingProposal> taken, ScopeTimer timer) {
-    List<Proposal> proposals = new ArrayList<>(taken.size());
-    taken.forEach(pending -> proposals.add(pending.proposal()));
-    Batch batch = new Batch(taken, unanswered.add(taken.size() > SMALL_MAX), new AtomicBoolean());
+  private void submit(EntryCodec.Header header, Batch batch, ScopeTimer timer) {
+    List<Proposal> proposals = proposals(batch);
     batches.put(header.batch(), batch);
     if (isClosing()) {
       // close() may have failed the other batches before this one was in the map.
       giveUp(header, batch, ErrorCode.STOPPED);
       return;
     }
-    metrics.proposed(taken.size());
+    metrics.proposed(proposals.size());
     trySubmit(header, batch, EntryCodec.encode(header, proposals), timer);
   }
 
   private void trySubmit(EntryCodec.Header header, Batch batch, byte[] entry, ScopeTimer timer) {
+    CompletableFuture<Void> leaderChange = log.leaderChange();
     CompletableFuture<Void> submitted;
     try {
       submitted = log.submit(entry);
@@ -213,11 +199,10 @@ public final class Proposer implements Consensus.Log, LocalProposals {
         submitted.whenComplete(
             (done, failure) -> {
               if (failure instanceof RaftLog.RetryableException && isWanted(header)) {
-                // Or many later entries might pass this one, which would then count as applied.
+                // The log is busy: later proposals wait, and then share an entry.
                 batch.entry().hold();
                 var unusedRetry =
-                    timer
-                        .delay(RETRY_INTERVAL)
+                    CompletableFuture.anyOf(timer.delay(RETRY_INTERVAL), leaderChange)
                         .whenComplete(
                             (paused, stopped) -> {
                               if (stopped == null && isWanted(header)) {
@@ -281,13 +266,17 @@ public final class Proposer implements Consensus.Log, LocalProposals {
       long now = System.nanoTime();
       timeoutCodes.observe();
       List<PendingProposal> expired = new ArrayList<>();
-      queue.forEach(pending -> addIfExpired(pending, now, expired));
+      queue.waiting().forEach(pending -> addIfExpired(pending, now, expired));
       batches
           .values()
           .forEach(batch -> batch.proposals().forEach(p -> addIfExpired(p, now, expired)));
       expired.forEach(pending -> fail(pending, timeoutCodes.codeOf(pending)));
       // An entry that came with a snapshot is never applied here, so replied() does not remove it.
       batches.values().removeIf(batch -> batch.submitted().get() && !batch.isWanted());
+      if (proposed.drainPermits() == 0 && pendingCount() == 0) {
+        // An idle member still observes its leader, but less often.
+        boolean unused = proposed.tryAcquire(1, TimeUnit.SECONDS);
+      }
     }
   }
 
@@ -303,29 +292,20 @@ public final class Proposer implements Consensus.Log, LocalProposals {
     if (entry.origin() != origin) {
       return Optional.empty();
     }
-    return Optional.ofNullable(batches.get(entry.batch()))
-        .map(batch -> batch.proposals().stream().map(PendingProposal::proposal).toList());
+    return Optional.ofNullable(batches.get(entry.batch())).map(Proposer::proposals);
   }
 
-  @Override
-  public void executed(EntryCodec.Header entry) {
-    Batch batch = batches.get(entry.batch());
-    if (batch != null && batch.proposals().size() >= LARGE_MIN) {
-      batch.entry().letNext();
-    }
+  private static List<Proposal> proposals(Batch batch) {
+    List<Proposal> proposals = new ArrayList<>(batch.proposals().size());
+    batch.proposals().forEach(pending -> proposals.add(pending.proposal()));
+    return proposals;
   }
 
   @Override
   public void replied(EntryCodec.Header entry, List<Reply> replies) {
     Batch batch = batches.remove(entry.batch());
-    if (batch == null) {
-      return;
-    }
-    if (replies.size() < LARGE_MIN) {
-      // A hand-over would cost a small entry more than it saves.
+    if (batch != null) {
       PendingProposal.answer(batch.proposals(), replies);
-    } else {
-      answers.answer(batch.proposals(), replies);
     }
   }
 
@@ -338,16 +318,14 @@ public final class Proposer implements Consensus.Log, LocalProposals {
    */
   public void close() throws InterruptedException {
     if (memberFailure != null) {
-      answers.close();
       return;
     }
     queue.close();
     boolean quiet = !started || awaitAnswered(System.nanoTime() + drainMax.toNanos());
     closing.countDown();
-    if (!quiet || !batches.isEmpty() || queue.size() > 0) {
+    if (!quiet || !batches.isEmpty() || !queue.waiting().isEmpty()) {
       failRest();
     }
-    answers.close();
   }
 
   /**
@@ -361,7 +339,7 @@ public final class Proposer implements Consensus.Log, LocalProposals {
     long quorumDeadline = now + NO_QUORUM_MAX.toNanos();
     while (!isClosing() && now - deadlineNanos < 0 && now - quorumDeadline < 0) {
       long wait = Math.min(QUORUM_CHECK_INTERVAL.toNanos(), deadlineNanos - now);
-      if (drained.await(wait, TimeUnit.NANOSECONDS) && unanswered.awaitNone(now + wait)) {
+      if (queue.awaitAnswered(wait)) {
         return true;
       }
       now = System.nanoTime();

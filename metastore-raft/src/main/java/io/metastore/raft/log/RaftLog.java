@@ -19,6 +19,14 @@ public interface RaftLog {
   CompletableFuture<Void> submit(byte[] entry);
 
   /**
+   * Returns a future that completes when the leader next changes, or becomes ready. What has failed
+   * with a {@link RetryableException} may succeed then.
+   */
+  default CompletableFuture<Void> leaderChange() {
+    return new CompletableFuture<>();
+  }
+
+  /**
    * Waits until this member has applied everything that was committed on any member before the
    * call.
    *

@@ -4,9 +4,9 @@
  * and the log calls the node through {@link io.metastore.raft.log.LogListener}.
  *
  * <pre>
- *   propose ─▶ HandoverQueue ─▶ Proposer: one entry of all waiting ─▶ RaftLog.submit
- *                                                                            │
- *   caller  ◀─ AnswerLoop (large entries) ◀─ apply loop, when readers see it ◀┘
+ *   propose ─▶ Batcher ─▶ Proposer: one entry of all waiting ─▶ RaftLog.submit
+ *                                                                      │
+ *   caller  ◀─ apply thread, when readers see it ◀─────────────────────┘
  * </pre>
  *
  * <p>One task makes the entries, and one fails proposals whose deadline has passed. The read

@@ -4,62 +4,50 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Index up to which the log has reached the apply loop, and readers that wait for an index.
+ * Index up to which the store has the log, and those who wait for an index.
  *
  * <p>Thread-safe; nothing blocks.
  */
 final class AppliedIndex {
-  private record Reader(long index, CompletableFuture<Void> reached) {}
-
   private final ReentrantLock lock = new ReentrantLock();
-  // Guarded by lock.
-  private final List<Reader> readers = new ArrayList<>();
+  // Guarded by lock, like the fields below.
+  private final NavigableMap<Long, List<CompletableFuture<Void>>> waiting = new TreeMap<>();
   private long index;
-  // Completed when the last entry up to the index is applied.
-  private CompletableFuture<Void> applied = CompletableFuture.completedFuture(null);
+  private boolean ended;
 
   AppliedIndex(long index) {
     this.index = index;
   }
 
-  /** An entry of the log that changes nothing in the store. */
+  /** Called when readers of the store see all entries up to an index. */
   void advance(long newIndex) {
-    advance(newIndex, lastApplied());
+    reach(newIndex, false).forEach(reached -> reached.complete(null));
   }
 
-  private CompletableFuture<Void> lastApplied() {
-    lock.lock();
-    try {
-      return applied;
-    } finally {
-      lock.unlock();
-    }
+  /** Fails all who wait, now or later, because nothing more is applied. */
+  void end() {
+    reach(Long.MAX_VALUE, true).forEach(never -> never.completeExceptionally(stopped()));
   }
 
-  /**
-   * An entry that the apply loop has.
-   *
-   * @param newApplied completes when it is applied
-   */
-  void advance(long newIndex, CompletableFuture<Void> newApplied) {
-    List<Reader> reached;
+  private List<CompletableFuture<Void>> reach(long newIndex, boolean ends) {
+    List<CompletableFuture<Void>> reached = new ArrayList<>();
     lock.lock();
     try {
       index = newIndex;
-      applied = newApplied;
-      if (readers.isEmpty()) {
-        return;
+      ended |= ends;
+      while (!waiting.isEmpty() && waiting.firstKey() <= newIndex) {
+        reached.addAll(waiting.pollFirstEntry().getValue());
       }
-      reached = readers.stream().filter(reader -> reader.index() <= newIndex).toList();
-      readers.removeAll(reached);
+      return reached;
     } finally {
       lock.unlock();
     }
-    reached.forEach(reader -> complete(reader.reached(), newApplied));
   }
 
   /**
@@ -68,37 +56,23 @@ final class AppliedIndex {
    * @return fails if the entries cannot be applied, because the node stops
    */
   CompletableFuture<Void> await(long wanted) {
-    CompletableFuture<Void> reached = new CompletableFuture<>();
-    CompletableFuture<Void> last;
     lock.lock();
     try {
-      if (index < wanted) {
-        readers.add(new Reader(wanted, reached));
-        return reached;
+      if (ended) {
+        return CompletableFuture.failedFuture(stopped());
       }
-      last = applied;
+      if (index >= wanted) {
+        return CompletableFuture.completedFuture(null);
+      }
+      CompletableFuture<Void> reached = new CompletableFuture<>();
+      waiting.computeIfAbsent(wanted, first -> new ArrayList<>()).add(reached);
+      return reached;
     } finally {
       lock.unlock();
     }
-    complete(reached, last);
-    return reached;
   }
 
-  private static void complete(CompletableFuture<Void> reached, CompletableFuture<Void> applied) {
-    CompletableFuture<Void> unused =
-        applied.whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                reached.complete(null);
-              } else {
-                reached.completeExceptionally(failure);
-              }
-            });
-  }
-
-  /** Fails all readers, because nothing more is applied. */
-  void end() {
-    advance(
-        Long.MAX_VALUE, CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.STOPPED)));
+  private static MetastoreException stopped() {
+    return MetastoreException.of(ErrorCode.STOPPED);
   }
 }

@@ -4,25 +4,21 @@ import io.metastore.core.logging.LogLine;
 import io.metastore.core.message.ConfirmedEntries;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.log.RaftLog.RetryableException;
-import io.metastore.raft.log.ReadLeases;
-import io.metastore.raft.transport.RequestKind;
-import io.metastore.raft.transport.SerialConnection;
+import io.metastore.raft.transport.SharedConnection;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -36,23 +32,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sender of the leader's log to one follower. One thread sends all entries that the follower does
- * not have yet, waits until they are on its disk, and continues with those that came meanwhile. So
- * requests grow with the load, and an entry costs one wake-up for the way there and one for the way
- * back.
+ * Sender of the leader's log to one follower. An {@link AppendStream} sends the entries. The
+ * sender's own thread is for all that is not routine: it finds where the next stream begins, tells
+ * the follower that it needs a snapshot, and connects again after a failure.
  *
- * <p>When no entry is left, the follower is told how far the log is committed, because a put
- * through a follower waits until that follower has applied it. {@link Heartbeats} go over a
- * connection of their own: they must not wait for the follower's disk.
+ * <p>{@link Heartbeats} go over a connection of their own: they must not wait for the follower's
+ * disk.
  */
 final class EntrySender extends LogAppenderBase {
   private static final Logger LOG = LoggerFactory.getLogger(EntrySender.class);
 
   /** Time for an answer, which waits for the follower's disk. Heartbeats find out lost members. */
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
-
-  /** Maximum size of the entries in a request, unless a single one is larger. */
-  private static final long BYTES_MAX = 4 << 20;
+  static final Duration ANSWER_MAX = Duration.ofSeconds(30);
 
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(20);
   private static final Duration RETRY_INTERVAL_MAX = Duration.ofMillis(250);
@@ -66,25 +57,24 @@ final class EntrySender extends LogAppenderBase {
   private final Heartbeats heartbeats;
   private final SnapshotNotices notices;
   private final ConfirmedLog confirmed;
-  private final SendLimit limit;
+  private final AppendRequests requests;
   private final AtomicLong nextCall = new AtomicLong();
   private final CountDownLatch stopped = new CountDownLatch(1);
-  private final AtomicReference<@Nullable SerialConnection> connection = new AtomicReference<>();
+  private final AtomicReference<@Nullable SharedConnection> connection = new AtomicReference<>();
   // Where the follower's log ends, if it lacks entries that it has confirmed; or INVALID_LOG_INDEX.
   private final AtomicLong followerEnd = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
   private volatile boolean signalled;
   private volatile @Nullable Thread thread;
-  // Of the sender's thread: up to where the follower knows that the log is committed.
-  private long toldCommitted = RaftLog.INVALID_LOG_INDEX;
-  private int failures;
-  private boolean withheld;
+  private volatile @Nullable AppendStream stream;
+  // Number of failures since the follower's last confirmation.
+  private final AtomicInteger failures = new AtomicInteger();
 
   EntrySender(
       RaftServer.Division division, LeaderState leader, FollowerInfo follower, PeerServer peers) {
     super(division, leader, follower);
     this.peers = peers;
     this.term = division.getInfo().getCurrentTerm();
-    this.limit = new SendLimit(this, peers.reads());
+    this.requests = new AppendRequests(this, new SendLimit(this, peers.reads()), term);
     this.heartbeats = new Heartbeats(this, peers);
     this.notices = new SnapshotNotices(this, peers, term);
     this.confirmed = new ConfirmedLog(follower, peers.settings().member().incarnation(), term);
@@ -102,12 +92,8 @@ final class EntrySender extends LogAppenderBase {
     thread = Thread.currentThread();
     try {
       while (isRunning()) {
-        signalled = false;
         try {
-          if (!send()) {
-            await(withheld ? LIMIT_INTERVAL : peers.settings().silenceMax());
-          }
-          failures = 0;
+          step();
         } catch (IOException | RuntimeException e) {
           // It must not end this thread. Ratis would start a new sender, but none for a member that
           // is being added, which then would never catch up.
@@ -119,9 +105,9 @@ final class EntrySender extends LogAppenderBase {
     }
   }
 
-  /** Sends what there is to send. Returns false if there is nothing. */
-  private boolean send() throws IOException, InterruptedException {
-    boolean unused = isReplaced();
+  /** Sends a notice of a snapshot, or runs one stream of entries. */
+  private void step() throws IOException, InterruptedException {
+    boolean unused = forgetIfReplaced();
     long end = followerEnd.getAndSet(RaftLog.INVALID_LOG_INDEX);
     if (end != RaftLog.INVALID_LOG_INDEX) {
       getFollower().setNextIndex(getNextIndexForInconsistency(getFollower().getNextIndex(), end));
@@ -130,34 +116,82 @@ final class EntrySender extends LogAppenderBase {
     Optional<TermIndex> firstInLog = notices.due();
     if (firstInLog.isPresent()) {
       InstallSnapshotReplyProto reply = notices.send(firstInLog.get(), connection());
-      if (!isReplaced() && !notices.record(reply)) {
+      failures.set(0);
+      if (!forgetIfReplaced() && !notices.record(reply)) {
         deposed();
       }
       pause(SNAPSHOT_INTERVAL);
-      return true;
+      return;
     }
-    Optional<AppendEntriesRequestProto> entries = nextEntries();
-    if (entries.isPresent()) {
-      append(entries.get());
-      return true;
+    AppendStream.End reason = runStream();
+    if (forgetIfReplaced()) {
+      return;
     }
-    long committed = getRaftLog().getLastCommittedIndex();
-    if (committed > toldCommitted) {
-      connection()
-          .tell(RequestKind.COMMIT, newAppendEntriesRequest(nextCall(), true).toByteArray());
-      toldCommitted = committed;
-      return true;
+    switch (reason) {
+      case AppendStream.End.Refused refused -> refused(refused.first(), refused.reply());
+      case AppendStream.End.Failed failed -> failed(failed.cause());
+      // The cause may last, and so end the next stream at once.
+      case AppendStream.End.Outdated outdated -> pause(LIMIT_INTERVAL);
     }
-    return false;
+  }
+
+  private AppendStream.End runStream() throws IOException, InterruptedException {
+    AppendStream running =
+        new AppendStream(this, requests, connection(), peers.settings().leases());
+    try {
+      // Before others can send: the first entries may have to be read from the disk.
+      running.send();
+      stream = running;
+      while (true) {
+        signalled = false;
+        running.send();
+        if (!isRunning() || isReplaced() || followerEnd.get() != RaftLog.INVALID_LOG_INDEX) {
+          running.end(new AppendStream.End.Outdated());
+        }
+        AppendStream.End reason = running.end();
+        if (reason != null) {
+          return reason;
+        }
+        await(running.isWithheld() ? LIMIT_INTERVAL : peers.settings().silenceMax());
+      }
+    } finally {
+      running.end(new AppendStream.End.Outdated());
+    }
+  }
+
+  private void refused(long first, AppendEntriesReplyProto reply)
+      throws IOException, InterruptedException {
+    switch (reply.getResult()) {
+      case NOT_LEADER -> deposed();
+      case INCONSISTENCY ->
+          getFollower().setNextIndex(getNextIndexForInconsistency(first, reply.getNextIndex()));
+      case SUCCESS, UNRECOGNIZED -> throw new IOException("unknown result of " + this);
+    }
+  }
+
+  /** Returns true if the follower's answers must not count, because it has lost its data. */
+  boolean isReplaced() {
+    return confirmed.isReplaced();
   }
 
   /** Starts again if the follower has lost its data. Its last answer must not count then. */
-  private boolean isReplaced() {
+  private boolean forgetIfReplaced() {
     boolean replaced = confirmed.forgetIfReplaced();
     if (replaced) {
       disconnect();
     }
     return replaced;
+  }
+
+  /** Returns the confirmations that reads wait for. The answer to later entries gives them. */
+  List<CompletableFuture<Void>> confirmations() {
+    return heartbeats.wanted();
+  }
+
+  /** Called when the follower has confirmed entries, and with them the leadership. */
+  void confirmed(List<CompletableFuture<Void>> reads) {
+    failures.set(0);
+    reads.forEach(heartbeats::complete);
   }
 
   /** Returns what the follower has confirmed to this leader. */
@@ -175,72 +209,13 @@ final class EntrySender extends LogAppenderBase {
   }
 
   /**
-   * Returns the entries that the follower lacks, up to the size of a request. There are none if the
-   * log was purged up to them a moment ago. The follower then needs a snapshot.
-   */
-  private Optional<AppendEntriesRequestProto> nextEntries() throws RaftLogIOException {
-    long first = getFollower().getNextIndex();
-    TermIndex previous = getPrevious(first);
-    boolean fits =
-        previous != null
-            || first == RaftLog.LEAST_VALID_LOG_INDEX
-            || first == getFollower().getSnapshotIndex() + 1;
-    List<LogEntryProto> entries = new ArrayList<>();
-    long bytes = 0;
-    LogEntryProto next = fits ? getRaftLog().get(first) : null;
-    while (next != null && (entries.isEmpty() || bytes + next.getSerializedSize() <= BYTES_MAX)) {
-      bytes += next.getSerializedSize();
-      entries.add(next);
-      next = getRaftLog().get(next.getIndex() + 1);
-    }
-    long last = limit.lastOf(entries);
-    withheld = entries.removeIf(entry -> entry.getIndex() > last);
-    return entries.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            getLeaderState()
-                .newAppendEntriesRequestProto(getFollower(), entries, previous, nextCall()));
-  }
-
-  private void append(AppendEntriesRequestProto request) throws IOException, InterruptedException {
-    getFollower().updateLastRpcSendTime(false);
-    ReadLeases leases = peers.settings().leases();
-    leases.see(term, request.getEntriesList().getLast().getIndex());
-    byte[] encoded = request.toByteArray();
-    byte[] answer = connection().ask(RequestKind.APPEND, encoded);
-    count(encoded, answer);
-    AppendEntriesReplyProto reply = AppendEntriesReplyProto.parseFrom(answer);
-    getFollower().updateLastRpcResponseTime();
-    if (isReplaced()) {
-      return;
-    }
-    switch (reply.getResult()) {
-      case SUCCESS -> {
-        toldCommitted = Math.max(toldCommitted, request.getLeaderCommit());
-        getFollower().updateNextIndex(reply.getMatchIndex() + 1);
-        leases.awaitHolders(RatisIds.member(getFollowerId()), term, reply.getMatchIndex());
-        if (getFollower().updateMatchIndex(reply.getMatchIndex())) {
-          getLeaderState().onFollowerSuccessAppendEntries(getFollower());
-        }
-      }
-      case NOT_LEADER -> deposed();
-      case INCONSISTENCY ->
-          getFollower()
-              .setNextIndex(
-                  getNextIndexForInconsistency(
-                      request.getEntries(0).getIndex(), reply.getNextIndex()));
-      case UNRECOGNIZED -> throw new IOException("unknown result of " + this);
-    }
-  }
-
-  /**
    * Called when the follower does not answer. If it is a new member, this fails its addition after
    * a while. By itself, Ratis would look only when nothing else happens, so never under load, and
    * would not start another change before.
    */
   void onSilence() {
-    if (confirmed.isReplaced()) {
-      notifyLogAppender();
+    if (isReplaced()) {
+      wake();
     }
     if (getLeaderState().isFollowerBootstrapping(getFollower())) {
       getLeaderState().onFollowerSuccessAppendEntries(getFollower());
@@ -248,10 +223,10 @@ final class EntrySender extends LogAppenderBase {
   }
 
   /** Counts a request to the follower and its answer. */
-  void count(byte[] request, byte[] answer) {
+  void count(int requestBytes, int answerBytes) {
     long member = RatisIds.member(getFollowerId());
-    peers.settings().metrics().peerSent(member, request.length);
-    peers.settings().metrics().peerReceived(member, answer.length);
+    peers.settings().metrics().peerSent(member, requestBytes);
+    peers.settings().metrics().peerReceived(member, answerBytes);
   }
 
   /** Counts a request that the follower did not answer. */
@@ -259,10 +234,10 @@ final class EntrySender extends LogAppenderBase {
     peers.settings().metrics().peerSendFailed(RatisIds.member(getFollowerId()));
   }
 
-  private SerialConnection connection() throws IOException {
-    SerialConnection open = connection.get();
-    if (open == null) {
-      open = peers.connection(getFollowerId(), ANSWER_MAX);
+  private SharedConnection connection() throws IOException {
+    SharedConnection open = connection.get();
+    if (open == null || open.isEnded()) {
+      open = peers.entryConnection(getFollowerId());
       connection.set(open);
       if (stopped.getCount() == 0) {
         disconnect();
@@ -273,12 +248,15 @@ final class EntrySender extends LogAppenderBase {
 
   /** Closes the connection; what is under way on it fails. */
   void disconnect() {
-    PeerServer.close(connection.getAndSet(null));
+    SharedConnection open = connection.getAndSet(null);
+    if (open != null) {
+      open.close();
+    }
   }
 
-  private void failed(Exception e) throws InterruptedException {
+  private void failed(Throwable e) throws InterruptedException {
     boolean ours = e instanceof RaftLogIOException || e instanceof RuntimeException;
-    if (ours && failures == 0 && isRunning()) {
+    if (ours && failures.get() == 0 && isRunning()) {
       LogLine.warn(LOG)
           .addKeyValue("follower", MemberIds.hex(RatisIds.member(getFollowerId())))
           .addKeyValue("because", e.toString())
@@ -288,9 +266,7 @@ final class EntrySender extends LogAppenderBase {
     countFailure();
     notices.failed();
     disconnect();
-    toldCommitted = RaftLog.INVALID_LOG_INDEX;
-    failures++;
-    Duration pause = RETRY_INTERVAL.multipliedBy(failures);
+    Duration pause = RETRY_INTERVAL.multipliedBy(failures.incrementAndGet());
     pause(pause.compareTo(RETRY_INTERVAL_MAX) < 0 ? pause : RETRY_INTERVAL_MAX);
   }
 
@@ -316,12 +292,20 @@ final class EntrySender extends LogAppenderBase {
    */
   void onFollowerEnd(long nextIndex) {
     followerEnd.set(nextIndex);
-    notifyLogAppender();
+    wake();
   }
 
   /** Called when there are new entries, or more is committed. */
   @Override
   public void notifyLogAppender() {
+    AppendStream running = stream;
+    if (running != null) {
+      running.send();
+    }
+  }
+
+  /** Makes the sender's thread look at the stream and the follower. */
+  void wake() {
     signalled = true;
     LockSupport.unpark(thread);
   }
@@ -375,6 +359,7 @@ final class EntrySender extends LogAppenderBase {
     heartbeats.stop();
     CompletableFuture<LifeCycle.State> end = super.stopAsync();
     disconnect();
+    wake();
     return end;
   }
 }

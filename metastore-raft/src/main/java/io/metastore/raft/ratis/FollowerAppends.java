@@ -1,36 +1,85 @@
 package io.metastore.raft.ratis;
 
+import io.metastore.core.task.Failures;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.FollowerLog;
 import org.apache.ratis.server.impl.OverwrittenEntries;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.LogWorkers;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
 
 /**
  * Entries and heartbeats of a leader, on their way into Ratis. It keeps the requests from Ratis
  * 3.3.0 that it would execute wrongly.
  *
+ * <p>The first entries of a leader are written alone. After a conflict, Ratis may report an entry
+ * as flushed while later ones wait behind it. Once they are on the disk, the log is <i>matched</i>:
+ * it is a beginning of the leader's, and only grows in this term. Further requests then need not
+ * wait for one another, and most take a {@linkplain FollowerLog short way}.
+ *
  * <p>Thread-safe. The caller holds the {@link TermLock}.
  */
 final class FollowerAppends {
+  /** Number of the field, unknown to Ratis, by which an answer says that the log is matched. */
+  private static final int MATCHED_FIELD = 1000;
+
+  private static final UnknownFieldSet MATCHED =
+      UnknownFieldSet.newBuilder()
+          .addField(MATCHED_FIELD, UnknownFieldSet.Field.newBuilder().addVarint(1).build())
+          .build();
+
+  /** State of the log in one term. */
+  private static final class Match {
+    private final long term;
+    // Highest commit index that the leader has told. It may come before its entry is on the disk.
+    private final AtomicLong committed = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
+    private volatile boolean matched;
+
+    Match(long term) {
+      this.term = term;
+    }
+
+    boolean admits(AppendEntriesRequestProto request) {
+      return matched && term == request.getLeaderTerm();
+    }
+  }
+
   // True while a thread hands entries to Ratis.
   private final AtomicBoolean appending = new AtomicBoolean();
-  // True until the last new entries are on the disk. Set while appending.
-  private volatile boolean writing;
+  // Number of requests whose entries are not on the disk yet. Raised while appending.
+  private final AtomicInteger writing = new AtomicInteger();
+  // Replaced while appending, or under the exclusive term lock.
+  private volatile Match match = new Match(0);
+
+  /** Returns true if the sender of an answer takes entries while it writes earlier ones. */
+  static boolean acceptsPipeline(AppendEntriesReplyProto reply) {
+    return reply.getUnknownFields().hasField(MATCHED_FIELD);
+  }
 
   /** Returns true if all received entries are on the disk. */
   boolean isIdle() {
-    return !appending.get() && !writing;
+    return !appending.get() && writing.get() == 0;
+  }
+
+  /** Called before each notice of a snapshot, whose installation replaces the log. */
+  void snapshotNoticed(long leaderTerm) {
+    if (leaderTerm >= match.term) {
+      match = new Match(0);
+    }
   }
 
   /** Executes a request. Entries are confirmed only when they are on this member's disk. */
@@ -41,7 +90,8 @@ final class FollowerAppends {
       throw new ServerNotReadyException("this member stops");
     }
     if (request.getEntriesCount() == 0) {
-      return toRatis(division, request);
+      Match now = match;
+      return now.admits(request) ? continued(division, request, now) : toRatis(division, request);
     }
     // A leader that gives up a slow connection sends its entries again on a new one. Ratis would
     // fail the second request but count it as running for ever, and never become a candidate.
@@ -58,25 +108,76 @@ final class FollowerAppends {
     }
   }
 
-  /**
-   * Writes entries of which the log lacks at least the last. One request is written at a time:
-   * after a conflict, Ratis may report an entry as flushed while later ones wait behind it.
-   */
+  /** Writes entries of which the log lacks at least the last. */
   private CompletableFuture<AppendEntriesReplyProto> write(
       RaftServer.Division division, AppendEntriesRequestProto request) throws IOException {
-    if (writing) {
+    CompletableFuture<AppendEntriesReplyProto> reply;
+    Match now = match;
+    if (now.admits(request)) {
+      reply = continued(division, request, now);
+    } else if (writing.get() == 0) {
+      reply = writeFirst(division, request);
+    } else {
       throw new ServerNotReadyException("earlier entries are still being written");
     }
+    writing.incrementAndGet();
+    return reply.handle(
+        (done, failure) -> {
+          writing.decrementAndGet();
+          if (failure != null) {
+            throw new CompletionException(Failures.cause(failure));
+          }
+          return done.getResult() == AppendResult.SUCCESS
+              ? done.toBuilder().setUnknownFields(MATCHED).build()
+              : done;
+        });
+  }
+
+  private CompletableFuture<AppendEntriesReplyProto> writeFirst(
+      RaftServer.Division division, AppendEntriesRequestProto request) throws IOException {
     RaftLog log = division.getRaftLog();
     List<LogEntryProto> entries = request.getEntriesList();
     boolean overwrites = entries.getFirst().getIndex() < log.getNextIndex();
     CompletableFuture<AppendEntriesReplyProto> reply = toRatis(division, request);
-    writing = true;
-    reply = reply.whenComplete((done, failure) -> writing = false);
     if (overwrites && log.contains(TermIndex.valueOf(entries.getLast()))) {
       OverwrittenEntries.adopt(division, entries);
     }
-    return reply;
+    if (request.getLeaderTerm() != division.getInfo().getCurrentTerm()) {
+      return reply;
+    }
+    Match first = new Match(request.getLeaderTerm());
+    match = first;
+    return reply.thenApply(
+        done -> {
+          first.matched = done.getResult() == AppendResult.SUCCESS;
+          return done;
+        });
+  }
+
+  /** Executes a request of the leader whose log this one matches. */
+  private static CompletableFuture<AppendEntriesReplyProto> continued(
+      RaftServer.Division division, AppendEntriesRequestProto request, Match match)
+      throws IOException {
+    // Only Ratis knows what to do with the commit indexes of all members.
+    CompletableFuture<AppendEntriesReplyProto> reply =
+        request.getCommitInfosCount() == 0 ? FollowerLog.append(division, request) : null;
+    if (reply == null) {
+      reply = toRatis(division, request);
+    }
+    if (division.getInfo().getCurrentTerm() != match.term) {
+      return reply;
+    }
+    // The log matches the leader's as far as it reaches, and so what it has is what is committed.
+    long end = division.getRaftLog().getNextIndex() - 1;
+    match.committed.accumulateAndGet(Math.min(request.getLeaderCommit(), end), Math::max);
+    FollowerLog.commit(division, match.committed.get());
+    return request.getEntriesCount() == 0
+        ? reply
+        : reply.thenApply(
+            done -> {
+              FollowerLog.commit(division, match.committed.get());
+              return done;
+            });
   }
 
   /**
@@ -90,7 +191,7 @@ final class FollowerAppends {
       throws IOException {
     AppendEntriesRequestProto.Builder heartbeat =
         request.toBuilder().clearEntries().setPreviousLog(last.toProto());
-    if (writing) {
+    if (writing.get() > 0) {
       heartbeat.setLeaderCommit(RaftLog.INVALID_LOG_INDEX);
     }
     return toRatis(division, heartbeat.build())

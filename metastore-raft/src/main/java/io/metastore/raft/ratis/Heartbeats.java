@@ -102,7 +102,7 @@ final class Heartbeats {
   }
 
   /** Completes a confirmation on another thread, because it may go on with a read. */
-  private void complete(CompletableFuture<Void> confirmation) {
+  void complete(CompletableFuture<Void> confirmation) {
     if (!confirmation.isDone()) {
       CompletableFuture<Void> unused =
           confirmation.completeAsync(() -> null, peers.settings().timing().timer());
@@ -125,7 +125,7 @@ final class Heartbeats {
                 peers.settings().heartbeatInterval(),
                 RequestKind.COMMIT,
                 this::request);
-    sender.count(request, answer);
+    sender.count(request.length, answer.length);
     AppendEntriesReplyProto reply = AppendEntriesReplyProto.parseFrom(answer);
     follower.updateLastRpcResponseTime();
     peers
@@ -162,6 +162,17 @@ final class Heartbeats {
     CompletableFuture<Void> confirmation = new CompletableFuture<>();
     putBack(List.of(confirmation));
     return confirmation;
+  }
+
+  /** Returns the confirmations that wait for the next heartbeat, and leaves them to it. */
+  List<CompletableFuture<Void>> wanted() {
+    lock.lock();
+    try {
+      confirmations.removeIf(CompletableFuture::isDone);
+      return List.copyOf(confirmations);
+    } finally {
+      lock.unlock();
+    }
   }
 
   private List<CompletableFuture<Void>> takeConfirmations() {

@@ -65,9 +65,12 @@ final class LeaderReads {
    * Returns the read index for a read of this member or another one.
    *
    * @param asker confirmation of the reading member, made after the read had arrived there
+   * @param entriesFollow true if entries are about to be sent. Their answers confirm the leader as
+   *     well, so nobody is asked
    * @return fails with {@link RetryableException} if this member does not lead, or not any more
    */
-  CompletableFuture<ReadIndex> next(RaftServer.Division division, Confirmation asker) {
+  CompletableFuture<ReadIndex> next(
+      RaftServer.Division division, Confirmation asker, boolean entriesFollow) {
     // Before the commit index: both must be of the same term as the senders.
     long term = division.getInfo().getCurrentTerm();
     if (!division.getInfo().isLeaderReady()) {
@@ -85,7 +88,7 @@ final class LeaderReads {
     CompletableFuture<Void> majority =
         isMajority(configuration, confirmed)
             ? CompletableFuture.completedFuture(null)
-            : ask(configuration, confirmed, term);
+            : ask(configuration, confirmed, term, entriesFollow);
     return majority.thenApply(
         leads -> new ReadIndex(committed, leasable && grant(division.getId(), asker, committed)));
   }
@@ -108,11 +111,14 @@ final class LeaderReads {
 
   /**
    * Asks followers until a majority has confirmed that this member leads: as many as are needed,
-   * and those first that have answered last. If one of them does not answer, the next heartbeat to
-   * another one takes its place.
+   * and those first that have answered last. If one of them does not answer, the next heartbeat or
+   * entries to another one take its place.
    */
   private CompletableFuture<Void> ask(
-      RaftConfiguration configuration, Set<RaftPeerId> confirmed, long term) {
+      RaftConfiguration configuration,
+      Set<RaftPeerId> confirmed,
+      long term,
+      boolean entriesFollow) {
     CompletableFuture<Void> outcome = new CompletableFuture<>();
     Set<RaftPeerId> asked = new HashSet<>(confirmed);
     List<CompletableFuture<Void>> confirmations = new ArrayList<>();
@@ -123,7 +129,7 @@ final class LeaderReads {
       }
       CompletableFuture<Void> confirmation = sender.confirm(term);
       confirmations.add(confirmation);
-      if (needed) {
+      if (needed && !entriesFollow) {
         askNow(sender, term, confirmation);
       }
       CompletableFuture<Void> unused =

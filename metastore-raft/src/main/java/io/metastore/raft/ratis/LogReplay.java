@@ -8,7 +8,6 @@ import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.file.LogFiles;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Application of a member's log to its store while the member does not run. Stateless. */
@@ -51,8 +50,7 @@ public final class LogReplay {
                                     entry
                                         .getStateMachineLogEntry()
                                         .getLogData()
-                                        .asReadOnlyByteBuffer()),
-                                new CompletableFuture<>())));
+                                        .asReadOnlyByteBuffer()))));
               }
             });
   }

@@ -69,7 +69,7 @@ final class PeerRequests {
       case READ_INDEX -> {
         Confirmation asker = Confirmation.parse(body);
         gate.requireSender(from, asker.member());
-        yield peers.reads().next(peers.division(), asker).thenApply(ReadIndex::encoded);
+        yield peers.reads().next(peers.division(), asker, false).thenApply(ReadIndex::encoded);
       }
       case TERM -> done(number(peers.division().getInfo().getCurrentTerm()));
       case PROPOSAL -> settings.receivers().proposals().apply(body).thenApply(appended -> DONE);
@@ -129,7 +129,10 @@ final class PeerRequests {
     return lock.alone(
         division,
         notice.getLeaderTerm(),
-        () -> division.getRaftServer().installSnapshot(notice).toByteArray());
+        () -> {
+          appends.snapshotNoticed(notice.getLeaderTerm());
+          return division.getRaftServer().installSnapshot(notice).toByteArray();
+        });
   }
 
   /** Appends entries, waits until there is room for more, and counts a failure. */

@@ -11,6 +11,7 @@ import io.metastore.raft.transport.PeerLink;
 import io.metastore.raft.transport.PeerListener;
 import io.metastore.raft.transport.RequestKind;
 import io.metastore.raft.transport.SerialConnection;
+import io.metastore.raft.transport.SharedConnection;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -204,7 +205,13 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
     return port == null ? Map.of() : port.connectedSince();
   }
 
-  /** Creates a connection to a member, for entries or heartbeats. */
+  /** Begins to connect to a follower, for entries. */
+  SharedConnection entryConnection(RaftPeerId id) throws IOException {
+    return SharedConnection.open(
+        reachable(id), introduced, settings.silenceMax(), heartbeats, settings.timing().timer());
+  }
+
+  /** Creates a connection to a follower, for heartbeats. */
   SerialConnection connection(RaftPeerId id, Duration answerTimeout) throws IOException {
     return new SerialConnection(reachable(id), introduced, settings.silenceMax(), answerTimeout);
   }

@@ -10,18 +10,14 @@ import io.metastore.raft.log.RaftLog;
 import io.metastore.raft.log.RaftLog.RetryableException;
 import io.metastore.raft.log.ReadIndex;
 import io.metastore.raft.log.ReadLeases;
-import io.metastore.raft.transport.PeerAddress;
-import io.metastore.raft.transport.PeerLink;
-import io.metastore.raft.transport.RequestKind;
+import io.metastore.raft.ratis.GroupAppender.Appended;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
-import java.util.function.Predicate;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
@@ -38,25 +34,20 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. Closing twice is harmless.
  */
-public final class RatisRaftLog implements RaftLog, AutoCloseable {
+public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RatisRaftLog.class);
 
   private static final long NO_TERM = -1;
 
-  private static final Duration DEPOSED_INTERVAL = Duration.ofMillis(50);
-
   private final RatisServer ratis;
-  private final PeerLink leaderLink;
-  // Carries no entries, which would hold up reads.
-  private final PeerLink readLink;
+  private final LeaderLinks links;
   private final ScopeTimer timer;
+  private final LeaderAppends appends;
   private final GroupAppender appender;
   private final Connections connections;
-  private final Duration timeout;
   private final Duration electionTimeout;
-  private final Semaphore wake = new Semaphore(0);
-  // True while the loop for deposed leaders sleeps, because no request is pending.
-  private volatile boolean idle;
+  private final AtomicReference<CompletableFuture<Void>> leaderChange =
+      new AtomicReference<>(new CompletableFuture<>());
   private volatile @Nullable Voters voters;
   // Last term in which a read barrier was passed here. All entries of earlier terms are applied.
   private volatile long caughtUpTerm = NO_TERM;
@@ -77,13 +68,10 @@ public final class RatisRaftLog implements RaftLog, AutoCloseable {
     this.ratis = ratis;
     this.electionTimeout = electionTimeout;
     this.connections = new Connections(System.nanoTime(), electionTimeout.toMillis());
-    this.timeout = timeout;
     this.timer = timer;
-    this.appender = GroupAppender.of(ratis, timer, waitingBytesMax, this::isAlone);
-    this.leaderLink =
-        new PeerLink(ratis.peerId() + "/proposals", ratis.localPeer(), timer, ratis.silenceMax());
-    this.readLink =
-        new PeerLink(ratis.peerId() + "/reads", ratis.localPeer(), timer, ratis.silenceMax());
+    this.appends = new LeaderAppends(ratis);
+    this.appender = new GroupAppender(this::appendGroup, timer, waitingBytesMax);
+    this.links = new LeaderLinks(ratis, timer, timeout);
   }
 
   @Override
@@ -96,8 +84,7 @@ public final class RatisRaftLog implements RaftLog, AutoCloseable {
       return appender.append(entry);
     }
     // If this fails, the entry may be in the log all the same. A repeated one is applied once.
-    return unwrapped(
-        askLeader(leaderLink, leader, RequestKind.PROPOSAL, entry).thenAccept(appended -> {}));
+    return unwrapped(links.propose(leader, entry).thenAccept(appended -> {}));
   }
 
   /** Returns the same outcome without the {@link CompletionException} around a failure. */
@@ -120,14 +107,43 @@ public final class RatisRaftLog implements RaftLog, AutoCloseable {
     return appender.append(entry);
   }
 
+  /** Appends a group. A leader that was just elected keeps it until it is ready, which is soon. */
+  private Appended appendGroup(byte[] group) {
+    CompletableFuture<Void> change = leaderChange();
+    DivisionInfo info = info();
+    if (info.isLeaderReady() || !info.isLeader()) {
+      return appends.append(group);
+    }
+    return Appended.of(
+        CompletableFuture.anyOf(change, timer.delay(electionTimeout))
+            .handle((ready, stopped) -> appends.append(group)));
+  }
+
   /** Returns the size of the entries of all members that wait for this one as the leader. */
   public Backlog backlog() {
     return appender.backlog();
   }
 
-  /** Called by Ratis for each entry that is committed, before it is applied. */
-  public void committed() {
-    appender.committed();
+  @Override
+  public void applying(boolean now) {
+    appender.setStoreBusy(now);
+  }
+
+  @Override
+  public void leadershipChanged() {
+    CompletableFuture<Void> happened = leaderChange.getAndSet(new CompletableFuture<>());
+    // Not on Ratis' thread, which may hold the monitor that a repeated entry needs.
+    timer.execute(
+        () -> {
+          appends.failDeposed();
+          links.abandonDeposed();
+          happened.complete(null);
+        });
+  }
+
+  @Override
+  public CompletableFuture<Void> leaderChange() {
+    return leaderChange.get();
   }
 
   private static CompletableFuture<Void> noLeader() {
@@ -146,9 +162,8 @@ public final class RatisRaftLog implements RaftLog, AutoCloseable {
     Confirmation own = new Confirmation(ratis.identity().memberId(), term, round.wantsLease());
     CompletableFuture<ReadIndex> asked =
         leader.equals(ratis.peerId())
-            ? ratis.peers().reads().next(ratis.division(), own)
-            : askLeader(readLink, leader, RequestKind.READ_INDEX, own.encoded())
-                .thenApply(ReadIndex::parse);
+            ? ratis.peers().reads().next(ratis.division(), own, backlog().bytes() > 0)
+            : links.readIndex(leader, own);
     return unwrapped(asked.thenCompose(answer -> catchUp(round, term, answer)));
   }
 
@@ -164,61 +179,11 @@ public final class RatisRaftLog implements RaftLog, AutoCloseable {
         reads);
   }
 
-  /** Sends a request to the leader. Every failure is a {@link RetryableException}. */
-  private CompletableFuture<byte[]> askLeader(
-      PeerLink link, RaftPeerId leader, RequestKind kind, byte[] body) {
-    Optional<PeerAddress> address = ratis.target(RatisIds.member(leader));
-    if (address.isEmpty()) {
-      return CompletableFuture.failedFuture(
-          new RetryableException("the leader has no address", null));
-    }
-    CompletableFuture<byte[]> answer = link.ask(address.get(), kind, body, timeout);
-    watchLeader();
-    return answer.exceptionallyCompose(
-        failure ->
-            CompletableFuture.failedFuture(
-                new RetryableException("the leader did not answer", failure)));
-  }
-
-  /** Wakes the loop for deposed leaders, because a request to the leader is pending. */
-  private void watchLeader() {
-    if (idle) {
-      idle = false;
-      wake.release();
-    }
-  }
-
   /** Starts the loops as tasks of a scope. */
   public void start(TaskScope scope) {
-    // A platform thread, which its short waits wake directly, without the JDK's scheduler.
+    // A platform thread, which the log's thread wakes directly, without the JDK's scheduler.
     scope.forkPlatform("group-appender", appender::run);
-    scope.fork("deposed-leaders", this::abandonDeposedLoop);
-  }
-
-  /**
-   * Fails requests to leaders that no longer lead, until interrupted. Ratis reports new leaders but
-   * not the loss of one, so this loop polls while requests are pending.
-   */
-  private void abandonDeposedLoop() throws InterruptedException {
-    while (true) {
-      idle = true;
-      if (!leaderLink.isWaiting() && !readLink.isWaiting()) {
-        wake.acquire();
-      }
-      idle = false;
-      TaskScope.pause(DEPOSED_INTERVAL.toNanos());
-      wake.drainPermits();
-      abandonDeposed();
-    }
-  }
-
-  private void abandonDeposed() {
-    RaftPeerId leader = info().getLeaderId();
-    Optional<PeerAddress> address =
-        Optional.ofNullable(leader).flatMap(id -> ratis.target(RatisIds.member(id)));
-    Predicate<PeerAddress> deposed = target -> !address.equals(Optional.of(target));
-    leaderLink.abandon(deposed);
-    readLink.abandon(deposed);
+    scope.fork("deposed-leaders", links::abandonDeposedLoop);
   }
 
   /**
@@ -328,7 +293,7 @@ public final class RatisRaftLog implements RaftLog, AutoCloseable {
         && connections.since(RatisIds.member(leader), nanos)
         && ratis
             .target(RatisIds.member(leader))
-            .filter(address -> !leaderLink.isFailedSince(address, nanos))
+            .filter(address -> !links.isFailedSince(address, nanos))
             .isPresent();
   }
 
@@ -382,7 +347,6 @@ public final class RatisRaftLog implements RaftLog, AutoCloseable {
   /** Closes the links to the leader. The owner closes the server. */
   @Override
   public void close() {
-    readLink.close();
-    leaderLink.close();
+    links.close();
   }
 }

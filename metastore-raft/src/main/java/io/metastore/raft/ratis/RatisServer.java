@@ -40,6 +40,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.impl.PauseMonitors;
 import org.apache.ratis.server.impl.UnfinishedChange;
 import org.apache.ratis.server.raftlog.segmented.LogWorkers;
@@ -63,6 +64,7 @@ public final class RatisServer implements AutoCloseable {
   private final DataDirectory.Identity identity;
   private final Path logDirectory;
   private final RaftProperties properties;
+  private final long groupBytesMax;
   private final RaftPeerId peerId;
   private final RaftGroupId groupId;
   private final LocalPeer localPeer;
@@ -95,6 +97,7 @@ public final class RatisServer implements AutoCloseable {
     this.identity = directory.identity();
     this.logDirectory = directory.log();
     this.properties = RatisSettings.of(options, directory.log(), alone, entryBytesMax);
+    this.groupBytesMax = RaftServerConfigKeys.Log.Appender.bufferByteLimit(properties).getSize();
     this.peerId = RatisIds.peer(identity.memberId());
     this.groupId = RatisIds.group(identity.clusterId());
     this.localPeer = localPeer;
@@ -241,6 +244,11 @@ public final class RatisServer implements AutoCloseable {
             peers().handshake().answered(member, answer);
           }
         });
+  }
+
+  /** Returns the size of the largest group of entries that the log can take. */
+  long groupBytesMax() {
+    return groupBytesMax;
   }
 
   /** Returns the index up to which the store has the log. */

@@ -67,9 +67,6 @@ final class RatisSettings {
         properties, SizeInBytes.valueOf(bufferBytes + ENTRY_OVERHEAD_BYTES));
     // The log is purged by whole segments, even if they have few entries.
     RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
-    // The flusher decides when the store is flushed, by the size of the log.
-    RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, false);
-    RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(properties, false);
   }
 
   // Written entries stay on the heap for followers. Ratis evicts whole segments, and only when it
@@ -94,9 +91,6 @@ final class RatisSettings {
     // learns of its successor from the other members' next replies.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, NEVER);
     RaftServerConfigKeys.setCloseThreshold(properties, NEVER);
-    // Replies are kept to recognise repeated entries, which come within the propose timeout.
-    RaftServerConfigKeys.RetryCache.setExpiryTime(
-        properties, TimeDuration.valueOf(30, TimeUnit.SECONDS));
   }
 
   private static void snapshots(RaftProperties properties) {

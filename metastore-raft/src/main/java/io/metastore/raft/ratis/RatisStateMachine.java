@@ -4,28 +4,28 @@ import io.metastore.core.apply.Commit;
 import io.metastore.core.apply.EntryGroup;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.raft.apply.ApplyLoop;
+import io.metastore.raft.log.Batcher;
 import io.metastore.raft.log.LogListener;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
-import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.BatchingStateMachine;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.TransactionContext;
@@ -38,18 +38,26 @@ import org.jspecify.annotations.Nullable;
  * Adapter from Ratis' state machine to the apply loop, which gets the commits, and to the {@link
  * LogListener}, which gets the events. It reports the durable state of the engine to Ratis.
  *
- * <p>Ratis' threads call the methods; {@code applyTransaction} is called by one thread at a time,
- * in log order.
+ * <p>Ratis' threads call the methods; {@link #apply} is called by one thread at a time, in log
+ * order.
  */
-public final class RatisStateMachine extends BaseStateMachine {
+public final class RatisStateMachine extends BaseStateMachine implements BatchingStateMachine {
+  /** Receiver of the events by which the write path goes on. Its methods do not block. */
+  public interface Observer {
+    /** Called for a new leader, and when this member begins or stops to lead. */
+    default void leadershipChanged() {}
+
+    /** Called before and after each batch of commits. */
+    default void applying(boolean now) {}
+  }
+
   /** Position after every log entry. */
   private static final TermIndex END = TermIndex.valueOf(Long.MAX_VALUE, Long.MAX_VALUE);
 
   private final ApplyLoop applyLoop;
   private final Supplier<StoreState> flushed;
   private final LogListener listener;
-  private final Runnable committed;
-  private final LongSupplier committedIndex;
+  private final Observer observer;
   private final AppliedIndex applied;
   // True if a snapshot could not be installed; the node stops. Written by Ratis' updater thread.
   private volatile boolean ended;
@@ -59,21 +67,17 @@ public final class RatisStateMachine extends BaseStateMachine {
    *
    * @param applied present state of the engine
    * @param flushed returns the durable state of the engine
-   * @param committed called for each commit, before it is applied
-   * @param committedIndex returns the index up to which the log is committed
    */
   public RatisStateMachine(
       ApplyLoop applyLoop,
       StoreState applied,
       Supplier<StoreState> flushed,
       LogListener listener,
-      Runnable committed,
-      LongSupplier committedIndex) {
+      Observer observer) {
     this.applyLoop = applyLoop;
     this.flushed = flushed;
     this.listener = listener;
-    this.committed = committed;
-    this.committedIndex = committedIndex;
+    this.observer = observer;
     this.applied = new AppliedIndex(applied.appliedIndex());
     position(applied).ifPresent(this::setLastAppliedTermIndex);
   }
@@ -90,30 +94,33 @@ public final class RatisStateMachine extends BaseStateMachine {
   }
 
   @Override
-  public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
-    LogEntryProto entry = transaction.getLogEntry();
-    Commit commit =
-        new Commit(
-            entry.getIndex(),
-            entry.getTerm(),
-            EntryGroup.split(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer()),
-            new CompletableFuture<>());
-    listener.committed(entry.getIndex());
-    committed.run();
-    try {
-      CompletableFuture<Void> done =
-          entry.getIndex() < committedIndex.getAsLong()
-              ? applyLoop.queue(commit)
-              : applyLoop.commit(commit);
-      applied.advance(entry.getIndex(), done);
-      updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
-      // A closing node does not apply its last commits. That is no failure of the entry, which
-      // Ratis would log as an error; only read barriers fail.
-      return done.handle((finished, tooLate) -> Message.EMPTY);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return CompletableFuture.failedFuture(e);
+  public long batchBytesMax() {
+    return Batcher.BYTES_MAX;
+  }
+
+  @Override
+  public void apply(List<LogEntryProto> entries) throws InterruptedException {
+    List<Commit> commits = new ArrayList<>(entries.size());
+    entries.forEach(entry -> commits.add(commit(entry)));
+    LogEntryProto last = entries.getLast();
+    listener.committed(last.getIndex());
+    observer.applying(true);
+    boolean done = applyLoop.apply(commits);
+    observer.applying(false);
+    updateLastAppliedTermIndex(last.getTerm(), last.getIndex());
+    if (done) {
+      applied.advance(last.getIndex());
+    } else {
+      // A closing node does not apply its last commits. It gets them again after its next start.
+      applied.end();
     }
+  }
+
+  private Commit commit(LogEntryProto entry) {
+    return new Commit(
+        entry.getIndex(),
+        entry.getTerm(),
+        EntryGroup.split(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer()));
   }
 
   /** Called for each entry that Ratis handles itself. */
@@ -188,11 +195,6 @@ public final class RatisStateMachine extends BaseStateMachine {
   }
 
   @Override
-  public long takeSnapshot() {
-    return position(flushed.get()).map(TermIndex::getIndex).orElse(RaftLog.INVALID_LOG_INDEX);
-  }
-
-  @Override
   public void notifyConfigurationChanged(
       long term, long index, RaftConfigurationProto configuration) {
     listener.configurationWritten(index);
@@ -200,16 +202,19 @@ public final class RatisStateMachine extends BaseStateMachine {
 
   @Override
   public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
+    observer.leadershipChanged();
     listener.leaderChanged(RatisIds.member(leader));
   }
 
   @Override
   public void notifyLeaderReady() {
+    observer.leadershipChanged();
     listener.leadershipChanged();
   }
 
   @Override
   public void notifyNotLeader(Collection<TransactionContext> pendingEntries) {
+    observer.leadershipChanged();
     listener.leadershipChanged();
   }
 

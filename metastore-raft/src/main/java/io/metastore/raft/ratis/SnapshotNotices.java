@@ -1,7 +1,7 @@
 package io.metastore.raft.ratis;
 
 import io.metastore.raft.transport.RequestKind;
-import io.metastore.raft.transport.SerialConnection;
+import io.metastore.raft.transport.SharedConnection;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -57,7 +57,7 @@ final class SnapshotNotices {
   }
 
   /** Sends a notice, and returns its answer. */
-  InstallSnapshotReplyProto send(TermIndex firstInLog, SerialConnection connection)
+  InstallSnapshotReplyProto send(TermIndex firstInLog, SharedConnection connection)
       throws IOException, InterruptedException {
     byte[] request;
     try {
@@ -67,7 +67,12 @@ final class SnapshotNotices {
       throw new IOException("no notice of a snapshot", e);
     }
     sender.getFollower().updateLastRpcSendTime(false);
-    byte[] answer = connection.ask(RequestKind.SNAPSHOT, request);
+    byte[] answer;
+    try {
+      answer = connection.ask(RequestKind.SNAPSHOT, request, EntrySender.ANSWER_MAX).get();
+    } catch (ExecutionException e) {
+      throw new IOException("no answer to the notice of a snapshot", e);
+    }
     sender.getFollower().updateLastRpcResponseTime();
     return InstallSnapshotReplyProto.parseFrom(answer);
   }

@@ -9,11 +9,12 @@
  *   RatisStateMachine  calls from Ratis: commits to the apply loop, events to the LogListener
  *   PeerServer         Ratis' requests to other members, over io.metastore.raft.transport
  *   PeerRequests       requests of other members to this one: PeerGate, then TermLock
- *   EntrySender        sends log entries to one follower; Heartbeats beside it
+ *   EntrySender        sends the log to one follower in an AppendStream; Heartbeats beside it
  * </pre>
  *
- * <p>Ratis' threads must not block here, except on a full commit stream. A few defects of Ratis
- * cannot be avoided from outside; {@code third-party/ratis} replaces the classes that have them.
+ * <p>Ratis' threads must not block here, except the updater while it applies. A few defects of
+ * Ratis cannot be avoided from outside; {@code third-party/ratis} replaces the classes that have
+ * them.
  *
  * <p>This package may use {@code apply}, {@code directory}, {@code disk}, {@code incarnation},
  * {@code peer}, {@code log}, {@code membership}, {@code options} and {@code transport}.

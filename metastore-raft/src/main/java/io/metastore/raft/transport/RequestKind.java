@@ -39,14 +39,6 @@ public enum RequestKind {
   }
 
   /**
-   * Returns true if a request is small. While no other one waits for its answer, there is room to
-   * write it without a wait.
-   */
-  boolean isSentAtOnce() {
-    return this == READ_INDEX || this == TERM;
-  }
-
-  /**
    * Returns true if the answer is small, and few are under way on a connection. So there is always
    * room to write it without a wait.
    */

@@ -8,8 +8,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,16 +21,39 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe; nothing blocks. After a failure all requests fail, and the connection is of no
  * more use.
  */
-final class SharedConnection implements AutoCloseable {
+public final class SharedConnection implements AutoCloseable {
+  /**
+   * Bytes that the buffers of a connection take without a wait. Within them a request is written by
+   * the calling thread, which saves a hand-over.
+   */
+  private static final int ROOM_BYTES = 32 << 10;
+
+  /** Room that a frame may take in those buffers besides its body. */
+  private static final int FRAME_BYTES = 1 << 10;
+
+  /**
+   * Request without an answer.
+   *
+   * @param sentBytes room that it and all earlier requests have taken
+   */
+  private record Call(CompletableFuture<byte[]> answer, long sentBytes) {}
+
   private final PeerAddress address;
   private final FrameWriter writer = new FrameWriter();
-  private final Map<Long, CompletableFuture<byte[]>> calls = new ConcurrentHashMap<>();
+  private final Map<Long, Call> calls = new ConcurrentHashMap<>();
   private final AtomicLong lastCall = new AtomicLong();
   private final ScopeTimer timer;
   private final AtomicReference<@Nullable IOException> ended = new AtomicReference<>();
   private final CompletableFuture<Void> whenEnded = new CompletableFuture<>();
   private volatile @Nullable PeerChannel channel;
   private volatile long heardNanos = System.nanoTime();
+  // Keeps the requests in order.
+  private final ReentrantLock sending = new ReentrantLock();
+  // Requests that the writer has and has not written.
+  private final AtomicInteger queued = new AtomicInteger();
+  // Room that all requests so far have taken, and all up to the last answered one.
+  private long sentBytes;
+  private final AtomicLong arrivedBytes = new AtomicLong();
 
   private SharedConnection(PeerAddress address, ScopeTimer timer) {
     this.timer = timer;
@@ -41,7 +66,7 @@ final class SharedConnection implements AutoCloseable {
    * @param scope runs the connection's tasks
    * @throws IllegalStateException if the scope is closed
    */
-  static SharedConnection open(
+  public static SharedConnection open(
       PeerAddress address,
       LocalPeer own,
       Duration connectTimeout,
@@ -60,7 +85,11 @@ final class SharedConnection implements AutoCloseable {
       if (ended.get() == null) {
         // A platform thread, which the answer to each proposal of a follower wakes directly.
         scope.forkPlatform("from " + address, () -> readLoop(connected));
-        writer.run(connected::write);
+        writer.run(
+            request -> {
+              connected.write(request);
+              queued.decrementAndGet();
+            });
       }
     } catch (IOException e) {
       end(e);
@@ -75,14 +104,15 @@ final class SharedConnection implements AutoCloseable {
       while (true) {
         Frame answer = connected.read();
         heardNanos = System.nanoTime();
-        CompletableFuture<byte[]> call = calls.get(answer.call());
+        Call call = calls.get(answer.call());
         if (call == null) {
           continue;
         }
+        arrivedBytes.accumulateAndGet(call.sentBytes(), Math::max);
         try {
-          call.complete(answer.answer());
+          call.answer().complete(answer.answer());
         } catch (RequestFailedException e) {
-          call.completeExceptionally(e);
+          call.answer().completeExceptionally(e);
         }
       }
     } catch (IOException e) {
@@ -97,12 +127,18 @@ final class SharedConnection implements AutoCloseable {
    *     the connection ends
    * @return the answer; fails with an {@link IOException} or a {@link TimeoutException}
    */
-  CompletableFuture<byte[]> ask(RequestKind kind, byte[] body, Duration timeout) {
+  public CompletableFuture<byte[]> ask(RequestKind kind, byte[] body, Duration timeout) {
+    CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    ask(kind, body, timeout, answer);
+    return answer;
+  }
+
+  /** Sends a request whose answer completes a future of the caller. */
+  public void ask(
+      RequestKind kind, byte[] body, Duration timeout, CompletableFuture<byte[]> answer) {
     long sentNanos = System.nanoTime();
     long call = lastCall.incrementAndGet();
-    CompletableFuture<byte[]> answer = new CompletableFuture<>();
-    calls.put(call, answer);
-    boolean accepted = send(kind, Frame.request(kind, call, body));
+    boolean accepted = send(Frame.request(kind, call, body), answer);
     IOException end = ended.get();
     if (end != null) {
       // Or nothing would complete it: the connection may have ended before it was in the table.
@@ -120,22 +156,45 @@ final class SharedConnection implements AutoCloseable {
                     end(new IOException("no answer from " + address + " within " + timeout));
                   }
                 });
-    // Not the stage after it, which would wrap the failure.
-    return answer;
   }
 
-  /** Sends a request, or queues it. Returns false if too much is waiting already. */
-  private boolean send(RequestKind kind, Frame request) {
-    PeerChannel open = channel;
-    if (!kind.isSentAtOnce() || open == null || calls.size() > 1) {
-      return writer.offer(request);
+  /**
+   * Sends a request that has no answer.
+   *
+   * @throws IOException if the connection has ended, or too much is waiting
+   */
+  public void tell(RequestKind kind, byte[] body) throws IOException {
+    if (!send(Frame.request(kind, lastCall.incrementAndGet(), body), null) || isEnded()) {
+      throw new IOException("nothing can be sent to " + address, ended.get());
     }
+  }
+
+  /** Writes a request, or queues it. Returns false if too much is waiting already. */
+  private boolean send(Frame request, @Nullable CompletableFuture<byte[]> answer) {
+    IOException failure;
+    sending.lock();
     try {
-      // At once, on the caller's thread.
-      open.write(request);
+      sentBytes += FRAME_BYTES + request.body().length;
+      if (answer != null) {
+        calls.put(request.call(), new Call(answer, sentBytes));
+      }
+      PeerChannel open = channel;
+      if (open != null && queued.get() == 0 && sentBytes - arrivedBytes.get() <= ROOM_BYTES) {
+        open.write(request);
+        return true;
+      }
+      queued.incrementAndGet();
+      if (writer.offer(request)) {
+        return true;
+      }
+      queued.decrementAndGet();
+      return false;
     } catch (IOException e) {
-      end(e);
+      failure = e;
+    } finally {
+      sending.unlock();
     }
+    end(failure);
     return true;
   }
 
@@ -145,7 +204,7 @@ final class SharedConnection implements AutoCloseable {
   }
 
   /** Returns true if the connection is of no more use. */
-  boolean isEnded() {
+  public boolean isEnded() {
     return ended.get() != null;
   }
 
@@ -163,7 +222,7 @@ final class SharedConnection implements AutoCloseable {
     if (open != null) {
       open.close();
     }
-    calls.values().forEach(call -> call.completeExceptionally(cause));
+    calls.values().forEach(call -> call.answer().completeExceptionally(cause));
     whenEnded.complete(null);
   }
 

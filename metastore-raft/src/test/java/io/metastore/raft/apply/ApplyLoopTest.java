@@ -1,16 +1,14 @@
 package io.metastore.raft.apply;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.metastore.api.error.ErrorCode;
-import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageException;
@@ -25,19 +23,16 @@ import io.metastore.core.message.Proposal;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.HookedProvider;
-import io.metastore.raft.Nodes;
 import io.metastore.testkit.storage.TestThreads;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -89,21 +84,8 @@ final class ApplyLoopTest {
     engine.close();
   }
 
-  private static Commit small(int index) {
-    return commit(index, 0);
-  }
-
-  /** Returns a commit that the loop's own thread applies. */
-  private static Commit large(int index) {
-    return commit(index, ApplyLoop.DIRECT_BYTES_MAX);
-  }
-
-  private static Commit commit(int index, int valueBytes) {
-    PutRequest put =
-        PutRequest.newBuilder()
-            .setKey(ByteString.copyFromUtf8("k" + index))
-            .setValue(ByteString.copyFrom(new byte[valueBytes]))
-            .build();
+  private static Commit commit(int index) {
+    PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k" + index)).build();
     return new Commit(
         index,
         1,
@@ -111,186 +93,114 @@ final class ApplyLoopTest {
             ByteBuffer.wrap(
                 EntryCodec.encode(
                     new EntryCodec.Header(1, index),
-                    List.of(Proposal.newBuilder().setPut(put).build())))),
-        new CompletableFuture<>());
+                    List.of(Proposal.newBuilder().setPut(put).build())))));
   }
 
-  private static void assertNotApplied(CompletableFuture<Void> done) {
-    ExecutionException thrown =
-        assertThrows(
-            ExecutionException.class, () -> done.get(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
-    assertEquals(
-        ErrorCode.STOPPED, assertInstanceOf(MetastoreException.class, thrown.getCause()).code());
+  private boolean apply(int... indexes) throws InterruptedException {
+    return loop.apply(IntStream.of(indexes).mapToObj(ApplyLoopTest::commit).toList());
   }
 
-  @Test
-  void everyCommitReachesTheEngineInItsOrder() throws Exception {
-    commits.release(Integer.MAX_VALUE / 2);
-    List<CompletableFuture<Void>> done = new ArrayList<>();
-    List<Integer> order = new CopyOnWriteArrayList<>();
-    for (int i = 1; i <= 2000; i++) {
-      Commit commit = i % 7 == 0 ? large(i) : small(i);
-      int index = i;
-      done.add(commit.applyDone().thenRun(() -> order.add(index)));
-      CompletableFuture<Void> unused = loop.commit(commit);
-    }
-    loop.close();
-    scope.join();
-    CompletableFuture.allOf(done.toArray(CompletableFuture[]::new)).get();
-    assertEquals(order.stream().sorted().toList(), order);
-    assertEquals(2000, machine.state().appliedIndex());
-    assertEquals(2000, machine.state().keys());
-    assertEquals(2000, applied.stream().mapToInt(Integer::intValue).sum());
-  }
-
-  @Test
-  void aCommitIsDoneWhenReadersSeeIt() throws Exception {
-    CompletableFuture<Void> done = loop.commit(large(1));
+  /** Applies a commit on the log's thread, and waits until the engine is asked to write it. */
+  private CompletableFuture<Boolean> begin(int index) {
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    Thread.ofPlatform().start(() -> done.complete(assertDoesNotThrow(() -> apply(index))));
     TestThreads.await("the engine is asked", () -> commits.hasQueuedThreads());
+    return done;
+  }
+
+  private CompletableFuture<Boolean> maintain(BooleanSupplier wanted) {
+    WriteBatch batch = new WriteBatch();
+    batch.put(Keyspace.META, new byte[1], new byte[1]);
+    return loop.applyMaintenance(batch, wanted);
+  }
+
+  @Test
+  void commitsThatComeTogetherShareABatch() throws Exception {
+    commits.release(2);
+    assertTrue(apply(1));
+    assertTrue(apply(2, 3, 4));
+    assertEquals(List.of(1, 3), applied);
+    assertEquals(4, machine.state().appliedIndex());
+    assertEquals(4, machine.state().keys());
+  }
+
+  @Test
+  void aSlowEngineHoldsTheLogBackUntilReadersSeeTheCommit() throws Exception {
+    CompletableFuture<Boolean> done = begin(1);
     assertFalse(done.isDone());
     assertEquals(0, machine.state().keys());
+    assertEquals(commit(1).bytes(), loop.backlog().bytes());
     commits.release();
-    done.get();
+    assertTrue(done.get());
     assertEquals(1, machine.state().keys());
+    assertEquals(0, loop.backlog().bytes());
   }
 
   @Test
-  void aSmallCommitBeforeWhichNothingWaitsIsAppliedAtOnce() throws Exception {
-    commits.release();
-    assertTrue(loop.commit(small(1)).isDone());
-    assertEquals(1, machine.state().keys());
-  }
-
-  @Test
-  void smallCommitsThatFollowEachOtherShareABatch() throws Exception {
-    CompletableFuture<Void> first = loop.queue(small(1));
-    TestThreads.await("the engine is asked", () -> commits.hasQueuedThreads());
-    CompletableFuture<Void> all =
-        CompletableFuture.allOf(first, loop.queue(small(2)), loop.commit(small(3)));
+  void maintenanceWaitsForItsTurn() throws Exception {
+    CompletableFuture<Boolean> done = begin(1);
+    List<Long> seen = new CopyOnWriteArrayList<>();
+    CompletableFuture<Boolean> maintained =
+        maintain(() -> seen.add(machine.state().appliedIndex()));
     commits.release(2);
-    all.get();
+    assertTrue(done.get());
+    assertTrue(maintained.get());
+    assertEquals(List.of(1L), seen);
+  }
+
+  @Test
+  void commitsThatANewEngineHasAreSkipped() throws Exception {
+    commits.release(2);
+    loop.swapEngine(() -> machine.apply(List.of(commit(1), commit(2)))).get();
+    assertTrue(apply(1));
+    assertTrue(apply(2, 3));
+    assertEquals(List.of(1), applied);
     assertEquals(3, machine.state().appliedIndex());
   }
 
   @Test
-  void aSmallCommitDoesNotOvertakeALargeOne() throws Exception {
-    CompletableFuture<Void> first = loop.commit(large(1));
-    TestThreads.await("the engine is asked", () -> commits.hasQueuedThreads());
-    CompletableFuture<Void> second = loop.commit(small(2));
-    assertFalse(second.isDone());
-    commits.release(2);
-    first.get();
-    second.get();
-    assertEquals(2, machine.state().appliedIndex());
-  }
-
-  @Test
-  void aFailureOfASmallCommitReachesTheScope() throws Exception {
+  void aFailureOfTheEngineReachesTheScopeAndNothingFollows() throws Exception {
     broken = true;
-    commits.release();
-    assertNotApplied(loop.commit(small(1)));
+    commits.release(2);
+    // True would mean that readers see the commit, and a read barrier would pass.
+    assertFalse(apply(1));
     ExecutionException thrown = assertThrows(ExecutionException.class, scope::join);
     assertInstanceOf(StorageException.class, thrown.getCause());
-    assertNotApplied(loop.commit(small(2)));
+    assertSame(thrown.getCause(), failures.getFirst());
+    broken = false;
+    assertFalse(apply(2));
     assertEquals(0, machine.state().appliedIndex());
   }
 
   @Test
   void maintenanceThatWaitsForAFailingCommitIsNotApplied() throws Exception {
     broken = true;
-    scope.forkPlatform("log", () -> assertNotNull(loop.commit(small(1))));
-    TestThreads.await("the engine is asked", () -> commits.hasQueuedThreads());
-    WriteBatch batch = new WriteBatch();
-    batch.put(Keyspace.META, new byte[1], new byte[1]);
-    CompletableFuture<Boolean> maintained = loop.applyMaintenance(batch, () -> false);
-    TestThreads.await("the loop has taken it", () -> loop.backlog().bytes() == 0);
+    CompletableFuture<Boolean> done = begin(1);
+    CompletableFuture<Boolean> maintained = maintain(() -> false);
     commits.release();
+    assertFalse(done.get());
     assertFalse(maintained.get());
   }
 
   @Test
-  void afterTheEndASmallCommitIsNotApplied() throws Exception {
-    commits.release();
-    loop.close();
-    assertNotApplied(loop.commit(small(1)));
-    scope.join();
-    assertEquals(0, machine.state().appliedIndex());
-  }
-
-  @Test
-  void aSlowEngineHoldsTheLogBack() throws Exception {
-    slowEngineHoldsBack(ApplyLoop.STREAM_MAX, ApplyLoop.DIRECT_BYTES_MAX);
-  }
-
-  @Test
-  void largeCommitsHoldTheLogBackByTheirBytes() throws Exception {
-    slowEngineHoldsBack(8, (int) (ApplyLoop.STREAM_BYTES_MAX / 8) - 1000);
-  }
-
-  /** Checks that the stream accepts a limited number of commits of a size. */
-  private void slowEngineHoldsBack(int bound, int valueBytes) throws Exception {
-    AtomicInteger handedOver = new AtomicInteger();
-    AtomicReference<Thread> log = new AtomicReference<>(Thread.currentThread());
-    try (TestThreads threads = new TestThreads()) {
-      threads.run(
-          () -> {
-            log.set(Thread.currentThread());
-            for (int i = 1; i <= 3 * bound; i++) {
-              CompletableFuture<Void> unused = loop.commit(commit(i, valueBytes));
-              handedOver.incrementAndGet();
-            }
-            return 0;
-          });
-      TestThreads.await("the engine is asked", () -> commits.hasQueuedThreads());
-      TestThreads.await("the stream is full", () -> handedOver.get() >= bound);
-      TestThreads.await(
-          "the log waits",
-          () -> log.get().getState() == Thread.State.WAITING || handedOver.get() == 3 * bound);
-      // A full stream, and one drain that the engine commits.
-      assertTrue(handedOver.get() <= 2 * bound, handedOver + " were taken");
-      commits.release(Integer.MAX_VALUE / 2);
-      threads.join();
-    }
-    loop.close();
-    scope.join();
-    assertEquals(3L * bound, machine.state().appliedIndex());
-  }
-
-  @Test
-  void closeAppliesWhatIsInTheStreamAndNothingAfter() throws Exception {
-    CompletableFuture<Void> first = loop.commit(large(1));
-    CompletableFuture<Void> second = loop.commit(large(2));
+  void closeLetsABatchEndAndAppliesNoFurtherOne() throws Exception {
+    CompletableFuture<Boolean> done = begin(1);
     loop.close();
     loop.close();
-    assertNotApplied(loop.commit(large(3)));
     commits.release(2);
-    first.get();
-    second.get();
+    assertTrue(done.get());
+    assertFalse(apply(2));
     scope.join();
-    assertEquals(2, machine.state().appliedIndex());
+    assertEquals(1, machine.state().appliedIndex());
   }
 
   @Test
-  void anEngineFailureReachesTheScopeAndLeavesNoCommitOpen() throws Exception {
-    CompletableFuture<Void> first = loop.commit(large(1));
-    TestThreads.await("the engine is asked", () -> commits.hasQueuedThreads());
-    CompletableFuture<Void> second = loop.commit(large(2));
-    broken = true;
-    commits.release();
-    // A normal completion would mean that readers see the commit, and a read barrier would pass.
-    assertNotApplied(first);
-    assertNotApplied(second);
-    ExecutionException thrown = assertThrows(ExecutionException.class, scope::join);
-    assertInstanceOf(StorageException.class, thrown.getCause());
-    assertSame(thrown.getCause(), failures.getFirst());
-    assertNotApplied(loop.commit(large(3)));
-    assertEquals(0, machine.state().appliedIndex());
-  }
-
-  @Test
-  void theEndOfTheScopeLeavesNoCommitOpen() throws Exception {
+  void theEndOfTheScopeLeavesNothingOpen() throws Exception {
+    assertTrue(maintain(() -> false).get());
     scope.close();
-    assertNotApplied(loop.commit(large(1)));
+    commits.release();
+    assertFalse(apply(1));
+    assertFalse(maintain(() -> false).get());
     assertEquals(List.of(), failures);
   }
 }

@@ -17,7 +17,6 @@ import io.metastore.testkit.storage.TestThreads;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -67,8 +66,8 @@ final class FlusherTest {
                 index,
                 1,
                 List.of(
-                    ByteBuffer.wrap(EntryCodec.encode(new EntryCodec.Header(1, index), List.of()))),
-                new CompletableFuture<>())));
+                    ByteBuffer.wrap(
+                        EntryCodec.encode(new EntryCodec.Header(1, index), List.of()))))));
   }
 
   @Test

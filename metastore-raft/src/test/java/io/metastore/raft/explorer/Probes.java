@@ -135,6 +135,14 @@ public final class Probes {
     owner(server).ifPresent(run -> new LogEvents(run).standing());
   }
 
+  /** Precedes the application of an entry that has proposals, on the run's own thread. */
+  public static void applyingInBatch(Object stateMachine, Object entry) {
+    CURRENT
+        .get()
+        .filter(run -> !run.isGone())
+        .ifPresent(run -> new LogEvents(run).applying((LogEntryProto) entry));
+  }
+
   /** Precedes the change from a candidate to a leader, under the server's monitor. */
   public static void elected(Object server) {
     owner(server).ifPresent(run -> new LogEvents(run).elected((Division) server));

@@ -24,6 +24,7 @@ final class Probing extends ClassVisitor {
           "RaftServerImpl.changeToLeader/0", "elected",
           "Failover.stand/2", "standing",
           "RaftServerImpl.applyLogToStateMachine/1", "applying",
+          "RatisStateMachine.commit/1", "applyingInBatch",
           "RaftServerImpl.appendEntriesAsync/1", "handling",
           "RaftServerImpl.installSnapshot/1", "handling",
           "RaftServerImpl.requestVote/1", "handling",

@@ -30,6 +30,7 @@ public final class FakeRaftLog implements RaftLog {
   private final BlockingQueue<CompletableFuture<Void>> rounds = new LinkedBlockingQueue<>();
   volatile boolean soleVoter;
   volatile long leader = 2;
+  volatile CompletableFuture<Void> leaderChange = new CompletableFuture<>();
   volatile long term = 3;
   volatile boolean quorum = true;
 
@@ -45,6 +46,11 @@ public final class FakeRaftLog implements RaftLog {
 
   /** True if requests for a read index throw. */
   final AtomicBoolean readFails = new AtomicBoolean();
+
+  @Override
+  public CompletableFuture<Void> leaderChange() {
+    return leaderChange;
+  }
 
   @Override
   public CompletableFuture<Void> submit(byte[] entry) {

@@ -60,9 +60,7 @@ final class HandoverQueueTest {
   @Test
   void elementsComeOutInTheirOrder() throws Exception {
     offer(1, 2, 3);
-    assertEquals(3, queue.size());
     assertEquals(List.of(1, 2, 3), take());
-    assertEquals(0, queue.size());
   }
 
   @Test
@@ -131,15 +129,6 @@ final class HandoverQueueTest {
     assertEquals(List.of(), queue.closeAndDrain());
     assertEquals(HandoverQueue.Offer.CLOSED, queue.offer(3));
     assertEquals(List.of(), take());
-  }
-
-  @Test
-  void everythingWaitingIsVisitedOldestFirst() {
-    offer(1, 2);
-    List<Integer> visited = new ArrayList<>();
-    queue.forEach(visited::add);
-    assertEquals(List.of(1, 2), visited);
-    assertEquals(2, queue.size());
   }
 
   @Test

@@ -69,7 +69,7 @@ final class ProposerOutcomeTest {
   /** Submits as many entries as may be unanswered, so that the next proposal stays queued. */
   private List<CompletableFuture<Reply>> fillLog(Proposer proposer) throws InterruptedException {
     List<CompletableFuture<Reply>> inLog = new ArrayList<>();
-    while (inLog.size() < UnansweredEntries.MAX) {
+    while (inLog.size() < Window.BATCHES_MAX) {
       inLog.add(proposer.propose(proposal("a"), LONG));
       log.submitted();
     }

@@ -130,10 +130,10 @@ final class ProposerTest {
     proposer.close();
   }
 
-  /** Proposes as many small entries as may be unanswered, so that the next proposals wait. */
+  /** Proposes as many entries as may be unanswered, so that the next proposals wait. */
   private List<FakeRaftLog.Submission> occupyLog(Proposer proposer) throws Exception {
     List<FakeRaftLog.Submission> submissions = new ArrayList<>();
-    for (int i = 0; i < UnansweredEntries.MAX; i++) {
+    for (int i = 0; i < Window.BATCHES_MAX; i++) {
       unheard.add(proposer.propose(proposal("a" + i), LONG));
       submissions.add(log.submitted());
     }
@@ -141,19 +141,19 @@ final class ProposerTest {
   }
 
   @Test
-  void smallEntriesFollowAtOnceUntilTooManyAreUnanswered() throws Exception {
+  void entriesFollowAtOnceUntilTooManyAreUnanswered() throws Exception {
     Proposer proposer = started(10, LONG);
     List<FakeRaftLog.Submission> entries = occupyLog(proposer);
     CompletableFuture<Reply> second = proposer.propose(proposal("b"), LONG);
     CompletableFuture<Reply> third = proposer.propose(proposal("c"), LONG);
     assertEquals(0, log.submissionsLeft());
-    apply(proposer, entries.getLast());
+    apply(proposer, entries.removeFirst());
     FakeRaftLog.Submission next = log.submitted();
     assertEquals(List.of("b", "c"), keys(next));
-    assertEquals(UnansweredEntries.MAX + 1, next.batch());
+    assertEquals(Window.BATCHES_MAX + 1, next.batch());
     apply(proposer, next);
     CompletableFuture.allOf(second, third).get();
-    entries.subList(0, entries.size() - 1).forEach(entry -> apply(proposer, entry));
+    entries.forEach(entry -> apply(proposer, entry));
     proposer.close();
   }
 
@@ -177,21 +177,13 @@ final class ProposerTest {
     proposer.close();
   }
 
-  private List<CompletableFuture<Reply>> proposeLarge(Proposer proposer, String prefix) {
-    List<CompletableFuture<Reply>> outcomes = new ArrayList<>();
-    for (int i = 0; i < Proposer.LARGE_MIN; i++) {
-      outcomes.add(proposer.propose(proposal(prefix + i), LONG));
-    }
-    return outcomes;
-  }
-
   /**
    * Proposes as much as fits into one entry. A loop that did not wait would take only a part of it.
    */
   private static List<String> proposeMany(
       Proposer proposer, List<CompletableFuture<Reply>> outcomes) {
     List<String> keys = new ArrayList<>();
-    for (int i = 0; i < Proposer.BATCH_COUNT_MAX; i++) {
+    for (int i = 0; i < Batcher.COUNT_MAX; i++) {
       keys.add("m" + i);
       outcomes.add(proposer.propose(proposal("m" + i), LONG));
     }
@@ -199,83 +191,28 @@ final class ProposerTest {
   }
 
   @Test
-  void behindALargeEntryTheNextComesWhenItIsExecutedAndBehindAMediumOneWhenItIsAnswered()
-      throws Exception {
-    Proposer proposer = new Proposer(log, ORIGIN, 5000, Long.MAX_VALUE, LONG, LONG, metrics);
-    List<CompletableFuture<Reply>> outcomes = new ArrayList<>(proposeLarge(proposer, "a"));
-    proposer.start(scope, TestTimer.SHARED);
-    FakeRaftLog.Submission one = log.submitted();
-    List<String> medium = new ArrayList<>();
-    for (int i = 0; i <= Proposer.SMALL_MAX; i++) {
-      medium.add("b" + i);
-      outcomes.add(proposer.propose(proposal("b" + i), LONG));
-    }
-    assertEquals(0, log.submissionsLeft());
-    proposer.executed(header(one));
-    FakeRaftLog.Submission two = log.submitted();
-    assertEquals(medium, keys(two));
-    outcomes.forEach(outcome -> assertFalse(outcome.isDone()));
-    apply(proposer, one);
-    proposer.executed(header(two));
-    List<String> meanwhile = proposeMany(proposer, outcomes);
-    apply(proposer, two);
-    FakeRaftLog.Submission three = log.submitted();
-    assertEquals(meanwhile, keys(three), "nothing follows such an entry before it is answered");
-    apply(proposer, three);
-    for (CompletableFuture<Reply> outcome : outcomes) {
-      outcome.get();
-    }
-    proposer.close();
-  }
-
-  @Test
-  void largeEntriesAreAsFewAsSmallOnes() throws Exception {
-    Proposer proposer = new Proposer(log, ORIGIN, 5000, Long.MAX_VALUE, LONG, LONG, metrics);
-    unheard.addAll(proposeLarge(proposer, "a"));
-    proposer.start(scope, TestTimer.SHARED);
-    List<FakeRaftLog.Submission> entries = new ArrayList<>(List.of(log.submitted()));
-    while (entries.size() < UnansweredEntries.MAX) {
-      unheard.addAll(proposeLarge(proposer, "b"));
-      proposer.executed(header(entries.getLast()));
-      entries.add(log.submitted());
-    }
-    proposer.executed(header(entries.getLast()));
-    List<String> meanwhile = proposeMany(proposer, unheard);
-    apply(proposer, entries.removeFirst());
-    entries.add(log.submitted());
-    assertEquals(meanwhile, keys(entries.getLast()));
-    entries.forEach(entry -> apply(proposer, entry));
-    proposer.close();
-  }
-
-  @Test
-  void aLargeEntryIsAnsweredBesideTheApplyLoopAndAtTheLatestByTheClose() throws Exception {
-    Proposer proposer = new Proposer(log, ORIGIN, 5000, Long.MAX_VALUE, LONG, LONG, metrics);
-    List<CompletableFuture<Thread>> threads = new ArrayList<>();
-    for (int i = 0; i < Proposer.LARGE_MIN; i++) {
-      threads.add(
-          proposer.propose(proposal("k" + i), LONG).thenApply(reply -> Thread.currentThread()));
-    }
-    proposer.start(scope, TestTimer.SHARED);
+  void anEntryIsSubmittedAgainAtOnceWhenTheLeaderHasChanged() throws Exception {
+    Proposer proposer = started(10, LONG);
+    CompletableFuture<Void> change = log.leaderChange;
+    CompletableFuture<Reply> outcome = proposer.propose(proposal("a"), LONG);
+    FakeRaftLog.Submission first = log.submitted();
+    TestThreads.await("the answer is awaited", () -> first.answer().getNumberOfDependents() > 0);
+    log.leaderChange = new CompletableFuture<>();
+    change.complete(null);
+    first.answer().completeExceptionally(FakeRaftLog.retryable());
+    assertEquals(1, log.submissionsLeft());
     apply(proposer, log.submitted());
-    CompletableFuture<Thread> alone =
-        proposer.propose(proposal("alone"), LONG).thenApply(reply -> Thread.currentThread());
-    FakeRaftLog.Submission small = log.submitted();
-    apply(proposer, small);
-    assertSame(Thread.currentThread(), alone.getNow(null));
+    outcome.get();
     proposer.close();
-    for (CompletableFuture<Thread> thread : threads) {
-      assertEquals("test/answers", thread.getNow(null).getName());
-    }
   }
 
   @Test
   void anEntryIsBoundedByCountAndBytes() throws Exception {
     Proposer proposer = new Proposer(log, ORIGIN, 5000, Long.MAX_VALUE, LONG, LONG, metrics);
-    for (int i = 0; i < Proposer.BATCH_COUNT_MAX + 1; i++) {
+    for (int i = 0; i < Batcher.COUNT_MAX + 1; i++) {
       unheard.add(proposer.propose(proposal("k"), LONG));
     }
-    String large = "x".repeat((int) Proposer.BATCH_BYTES_MAX / 2);
+    String large = "x".repeat((int) Batcher.BYTES_MAX / 2);
     unheard.add(proposer.propose(proposal(large), LONG));
     unheard.add(proposer.propose(proposal(large), LONG));
     proposer.start(scope, TestTimer.SHARED);
@@ -285,7 +222,7 @@ final class ProposerTest {
       sizes.add(keys(submission).size());
       apply(proposer, submission);
     }
-    assertEquals(List.of(Proposer.BATCH_COUNT_MAX, 2, 1), sizes);
+    assertEquals(List.of(Batcher.COUNT_MAX, 2, 1), sizes);
     proposer.close();
   }
 
@@ -375,7 +312,7 @@ final class ProposerTest {
   void deadlinesEndWaitingInTheQueueAndInTheLog() throws Exception {
     Proposer proposer = started(10, LONG);
     List<FakeRaftLog.Submission> others = occupyLog(proposer);
-    apply(proposer, others.removeLast());
+    apply(proposer, others.removeFirst());
     log.holdDeadlines();
     CompletableFuture<Reply> inLog = proposer.propose(proposal("a"), Duration.ofMillis(1));
     FakeRaftLog.Submission submission = log.submitted();
@@ -385,6 +322,7 @@ final class ProposerTest {
     assertEquals(ErrorCode.TIMEOUT, failure(inLog));
     assertEquals(ErrorCode.TIMEOUT, failure(queued));
     assertFalse(patient.isDone());
+    apply(proposer, others.removeFirst());
     submission.answer().complete(null);
     FakeRaftLog.Submission next = log.submitted();
     assertEquals(List.of("c"), keys(next), "what was given up is not proposed");

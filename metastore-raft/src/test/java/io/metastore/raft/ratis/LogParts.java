@@ -1,6 +1,7 @@
 package io.metastore.raft.ratis;
 
 import io.metastore.core.task.ScopeTimer;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -8,6 +9,9 @@ import java.util.function.Function;
 public final class LogParts {
   /** Two large entries wait, and a third one is refused. */
   private static final long WAITING_BYTES_MAX = 40_000;
+
+  /** Time for which the leader's disk is busy with a group. */
+  private static final Duration WRITE = Duration.ofNanos(200_000);
 
   private final GroupAppender appender;
   private final AppliedIndex applied;
@@ -19,7 +23,11 @@ public final class LogParts {
    * @param index last entry in the member's store
    */
   public LogParts(Function<byte[], CompletableFuture<Void>> log, ScopeTimer timer, long index) {
-    this.appender = new GroupAppender(log, timer, WAITING_BYTES_MAX);
+    this.appender =
+        new GroupAppender(
+            group -> new GroupAppender.Appended(timer.delay(WRITE), log.apply(group)),
+            timer,
+            WAITING_BYTES_MAX);
     this.applied = new AppliedIndex(index);
   }
 
@@ -28,9 +36,9 @@ public final class LogParts {
     return appender.append(entry);
   }
 
-  /** See {@link GroupAppender#committed}. */
-  public void committed() {
-    appender.committed();
+  /** See {@link GroupAppender#setStoreBusy}. */
+  public void setStoreBusy(boolean now) {
+    appender.setStoreBusy(now);
   }
 
   /** See {@link GroupAppender#run}. */
@@ -38,14 +46,14 @@ public final class LogParts {
     appender.run();
   }
 
-  /** See {@link AppliedIndex#advance(long)}. */
+  /** See {@link AppliedIndex#advance}. */
   public void advance(long index) {
     applied.advance(index);
   }
 
-  /** See {@link AppliedIndex#advance(long, CompletableFuture)}. */
-  public void advance(long index, CompletableFuture<Void> done) {
-    applied.advance(index, done);
+  /** See {@link AppliedIndex#end}. */
+  public void end() {
+    applied.end();
   }
 
   /** See {@link AppliedIndex#await}. */

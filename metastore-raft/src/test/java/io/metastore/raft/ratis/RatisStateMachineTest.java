@@ -110,8 +110,7 @@ class RatisStateMachineTest {
               store.state(),
               flusher::flushed,
               new NoSnapshot(),
-              () -> {},
-              () -> 0);
+              new RatisStateMachine.Observer() {});
       adapter.getLifeCycle().startAndTransition(() -> {});
       adapter.applied().await(0).get();
       adapter.pause();

@@ -11,6 +11,7 @@ import io.metastore.raft.log.ReadLeases;
 import io.metastore.raft.ratis.LogParts;
 import io.metastore.raft.simulation.Scheduler.Task;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -225,25 +226,33 @@ final class MemberLog implements RaftLog {
         applied(entry);
         leadershipChanged.run();
       } else {
-        deliver(applyLoop, index, entry);
+        deliver(applyLoop);
       }
     }
   }
 
-  private void deliver(ApplyLoop applyLoop, long index, Reign.Entry entry)
-      throws InterruptedException {
-    parts.committed();
-    Commit commit =
-        new Commit(
-            index,
-            entry.term,
-            EntryGroup.split(ByteBuffer.wrap(entry.group)),
-            new CompletableFuture<>());
-    CompletableFuture<Void> done =
-        index < committed ? applyLoop.queue(commit) : applyLoop.commit(commit);
-    parts.advance(index, done);
-    delivered = index;
-    var unused = done.thenRun(() -> applied(entry));
+  /** Applies all committed entries up to the next one that the log has made for itself. */
+  private void deliver(ApplyLoop applyLoop) throws InterruptedException {
+    List<Reign.Entry> entries = new ArrayList<>();
+    List<Commit> commits = new ArrayList<>();
+    for (long index = delivered + 1; index <= committed; index++) {
+      Reign.Entry entry = cluster.replication.entry(index);
+      if (entry.isEmpty()) {
+        break;
+      }
+      entries.add(entry);
+      commits.add(new Commit(index, entry.term, EntryGroup.split(ByteBuffer.wrap(entry.group))));
+    }
+    parts.setStoreBusy(true);
+    boolean done = applyLoop.apply(commits);
+    parts.setStoreBusy(false);
+    delivered += commits.size();
+    if (done) {
+      parts.advance(delivered);
+      entries.forEach(this::applied);
+    } else {
+      parts.end();
+    }
   }
 
   private void applied(Reign.Entry entry) {

@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -209,8 +208,7 @@ public final class ArchivedStore implements AutoCloseable {
           new Commit(
               entry.getIndex(),
               entry.getTerm(),
-              EntryGroup.split(entry.getGroup().asReadOnlyByteBuffer()),
-              new CompletableFuture<>()));
+              EntryGroup.split(entry.getGroup().asReadOnlyByteBuffer())));
       batchBytes += entry.getGroup().size();
       last = entry.getIndex();
       if (batch.size() == BATCH_MAX || batchBytes >= BATCH_BYTES_MAX) {

@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Store whose log is archived by hand. Entry {@code n} has two puts, which make the revisions
@@ -77,13 +76,7 @@ final class ArchiveRig implements AutoCloseable {
             .setGroup(group)
             .build());
     int unused =
-        store.apply(
-            List.of(
-                new Commit(
-                    index,
-                    1,
-                    EntryGroup.split(group.asReadOnlyByteBuffer()),
-                    new CompletableFuture<>())));
+        store.apply(List.of(new Commit(index, 1, EntryGroup.split(group.asReadOnlyByteBuffer()))));
   }
 
   static long time(long index) {

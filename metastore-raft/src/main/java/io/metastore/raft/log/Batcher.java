@@ -1,0 +1,254 @@
+package io.metastore.raft.log;
+
+import io.metastore.core.consensus.Backlog;
+import io.metastore.raft.log.HandoverQueue.Offer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bounded queue before a stage of the write path, and the path's one policy of batching (ADR 66).
+ *
+ * <p><b>A batch is what has arrived while its stage was busy.</b> A stage is busy while it holds
+ * its last batch, while it is blocked by other work, and while its {@link Window} is full. No batch
+ * waits for a time, or for a caller.
+ *
+ * <p>Thread-safe. Only {@link #take} and {@link #awaitAnswered} block. Closing twice is harmless.
+ */
+public final class Batcher<T> {
+  /** Maximum number of elements in a batch. More would not make the batches fewer. */
+  public static final int COUNT_MAX = 1024;
+
+  /** Maximum size of a batch in bytes, unless a single element is larger. */
+  public static final long BYTES_MAX = 1L << 20;
+
+  /** Elements that pass the stage together. Its methods may be called again without effect. */
+  public final class Batch {
+    private final List<T> elements;
+    // Guarded by lock, like the field below.
+    private final Window.Slot slot;
+    private boolean held;
+
+    private Batch(List<T> elements, Window.Slot slot) {
+      this.elements = elements;
+      this.slot = slot;
+    }
+
+    /** Returns the elements, oldest first. The list is the stage's own. */
+    public List<T> elements() {
+      return elements;
+    }
+
+    /** Lets no further batch follow. A new batch is held. */
+    public void hold() {
+      change(() -> setHeld(!slot.isAnswered()));
+    }
+
+    /** Lets the next batch follow. */
+    public void letNext() {
+      change(() -> setHeld(false));
+    }
+
+    /** Makes room in the window: the batch has its answer, or is given up. */
+    public void answered() {
+      change(
+          () -> {
+            setHeld(false);
+            slot.answered();
+          });
+    }
+
+    private void setHeld(boolean now) {
+      heldCount += (now ? 1 : 0) - (held ? 1 : 0);
+      held = now;
+    }
+  }
+
+  private final int capacity;
+  private final ToLongFunction<T> size;
+  private final long capacityBytes;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition changed = lock.newCondition();
+  // Guarded by lock, like the fields below.
+  private final Deque<T> waiting = new ArrayDeque<>();
+  private final Window window = new Window();
+  private long waitingBytes;
+  private int heldCount;
+  private boolean blocked;
+  private boolean closed;
+
+  /**
+   * Creates a queue.
+   *
+   * @param capacity maximum number of waiting elements, at least 1
+   * @param size size of an element in bytes; constant
+   * @param capacityBytes maximum size of the waiting elements; a single one may exceed it
+   */
+  public Batcher(int capacity, ToLongFunction<T> size, long capacityBytes) {
+    this.capacity = capacity;
+    this.size = size;
+    this.capacityBytes = capacityBytes;
+  }
+
+  private boolean isDue() {
+    return !waiting.isEmpty() && heldCount == 0 && !blocked && window.isOpen();
+  }
+
+  /**
+   * Adds an element for the thread in {@link #take}.
+   *
+   * @param always true to add it even if there is no room
+   */
+  public Offer offer(T element, boolean always) {
+    lock.lock();
+    try {
+      Offer offer = add(element, always);
+      signal();
+      return offer;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Adds an element. If the stage is not busy, the calling thread does the stage's work. */
+  public Offer offer(T element, Consumer<Batch> stage) {
+    Offer offer;
+    Batch batch;
+    lock.lock();
+    try {
+      offer = add(element, false);
+      batch = isDue() ? next() : null;
+    } finally {
+      lock.unlock();
+    }
+    if (batch != null) {
+      stage.accept(batch);
+    }
+    return offer;
+  }
+
+  private Offer add(T element, boolean always) {
+    long bytes = size.applyAsLong(element);
+    if (closed) {
+      return Offer.CLOSED;
+    }
+    boolean full = waiting.size() >= capacity || waitingBytes + bytes > capacityBytes;
+    if (full && !always && !waiting.isEmpty()) {
+      return Offer.FULL;
+    }
+    waiting.add(element);
+    waitingBytes += bytes;
+    return Offer.ACCEPTED;
+  }
+
+  /** Says whether the stage has other work than its batches. */
+  public void setBlocked(boolean now) {
+    change(() -> blocked = now);
+  }
+
+  /** Waits for the next batch. Returns null if the queue is closed and empty. */
+  public @Nullable Batch take() throws InterruptedException {
+    lock.lockInterruptibly();
+    try {
+      while (!isDue() && !isDrained()) {
+        changed.await();
+      }
+      return isDrained() ? null : next();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private boolean isDrained() {
+    return closed && waiting.isEmpty();
+  }
+
+  private Batch next() {
+    List<T> elements = new ArrayList<>(Math.min(COUNT_MAX, waiting.size()));
+    long bytes = 0;
+    do {
+      bytes += size.applyAsLong(waiting.getFirst());
+      elements.add(waiting.removeFirst());
+    } while (!waiting.isEmpty()
+        && elements.size() < COUNT_MAX
+        && bytes + size.applyAsLong(waiting.getFirst()) <= BYTES_MAX);
+    waitingBytes -= bytes;
+    Batch batch = new Batch(elements, window.add(bytes));
+    batch.setHeld(true);
+    return batch;
+  }
+
+  private void change(Runnable change) {
+    lock.lock();
+    try {
+      change.run();
+      signal();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void signal() {
+    if (isDue() || closed) {
+      changed.signalAll();
+    }
+  }
+
+  /** Returns the waiting elements, oldest first. */
+  public List<T> waiting() {
+    lock.lock();
+    try {
+      return List.copyOf(waiting);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Returns the size of the waiting elements. */
+  public Backlog backlog(String name) {
+    lock.lock();
+    try {
+      return new Backlog(name, waitingBytes, capacityBytes);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Accepts no more elements. Those in the queue can still be taken. */
+  public void close() {
+    change(() -> closed = true);
+  }
+
+  /** Closes the queue, and takes all remaining elements. */
+  public List<T> closeAndDrain() {
+    List<T> left = new ArrayList<>();
+    change(
+        () -> {
+          closed = true;
+          left.addAll(waiting);
+          waiting.clear();
+          waitingBytes = 0;
+        });
+    return left;
+  }
+
+  /** Waits until a closed queue is empty and all batches are answered. Returns false if not yet. */
+  public boolean awaitAnswered(long nanos) throws InterruptedException {
+    lock.lockInterruptibly();
+    try {
+      long left = nanos;
+      while (!(isDrained() && window.isEmpty()) && left > 0) {
+        left = changed.awaitNanos(left);
+      }
+      return isDrained() && window.isEmpty();
+    } finally {
+      lock.unlock();
+    }
+  }
+}

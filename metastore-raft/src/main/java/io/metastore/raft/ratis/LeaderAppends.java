@@ -1,0 +1,95 @@
+package io.metastore.raft.ratis;
+
+import io.metastore.raft.log.RaftLog.RetryableException;
+import io.metastore.raft.ratis.GroupAppender.Appended;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.impl.LeaderLog;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+
+/** Groups on their way into Ratis' log at the leader, until they are applied. Thread-safe. */
+final class LeaderAppends {
+  private final RatisServer ratis;
+  // Members that apply entries in Ratis' own way need a client and a call that no other entry has.
+  private final ByteString client = ClientId.randomId().toByteString();
+  private final AtomicLong calls = new AtomicLong();
+  private final Map<LeaderLog.Position, CompletableFuture<Void>> unapplied = new ConcurrentHashMap<>();
+
+  LeaderAppends(RatisServer ratis) {
+    this.ratis = ratis;
+  }
+
+  /** Appends a group of entries to the log of this member. */
+  Appended append(byte[] group) {
+    if (group.length > ratis.groupBytesMax()) {
+      // Of a member that accepts larger requests. The log would fail.
+      return Appended.refused(
+          new IOException("an entry of " + group.length + " bytes is too large"));
+    }
+    try {
+      LeaderLog.Position position =
+          LeaderLog.append(
+              ratis.division(),
+              StateMachineLogEntryProto.newBuilder()
+                  .setClientId(client)
+                  .setCallId(calls.incrementAndGet())
+                  .setLogData(UnsafeByteOperations.unsafeWrap(group))
+                  .build());
+      return position == null
+          ? Appended.refused(notLeading())
+          : new Appended(position.written(), applied(position));
+    } catch (RuntimeException e) {
+      return Appended.refused(new RetryableException("the log is not open", e));
+    }
+  }
+
+  private CompletableFuture<Void> applied(LeaderLog.Position position) {
+    CompletableFuture<Void> outcome = new CompletableFuture<>();
+    unapplied.put(position, outcome);
+    var unused =
+        ratis
+            .applied()
+            .await(position.index())
+            .whenComplete(
+                (done, failure) -> {
+                  unapplied.remove(position);
+                  // In a later term, another entry may have taken the position.
+                  if (failure == null && leads(position.term())) {
+                    outcome.complete(null);
+                  } else {
+                    outcome.completeExceptionally(notLeading());
+                  }
+                });
+    if (!leads(position.term())) {
+      failDeposed();
+    }
+    return outcome;
+  }
+
+  private boolean leads(long term) {
+    DivisionInfo info = ratis.division().getInfo();
+    return info.isLeader() && info.getCurrentTerm() == term;
+  }
+
+  /** Fails the unapplied groups of terms in which this member no longer leads. */
+  void failDeposed() {
+    unapplied.forEach(
+        (position, outcome) -> {
+          if (!leads(position.term())) {
+            unapplied.remove(position);
+            outcome.completeExceptionally(notLeading());
+          }
+        });
+  }
+
+  private static RetryableException notLeading() {
+    return new RetryableException("this member does not lead, or is not ready to", null);
+  }
+}

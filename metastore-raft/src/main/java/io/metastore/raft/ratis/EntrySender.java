@@ -75,7 +75,7 @@ final class EntrySender extends LogAppenderBase {
     this.peers = peers;
     this.term = division.getInfo().getCurrentTerm();
     this.requests = new AppendRequests(this, new SendLimit(this, peers.reads()), term);
-    this.heartbeats = new Heartbeats(this, peers);
+    this.heartbeats = new Heartbeats(this, requests, peers);
     this.notices = new SnapshotNotices(this, peers, term);
     this.confirmed = new ConfirmedLog(follower, peers.settings().member().incarnation(), term);
   }

@@ -36,7 +36,14 @@ final class Heartbeats {
   /** Number of confirmations from which on those that no read needs any more are removed. */
   private static final int CONFIRMATIONS_MAX = 64;
 
+  /**
+   * While nothing is committed, only one of so many heartbeats lists the commit indexes of all
+   * members. The others cost both ends much less.
+   */
+  private static final int LISTS_EVERY = 10;
+
   private final EntrySender sender;
+  private final AppendRequests requests;
   private final PeerServer peers;
   private final Semaphore triggered = new Semaphore(0);
   private final CountDownLatch stopped = new CountDownLatch(1);
@@ -44,9 +51,13 @@ final class Heartbeats {
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock: each completes with the answer to a heartbeat that is sent later.
   private List<CompletableFuture<Void>> confirmations = new ArrayList<>();
+  // Of the task: the last commit index that it has seen, and its heartbeats since.
+  private long committed;
+  private long quietBeats;
 
-  Heartbeats(EntrySender sender, PeerServer peers) {
+  Heartbeats(EntrySender sender, AppendRequests requests, PeerServer peers) {
     this.sender = sender;
+    this.requests = requests;
     this.peers = peers;
   }
 
@@ -148,7 +159,13 @@ final class Heartbeats {
   }
 
   private byte[] request() throws IOException {
-    return sender.newAppendEntriesRequest(sender.nextCall(), true).toByteArray();
+    long now = sender.getRaftLog().getLastCommittedIndex();
+    quietBeats = now == committed ? quietBeats + 1 : 0;
+    committed = now;
+    long match = sender.getFollower().getMatchIndex();
+    // The second one after a commit has what the other followers have answered to the first.
+    boolean plain = match == now && quietBeats > 1 && quietBeats % LISTS_EVERY != 0 && !sender.hasPendingDataRequests();
+    return (plain ? requests.commit(match + 1) : sender.newAppendEntriesRequest(sender.nextCall(), true)).toByteArray();
   }
 
   /**

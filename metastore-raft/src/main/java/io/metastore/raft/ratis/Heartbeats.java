@@ -164,8 +164,15 @@ final class Heartbeats {
     committed = now;
     long match = sender.getFollower().getMatchIndex();
     // The second one after a commit has what the other followers have answered to the first.
-    boolean plain = match == now && quietBeats > 1 && quietBeats % LISTS_EVERY != 0 && !sender.hasPendingDataRequests();
-    return (plain ? requests.commit(match + 1) : sender.newAppendEntriesRequest(sender.nextCall(), true)).toByteArray();
+    boolean plain =
+        match == now
+            && quietBeats > 1
+            && quietBeats % LISTS_EVERY != 0
+            && !sender.hasPendingDataRequests();
+    return (plain
+            ? requests.commit(match + 1)
+            : sender.newAppendEntriesRequest(sender.nextCall(), true))
+        .toByteArray();
   }
 
   /**

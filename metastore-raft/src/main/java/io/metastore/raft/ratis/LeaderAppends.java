@@ -20,7 +20,8 @@ final class LeaderAppends {
   // Members that apply entries in Ratis' own way need a client and a call that no other entry has.
   private final ByteString client = ClientId.randomId().toByteString();
   private final AtomicLong calls = new AtomicLong();
-  private final Map<LeaderLog.Position, CompletableFuture<Void>> unapplied = new ConcurrentHashMap<>();
+  private final Map<LeaderLog.Position, CompletableFuture<Void>> unapplied =
+      new ConcurrentHashMap<>();
 
   LeaderAppends(RatisServer ratis) {
     this.ratis = ratis;

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.server.impl.EarlyElection;
 import org.junit.jupiter.api.AfterEach;
@@ -76,8 +77,12 @@ class PipelineIT {
     return parts(name).log.lastIndex();
   }
 
+  private Link proxy(String name) {
+    return Objects.requireNonNull(proxies.get(name));
+  }
+
   private void holdAnswers(String name) {
-    proxies.get(name).setFault(new LinkFault.OneWay(Direction.BACK));
+    proxy(name).setFault(new LinkFault.OneWay(Direction.BACK));
   }
 
   /** Begins a put at the leader, and waits until a follower has it in its log. */
@@ -98,7 +103,7 @@ class PipelineIT {
     assertTrue(puts.stream().noneMatch(CompletableFuture::isDone));
     assertFalse(read.isDone());
 
-    proxies.get("n3").setFault(new LinkFault.None());
+    proxy("n3").setFault(new LinkFault.None());
     Nodes.get(CompletableFuture.allOf(puts.toArray(CompletableFuture[]::new)));
     Nodes.put(cluster.node("n1"), "last", "");
     // The question for the term may have gone to the silent follower. Entries confirm as well.
@@ -115,7 +120,7 @@ class PipelineIT {
     }
     assertTrue(end("n2") <= before + Window.BATCHES_MAX, "n2 is at " + end("n2"));
 
-    proxies.get("n2").setFault(new LinkFault.None());
+    proxy("n2").setFault(new LinkFault.None());
     assertEquals(1 + 2 * Window.BATCHES_MAX, Nodes.keys(cluster.node("n2")).size());
   }
 }

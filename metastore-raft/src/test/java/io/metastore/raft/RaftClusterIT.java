@@ -14,6 +14,8 @@ import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.LeaseKeepAliveRequest;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.RangeRequest;
+import io.metastore.core.task.TaskScope;
+import io.metastore.raft.log.Window;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -125,6 +127,21 @@ class RaftClusterIT {
               .build();
       assertEquals(1, get(left.store().range(read, TIMEOUT)).getCount());
       assertFalse(left.awaitReady(TestCluster.ELECTION));
+    }
+  }
+
+  @Test
+  void aLeaderWithoutAMajorityStepsDownAlthoughWritesTrickleIn() throws Exception {
+    try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
+      RaftNode leader = (RaftNode) cluster.node(cluster.leader());
+      cluster.isolate(leader);
+      int writes = 0;
+      while (leader.parts().ratis.division().getInfo().isLeader()) {
+        assertTrue(writes++ < Window.BATCHES_MAX, "it leads until its window is full");
+        var unused = Nodes.putAsync(leader, "k", "v");
+        TaskScope.pause(TestCluster.ELECTION.toNanos());
+      }
+      cluster.heal();
     }
   }
 

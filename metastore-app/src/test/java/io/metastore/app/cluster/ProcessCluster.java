@@ -38,7 +38,7 @@ final class ProcessCluster implements AutoCloseable {
   /** Member whose data are on a disk of their own if that is possible. */
   static final String SMALL_DISK = "n3";
 
-  /** Enough for several log segments, which are preallocated with 4 MB each, and a small store. */
+  /** Enough for several log segments and a small store. */
   private static final int SMALL_DISK_MB = 96;
 
   private static final long LOOK_MILLIS = 20;

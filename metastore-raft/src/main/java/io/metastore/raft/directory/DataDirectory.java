@@ -181,7 +181,7 @@ public final class DataDirectory implements AutoCloseable {
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE,
             StandardOpenOption.DELETE_ON_CLOSE)) {
-      while (probe.position() < LogFiles.PREALLOCATED_BYTES) {
+      while (probe.position() < LogFiles.ROOM_BYTES) {
         int unused = probe.write(zeros.rewind());
       }
     }

@@ -44,7 +44,7 @@ public final class FormatMigration {
   private static final Logger LOG = LoggerFactory.getLogger(FormatMigration.class);
 
   /** Room for the small files, and for the first segment that the member writes afterwards. */
-  private static final long RESERVE_BYTES = 2 * LogFiles.PREALLOCATED_BYTES;
+  private static final long RESERVE_BYTES = 2 * LogFiles.ROOM_BYTES;
 
   /** Surroundings of a migration, which tests replace. */
   public interface Disk {

@@ -206,6 +206,9 @@ public final class Proposer implements Consensus.Log, LocalProposals {
                         .whenComplete(
                             (paused, stopped) -> {
                               if (stopped == null && isWanted(header)) {
+                                if (leaderChange.isDone()) {
+                                  batch.entry().letNext();
+                                }
                                 trySubmit(header, batch, entry, timer);
                               } else {
                                 giveUp(header, batch, ErrorCode.TIMEOUT);

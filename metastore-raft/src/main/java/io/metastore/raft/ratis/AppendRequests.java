@@ -89,10 +89,19 @@ final class AppendRequests {
     if (previous != null) {
       request.setPreviousLog(previous.toProto());
     }
-    // Last: what was read from the log in a later term may be of another leader.
+    return inTerm(request.build());
+  }
+
+  /** Returns a heartbeat of Ratis, with the commit indexes of all members. */
+  AppendEntriesRequestProto heartbeat() throws IOException {
+    return inTerm(sender.newAppendEntriesRequest(sender.nextCall(), true));
+  }
+
+  /** Refuses a request that was made after the term: it may have parts of another leader's log. */
+  private AppendEntriesRequestProto inTerm(AppendEntriesRequestProto request) throws IOException {
     if (sender.getServer().getInfo().getCurrentTerm() != term) {
       throw new IOException("the term has ended");
     }
-    return request.build();
+    return request;
   }
 }

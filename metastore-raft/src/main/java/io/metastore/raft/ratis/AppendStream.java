@@ -164,10 +164,7 @@ final class AppendStream {
     long committed = Math.min(sender.getRaftLog().getLastCommittedIndex(), next - 1);
     if (committed > toldCommitted) {
       toldCommitted = committed;
-      AppendEntriesRequestProto notice =
-          pipelined
-              ? requests.commit(next)
-              : sender.newAppendEntriesRequest(sender.nextCall(), true);
+      AppendEntriesRequestProto notice = pipelined ? requests.commit(next) : requests.heartbeat();
       connection.tell(RequestKind.COMMIT, notice.toByteArray());
     }
   }

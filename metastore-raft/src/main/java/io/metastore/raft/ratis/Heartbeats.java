@@ -169,10 +169,7 @@ final class Heartbeats {
             && quietBeats > 1
             && quietBeats % LISTS_EVERY != 0
             && !sender.hasPendingDataRequests();
-    return (plain
-            ? requests.commit(match + 1)
-            : sender.newAppendEntriesRequest(sender.nextCall(), true))
-        .toByteArray();
+    return (plain ? requests.commit(match + 1) : requests.heartbeat()).toByteArray();
   }
 
   /**

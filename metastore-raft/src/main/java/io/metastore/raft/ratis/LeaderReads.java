@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -70,7 +71,7 @@ final class LeaderReads {
    * @return fails with {@link RetryableException} if this member does not lead, or not any more
    */
   CompletableFuture<ReadIndex> next(
-      RaftServer.Division division, Confirmation asker, boolean entriesFollow) {
+      RaftServer.Division division, Confirmation asker, BooleanSupplier entriesFollow) {
     // Before the commit index: both must be of the same term as the senders.
     long term = division.getInfo().getCurrentTerm();
     if (!division.getInfo().isLeaderReady()) {
@@ -118,7 +119,7 @@ final class LeaderReads {
       RaftConfiguration configuration,
       Set<RaftPeerId> confirmed,
       long term,
-      boolean entriesFollow) {
+      BooleanSupplier entriesFollow) {
     CompletableFuture<Void> outcome = new CompletableFuture<>();
     Set<RaftPeerId> asked = new HashSet<>(confirmed);
     List<CompletableFuture<Void>> confirmations = new ArrayList<>();
@@ -129,7 +130,8 @@ final class LeaderReads {
       }
       CompletableFuture<Void> confirmation = sender.confirm(term);
       confirmations.add(confirmation);
-      if (needed && !entriesFollow) {
+      // Only now: entries that were sent before the confirmation was wanted do not give it.
+      if (needed && !entriesFollow.getAsBoolean()) {
         askNow(sender, term, confirmation);
       }
       CompletableFuture<Void> unused =

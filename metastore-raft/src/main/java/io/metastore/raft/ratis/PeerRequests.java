@@ -69,7 +69,10 @@ final class PeerRequests {
       case READ_INDEX -> {
         Confirmation asker = Confirmation.parse(body);
         gate.requireSender(from, asker.member());
-        yield peers.reads().next(peers.division(), asker, false).thenApply(ReadIndex::encoded);
+        yield peers
+            .reads()
+            .next(peers.division(), asker, () -> false)
+            .thenApply(ReadIndex::encoded);
       }
       case TERM -> done(number(peers.division().getInfo().getCurrentTerm()));
       case PROPOSAL -> settings.receivers().proposals().apply(body).thenApply(appended -> DONE);

@@ -162,7 +162,7 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer, 
     Confirmation own = new Confirmation(ratis.identity().memberId(), term, round.wantsLease());
     CompletableFuture<ReadIndex> asked =
         leader.equals(ratis.peerId())
-            ? ratis.peers().reads().next(ratis.division(), own, backlog().bytes() > 0)
+            ? ratis.peers().reads().next(ratis.division(), own, () -> backlog().bytes() > 0)
             : links.readIndex(leader, own);
     return unwrapped(asked.thenCompose(answer -> catchUp(round, term, answer)));
   }

@@ -57,8 +57,10 @@ final class RatisSettings {
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
     // Entries are sent at once, because the proposer has batched them already.
     RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
-    RaftServerConfigKeys.Log.setPreallocatedSize(
-        properties, SizeInBytes.valueOf(LogFiles.PREALLOCATED_BYTES));
+    // A segment grows in steps, so that most writes do not change its length. They are small,
+    // because
+    // each term begins a segment, and the first write after an election waits for its first step.
+    RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("256KB"));
     // The largest entry must fit into both buffers. Ratis requires a slightly larger write buffer.
     long bufferBytes = Math.max(entryBytesMax, BUFFER_BYTES_MIN);
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(
@@ -72,7 +74,7 @@ final class RatisSettings {
   // Written entries stay on the heap for followers. Ratis evicts whole segments, and only when it
   // begins a new one.
   private static void segments(RaftProperties properties, MemoryBudget memory) {
-    long bytes = Math.max(memory.bytes(MemoryShare.LOG_CACHE) / 2, LogFiles.PREALLOCATED_BYTES);
+    long bytes = Math.max(memory.bytes(MemoryShare.LOG_CACHE) / 2, LogFiles.ROOM_BYTES);
     RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(bytes));
     RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 1);
   }

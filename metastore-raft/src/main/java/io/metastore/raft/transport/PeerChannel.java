@@ -12,8 +12,8 @@ import java.time.Duration;
  * all later answers. It neither repeats a request nor invents an answer. Requests of different
  * kinds may overtake each other.
  *
- * <p>One thread connects, and one reads. Any thread may write, but only one the requests of a
- * leader to its follower. Any thread may close, which ends all waits.
+ * <p>One thread connects, and one reads. Any thread may write, but only one at a time the requests
+ * of a leader to its follower. Any thread may close, which ends all waits.
  */
 public interface PeerChannel extends AutoCloseable {
   /**

@@ -18,7 +18,7 @@ public final class ReadIndexes {
     return leader
         .peers()
         .reads()
-        .next(leader.division(), new Confirmation(asker, term, true), false);
+        .next(leader.division(), new Confirmation(asker, term, true), () -> false);
   }
 
   /**

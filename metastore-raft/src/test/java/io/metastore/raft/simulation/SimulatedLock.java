@@ -22,6 +22,9 @@ public final class SimulatedLock extends ReentrantLock {
   /** Creates a free lock. */
   public SimulatedLock() {}
 
+  /** Creates a free lock that is not fair either: a fair one has only some of its schedules. */
+  public SimulatedLock(boolean fair) {}
+
   @Override
   public void lock() {
     Scheduler.point();

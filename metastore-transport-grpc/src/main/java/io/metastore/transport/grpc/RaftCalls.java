@@ -21,6 +21,7 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.thirdparty.io.grpc.Context;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.stub.CallStreamObserver;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCallStreamObserver;
@@ -36,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * gets a failure as its answer. Any other error ends the channel. The exception that Ratis may put
  * into the trailers of an error is never deserialised.
  *
- * <p>Thread-safe, but for {@link #appendEntries} and {@link #installSnapshot}, which one thread
- * calls.
+ * <p>Thread-safe, but for {@link #appendEntries} and {@link #installSnapshot}, which one thread at
+ * a time calls.
  */
 final class RaftCalls {
   private final ServerProtocol.Client client;
@@ -175,8 +176,7 @@ final class RaftCalls {
     private volatile @Nullable Throwable failure;
 
     void send(Frame request, AppendEntriesRequestProto entries) throws IOException {
-      CallStreamObserver<AppendEntriesRequestProto> stream =
-          requests == null ? client.appendEntries(this) : requests;
+      CallStreamObserver<AppendEntriesRequestProto> stream = requests == null ? open() : requests;
       requests = stream;
       inbox.awaitRoom(() -> failure != null || stream.isReady());
       // Ratis also replies to a notice of a commit, for which nobody waits.
@@ -196,6 +196,16 @@ final class RaftCalls {
             fail(call, cause);
           }
         }
+      }
+    }
+
+    /** The caller may serve another member's call, whose end must not cancel this stream. */
+    private CallStreamObserver<AppendEntriesRequestProto> open() {
+      Context callers = Context.ROOT.attach();
+      try {
+        return client.appendEntries(this);
+      } finally {
+        Context.ROOT.detach(callers);
       }
     }
 

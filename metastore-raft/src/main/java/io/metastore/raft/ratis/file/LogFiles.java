@@ -42,8 +42,8 @@ import org.slf4j.LoggerFactory;
 public final class LogFiles {
   private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
 
-  /** Bytes by which a segment file grows at once, so that most writes do not change its length. */
-  public static final long PREALLOCATED_BYTES = 4L << 20;
+  /** Free bytes that the log needs to begin a segment and write to it. */
+  public static final long ROOM_BYTES = 4L << 20;
 
   /** First half of our group ids, which distinguishes them from those of other programs. */
   private static final long GROUP_ID_PREFIX = 0x6d65746173746f72L;

@@ -23,6 +23,7 @@ final class LeaderHandover {
    */
   static void run(NodeParts parts, NodeLogListener listener) throws InterruptedException {
     listener.closing();
+    parts.ratis.retire();
     if (!parts.log.status().isLeader() || !parts.log.hasQuorum()) {
       return;
     }

@@ -173,10 +173,11 @@ public final class Membership implements AutoCloseable {
 
   /**
    * Transfers leadership to the most advanced voter, so that the others need not wait for an
-   * election timeout. Returns when that has succeeded, failed or timed out.
+   * election timeout. If it refuses, the next one is asked. Returns when one leads, all have
+   * refused, or the time has passed.
    */
   public void transferLeadership(Duration timeout) {
-    boolean unused = timer.limit(reconfigurer.transferToBest(timeout), timeout, false).join();
+    boolean unused = timer.limit(reconfigurer.transferToAny(timeout), timeout, false).join();
   }
 
   /** Accepts no more changes. */

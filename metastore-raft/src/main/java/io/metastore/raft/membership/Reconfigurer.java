@@ -8,6 +8,7 @@ import io.metastore.raft.log.Followers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -210,6 +211,31 @@ final class Reconfigurer {
    * @return false if there is no such voter, or it did not become the leader in time
    */
   CompletableFuture<Boolean> transferToBest(Duration timeout) {
+    List<Long> successors = successors();
+    return successors.isEmpty()
+        ? CompletableFuture.completedFuture(false)
+        : offer(successors.getFirst(), timeout);
+  }
+
+  /** Like {@link #transferToBest}, but asks one voter after the other while there is time. */
+  CompletableFuture<Boolean> transferToAny(Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    CompletableFuture<Boolean> taken = CompletableFuture.completedFuture(false);
+    for (long voter : successors()) {
+      taken =
+          taken.thenCompose(
+              moved -> {
+                Duration left = Duration.ofNanos(deadline - System.nanoTime());
+                return moved || left.toMillis() <= 0
+                    ? CompletableFuture.completedFuture(moved)
+                    : offer(voter, left);
+              });
+    }
+    return taken;
+  }
+
+  /** Returns the voters that can take the leadership, the best one first. */
+  private List<Long> successors() {
     Followers followers = log.followers();
     ClusterLog.Configuration now = log.configuration();
     Map<Long, Long> able = new TreeMap<>(followers.matchIndex());
@@ -217,11 +243,12 @@ final class Reconfigurer {
     if (unwilling.containsAll(able.keySet())) {
       unwilling.clear();
     }
-    able.keySet().removeAll(unwilling);
+    Set<Long> last = Set.copyOf(unwilling);
     return able.entrySet().stream()
-        .max(Map.Entry.comparingByValue())
-        .map(best -> offer(best.getKey(), timeout))
-        .orElseGet(() -> CompletableFuture.completedFuture(false));
+        .sorted(Map.Entry.<Long, Long>comparingByValue().reversed())
+        .map(Map.Entry::getKey)
+        .sorted(Comparator.comparing(last::contains))
+        .toList();
   }
 
   private CompletableFuture<Boolean> offer(long voter, Duration timeout) {

@@ -22,6 +22,8 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.impl.Candidacy;
+import org.apache.ratis.server.impl.EarlyElection;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,24 +47,46 @@ final class ElectionRequests {
     this.votes = votes;
   }
 
-  /** Asks for a vote, and waits for the answer as long as this member is a candidate. */
+  /**
+   * Asks for a vote, and waits for the answer as long as this member is a candidate and does not
+   * stop.
+   */
   RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
     DivisionInfo info = peers.division().getInfo();
     // A request of a later term waits until the election has ended; see TermLock.
     return votes.count(
         request,
-        await(send(RequestKind.VOTE, request.getServerRequest(), request), info::isCandidate));
+        await(
+            send(RequestKind.VOTE, request.getServerRequest(), request),
+            () -> info.isCandidate() && !peers.requests().isRetired()));
   }
 
-  /** Asks the member to which the leadership is transferred to stand. */
+  /**
+   * Asks the member to which the leadership is transferred to stand. If it fails to, the transfer
+   * ends, and writes go on. An answer without success does not end it: Ratis may ask twice, and a
+   * member that stands already answers so.
+   */
   StartLeaderElectionReplyProto transfer(StartLeaderElectionRequestProto request)
       throws IOException {
-    return StartLeaderElectionReplyProto.parseFrom(
-        await(send(RequestKind.ELECTION, request.getServerRequest(), request), () -> true));
+    try {
+      return StartLeaderElectionReplyProto.parseFrom(
+          await(send(RequestKind.ELECTION, request.getServerRequest(), request), () -> true));
+    } catch (IOException e) {
+      // After a silence, the transfer under way may be a later one.
+      if (!(e.getCause() instanceof TimeoutException)) {
+        Candidacy.endTransfer(peers.division(), e);
+      }
+      throw e;
+    }
   }
 
-  /** Asks several members at once. Returns the answers that arrive within a time. */
-  List<RequestVoteReplyProto> askAll(Collection<RequestVoteRequestProto> requests, Duration max)
+  /**
+   * Asks several members at once. Returns the answers that arrive within a time.
+   *
+   * @param grace time for the other answers once a majority has answered
+   */
+  List<RequestVoteReplyProto> askAll(
+      Collection<RequestVoteRequestProto> requests, Duration max, Duration grace)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + max.toNanos();
     BlockingQueue<Asked> ended = new LinkedBlockingQueue<>();
@@ -71,6 +95,7 @@ final class ElectionRequests {
       var unused = asked.answer().whenComplete((answer, failure) -> ended.add(asked));
     }
     List<RequestVoteReplyProto> replies = new ArrayList<>();
+    List<RaftPeerId> answered = new ArrayList<>();
     for (int i = 0; i < requests.size(); i++) {
       Asked next = ended.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
       if (next == null) {
@@ -78,6 +103,11 @@ final class ElectionRequests {
       }
       try {
         replies.add(votes.count(next.request(), next.answer().get()));
+        answered.add(RaftPeerId.valueOf(next.request().getServerRequest().getReplyId()));
+        long graceEnd = System.nanoTime() + grace.toNanos();
+        if (graceEnd - deadline < 0 && EarlyElection.isMajority(peers.division(), answered)) {
+          deadline = graceEnd;
+        }
       } catch (IOException | ExecutionException e) {
         LOG.debug("no answer to a request for a vote", e);
       }

@@ -101,7 +101,10 @@ final class Failover {
     }
     // Two round trips: each voter tries the leader, too.
     Duration answerMax = peers.settings().heartbeatInterval().multipliedBy(2);
-    PreVoteTally tally = PreVoteTally.of(asked.getFirst(), requests.askAll(asked, answerMax));
+    // A silent member costs a turn, as one that comes before this one does.
+    PreVoteTally tally =
+        PreVoteTally.of(
+            asked.getFirst(), requests.askAll(asked, answerMax, Duration.ofNanos(turnNanos)));
     return EarlyElection.isMajority(division, tally.granted())
         ? OptionalInt.of(tally.ahead())
         : OptionalInt.empty();

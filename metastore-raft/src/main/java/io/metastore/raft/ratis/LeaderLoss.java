@@ -3,6 +3,8 @@ package io.metastore.raft.ratis;
 import io.metastore.raft.transport.SerialConnection;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.ProtocolException;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -72,7 +74,7 @@ final class LeaderLoss {
     return callers.values().stream().anyMatch(since -> since - absent.sinceNanos() < 0);
   }
 
-  /** A proxy refuses by closing the connection before the greeting. Silence proves nothing. */
+  /** A proxy refuses by closing the connection before the greeting. */
   private boolean refuses(RaftPeerId leader) throws IOException {
     Duration max = peers.settings().heartbeatInterval();
     SerialConnection probe =
@@ -82,8 +84,14 @@ final class LeaderLoss {
       return false;
     } catch (IOException e) {
       LOG.debug("no greeting from the leader {}", leader, e);
-      return !(e instanceof InterruptedIOException)
-          && !(e.getCause() instanceof InterruptedIOException);
+      return !provesNothing(e) && !provesNothing(e.getCause());
     }
+  }
+
+  /** Returns true for silence, and for an attempt that has not reached the leader's port. */
+  private static boolean provesNothing(@Nullable Throwable failure) {
+    return failure instanceof InterruptedIOException
+        || failure instanceof UnknownHostException
+        || failure instanceof ProtocolException;
   }
 }

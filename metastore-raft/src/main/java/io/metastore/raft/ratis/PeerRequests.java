@@ -39,6 +39,7 @@ final class PeerRequests {
   private final Votes votes;
   private final PeerGate gate;
   private final FollowerAppends appends = new FollowerAppends();
+  private volatile boolean retired;
 
   PeerRequests(PeerServer peers, AdmissionRounds admission, TermLock lock, Votes votes) {
     this.peers = peers;
@@ -95,9 +96,19 @@ final class PeerRequests {
         : LogWorkers.drained(peers.division().getId()).thenApply(written -> answer);
   }
 
+  /** See {@link RatisServer#retire}. */
+  void retire() {
+    retired = true;
+  }
+
+  boolean isRetired() {
+    return retired;
+  }
+
   /** Returns true if nothing but a request keeps this member from being a candidate. */
   boolean isEligible(RaftServer.Division division) {
-    return incarnation.isAdmitted()
+    return !retired
+        && incarnation.isAdmitted()
         && appends.isIdle()
         && !incarnation.isBelowFloor(RatisStanding.last(division));
   }
@@ -106,6 +117,9 @@ final class PeerRequests {
   private byte[] takeOver(Greeting from, StartLeaderElectionRequestProto request)
       throws IOException {
     gate.check(from, request.getServerRequest());
+    if (retired) {
+      throw new ServerNotReadyException("this member stops");
+    }
     if (!settings.receivers().electable().getAsBoolean()) {
       throw new ServerNotReadyException(
           "a disk of this member stalls, or its store is being replaced");

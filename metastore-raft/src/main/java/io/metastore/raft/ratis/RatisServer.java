@@ -293,6 +293,13 @@ public final class RatisServer implements AutoCloseable {
     peers().setUnheard(members);
   }
 
+  /** Keeps this member from being elected, because it stops. It still votes, and may still lead. */
+  public void retire() {
+    if (running != null) {
+      peers().requests().retire();
+    }
+  }
+
   DataDirectory.Identity identity() {
     return identity;
   }

@@ -153,6 +153,21 @@ class LeaderLossTest {
   }
 
   @Test
+  void anotherMemberAtTheLeadersAddressProvesNothing() throws Exception {
+    disconnect(leader, LEADER);
+    awaitGrant();
+    PeerListener other =
+        PeerListener.open(
+            "other",
+            member.others(),
+            LocalPeer.unsecured(greeting(CANDIDATE)),
+            (from, kind, body) -> new CompletableFuture<>());
+    try (other) {
+      assertFalse(grants(LAST));
+    }
+  }
+
+  @Test
   void aMemberThatHasLostAllConnectionsDoesNotBlameTheLeader() throws Exception {
     disconnect(leader, LEADER);
     awaitGrant();

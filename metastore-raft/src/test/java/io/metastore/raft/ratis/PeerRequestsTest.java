@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.raft.Nodes;
 import io.metastore.raft.transport.RequestKind;
+import io.metastore.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -224,6 +225,24 @@ class PeerRequestsTest {
     append(first());
     follower.electable = false;
     assertThrows(ServerNotReadyException.class, this::takeOver);
+  }
+
+  @Test
+  void aMemberThatStopsVotesButDoesNotStand() throws Exception {
+    append(first());
+    PeerServer peers = (PeerServer) follower.division().getRaftServer().getServerRpc();
+    Await.until("it may stand", peers::mayCampaign);
+    peers.requests().retire();
+
+    assertFalse(peers.mayCampaign());
+    assertEquals(
+        "this member stops",
+        assertThrows(ServerNotReadyException.class, this::takeOver).getMessage());
+    assertTrue(
+        follower
+            .vote(candidacy(3, 2).setCandidateLastEntry(TermIndex.valueOf(1, 9).toProto()))
+            .getServerReply()
+            .getSuccess());
   }
 
   @Test

@@ -1,0 +1,70 @@
+package io.metastore.raft;
+
+import static io.metastore.raft.Nodes.TIMEOUT;
+import static io.metastore.raft.Nodes.get;
+import static io.metastore.raft.Nodes.put;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.server.RaftServer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Transfers of the leadership while members stop. */
+class LeaderHandoverIT {
+  @TempDir private Path temp;
+
+  /** Begins a transfer whose timeout never passes. */
+  private static CompletableFuture<RaftClientReply> transfer(RaftNode from, RaftNode to)
+      throws IOException {
+    RaftServer.Division leader = from.parts().ratis.division();
+    return leader
+        .getRaftServer()
+        .transferLeadershipAsync(
+            new TransferLeadershipRequest(
+                ClientId.randomId(),
+                leader.getId(),
+                leader.getMemberId().getGroupId(),
+                1,
+                to.parts().ratis.division().getId(),
+                Duration.ofHours(1).toMillis()));
+  }
+
+  @Test
+  void aVoterThatStopsIsPassedOverAndALeaderThatStopsHandsOver() throws Exception {
+    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 3)) {
+      cluster.awaitPublished();
+      String leads = cluster.leader();
+      // Among voters with equal logs, the lowest id is asked first.
+      List<String> followers =
+          Stream.of("n1", "n2", "n3")
+              .filter(name -> !name.equals(leads))
+              .sorted(Comparator.comparingLong(name -> cluster.node(name).consensus().memberId()))
+              .toList();
+      RaftNode first = (RaftNode) cluster.node(leads);
+      RaftNode stopping = (RaftNode) cluster.node(followers.getFirst());
+      Node second = cluster.node(followers.getLast());
+      stopping.parts().ratis.retire();
+
+      assertFalse(get(transfer(first, stopping)).isSuccess());
+      first.parts().membership.transferLeadership(TIMEOUT);
+      TestCluster.until("the other voter leads", () -> second.consensus().isLeader());
+
+      // Alone, the last member wins no pre-vote. So only a transfer raises its term.
+      cluster.stop(followers.getFirst());
+      put(second, "k", "v");
+      long term = second.consensus().term();
+      cluster.stop(followers.getLast());
+      TestCluster.until("the last member has stood", () -> first.consensus().term() > term);
+    }
+  }
+}

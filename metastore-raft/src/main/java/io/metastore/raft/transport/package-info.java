@@ -5,7 +5,7 @@
  * io.metastore.raft.transport.RequestHandler}.
  *
  * <pre>
- *   SerialConnection     one request at a time: log entries and heartbeats
+ *   SerialConnection     one request at a time: heartbeats and introductions
  *   PeerLink             many requests at a time, to any member: votes, proposals, questions
  *   Dialer               opens a connection for both: route, greeting, handshake
  *   PeerListener         the peer port; IncomingConnections admits and checks its connections

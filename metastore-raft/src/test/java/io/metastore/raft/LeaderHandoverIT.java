@@ -5,6 +5,8 @@ import static io.metastore.raft.Nodes.get;
 import static io.metastore.raft.Nodes.put;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.metastore.raft.ratis.RatisMembership;
+import io.metastore.raft.ratis.RatisServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,6 +39,20 @@ class LeaderHandoverIT {
                 1,
                 to.parts().ratis.division().getId(),
                 Duration.ofHours(1).toMillis()));
+  }
+
+  @Test
+  void whatFollowsATransferDoesNotHoldTheMonitorOfRatis() throws Exception {
+    try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
+      RatisServer leader = ((RaftNode) cluster.node(cluster.leader())).parts().ratis;
+      long successor = cluster.node(cluster.follower()).consensus().memberId();
+      // A further transfer would wait for that monitor on another thread, for ever.
+      assertFalse(
+          get(
+              new RatisMembership(leader)
+                  .transfer(successor, TIMEOUT)
+                  .thenApply(moved -> Thread.holdsLock(leader.division()))));
+    }
   }
 
   @Test

@@ -214,7 +214,8 @@ public final class RatisMembership implements ClusterLog {
     } catch (IOException e) {
       reply = CompletableFuture.failedFuture(e);
     }
-    return reply.handle(
+    // Ratis completes it under the monitor that a further transfer waits for.
+    return reply.handleAsync(
         (answer, failure) -> {
           boolean moved = failure == null && answer.isSuccess();
           if (!moved) {
@@ -224,6 +225,7 @@ public final class RatisMembership implements ClusterLog {
                 .log("leadership not transferred");
           }
           return moved;
-        });
+        },
+        ratis.peers().settings().timing().timer());
   }
 }

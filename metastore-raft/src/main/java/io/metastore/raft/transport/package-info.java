@@ -6,8 +6,9 @@
  *
  * <pre>
  *   SerialConnection     one request at a time: heartbeats and introductions
- *   PeerLink             many requests at a time, to any member: votes, proposals, questions
- *   Dialer               opens a connection for both: route, greeting, handshake
+ *   SharedConnection     many requests at a time: log entries
+ *   PeerLink             a shared connection to each member: votes, proposals, questions
+ *   Dialer               opens a connection for all three: route, greeting, handshake
  *   PeerListener         the peer port; IncomingConnections admits and checks its connections
  *   PeerRoutes           which of a member's URLs and IP addresses a connection takes
  *   PeerTls              certificates of this member, and whom it trusts

@@ -15,6 +15,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /** Log whose answers come from the test. Thread-safe. */
 public final class FakeRaftLog implements RaftLog {
@@ -30,6 +31,7 @@ public final class FakeRaftLog implements RaftLog {
   private final BlockingQueue<CompletableFuture<Void>> rounds = new LinkedBlockingQueue<>();
   volatile boolean soleVoter;
   volatile long leader = 2;
+  volatile @Nullable Thread submitter;
   volatile CompletableFuture<Void> leaderChange = new CompletableFuture<>();
   volatile long term = 3;
   volatile boolean quorum = true;
@@ -54,6 +56,7 @@ public final class FakeRaftLog implements RaftLog {
 
   @Override
   public CompletableFuture<Void> submit(byte[] entry) {
+    submitter = Thread.currentThread();
     Optional<RuntimeException> failure = submitFails.getAndSet(Optional.empty());
     if (failure.isPresent()) {
       throw failure.get();

@@ -200,7 +200,7 @@ final class ProposerTest {
     log.leaderChange = new CompletableFuture<>();
     change.complete(null);
     first.answer().completeExceptionally(FakeRaftLog.retryable());
-    assertEquals(1, log.submissionsLeft());
+    assertSame(Thread.currentThread(), log.submitter, "no timer has taken part");
     apply(proposer, log.submitted());
     outcome.get();
     proposer.close();

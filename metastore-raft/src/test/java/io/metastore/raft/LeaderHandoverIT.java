@@ -47,11 +47,12 @@ class LeaderHandoverIT {
       RatisServer leader = ((RaftNode) cluster.node(cluster.leader())).parts().ratis;
       long successor = cluster.node(cluster.follower()).consensus().memberId();
       // A further transfer would wait for that monitor on another thread, for ever.
-      assertFalse(
+      boolean holds =
           get(
               new RatisMembership(leader)
                   .transfer(successor, TIMEOUT)
-                  .thenApply(moved -> Thread.holdsLock(leader.division()))));
+                  .thenApply(moved -> Thread.holdsLock(leader.division())));
+      assertFalse(holds);
     }
   }
 

@@ -48,8 +48,8 @@ final class ElectionRequests {
   }
 
   /**
-   * Asks for a vote, and waits for the answer as long as this member is a candidate and does not
-   * stop.
+   * Asks for a vote, and waits for the answer as long as this member is a candidate. One that stops
+   * gives up a pre-vote, but no election: that term would have no leader.
    */
   RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
     DivisionInfo info = peers.division().getInfo();
@@ -58,7 +58,7 @@ final class ElectionRequests {
         request,
         await(
             send(RequestKind.VOTE, request.getServerRequest(), request),
-            () -> info.isCandidate() && !peers.requests().isRetired()));
+            () -> info.isCandidate() && !(request.getPreVote() && peers.requests().isRetired())));
   }
 
   /**
@@ -74,7 +74,8 @@ final class ElectionRequests {
     } catch (IOException e) {
       // After a silence, the transfer under way may be a later one.
       if (!(e.getCause() instanceof TimeoutException)) {
-        Candidacy.endTransfer(peers.division(), e);
+        Candidacy.endTransfer(
+            peers.division(), RaftPeerId.valueOf(request.getServerRequest().getReplyId()), e);
       }
       throw e;
     }

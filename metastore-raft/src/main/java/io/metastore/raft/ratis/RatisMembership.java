@@ -200,6 +200,10 @@ public final class RatisMembership implements ClusterLog {
 
   @Override
   public CompletableFuture<Boolean> transfer(long transferee, Duration timeout) {
+    if (Thread.holdsLock(ratis.division())) {
+      // The timer has ended, and so has left what follows a transfer on Ratis' thread.
+      return CompletableFuture.completedFuture(false);
+    }
     TransferLeadershipRequest request =
         new TransferLeadershipRequest(
             clientId,

@@ -89,8 +89,8 @@ final class RatisSettings {
       RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(FIRST_ELECTION_ALONE));
     }
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, options.cluster().preVote());
-    // After a long pause of the process a member must neither step down nor stop. A deposed leader
-    // learns of its successor from the other members' next replies.
+    // A long pause of the process is by itself no reason to step down or stop. A leader steps down
+    // when it misses its majority, or learns of its successor from the other members' replies.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, NEVER);
     RaftServerConfigKeys.setCloseThreshold(properties, NEVER);
   }

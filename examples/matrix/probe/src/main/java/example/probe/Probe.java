@@ -54,14 +54,13 @@ public final class Probe {
     }
   }
 
-  /** Writes a key under a lock, and reads it with a get and with a watch. */
+  /** Writes a key, and reads it with a get and a watch. The lock keeps other programs away. */
   public static void use(Metastore store) {
     long start = store.status().revision();
     String value = "after " + start;
-    try (Lock.Held lock = store.lock("/lock").acquire()) {
+    try (Lock.Held lock = store.lock("/lock").acquire();
+        Watch watch = store.watch(WatchOptions.of(Keys.prefix("/keys/")).from(start + 1))) {
       store.txn(Txn.when(lock.stillHeld()).then(Put.of("/keys/a", value)));
-    }
-    try (Watch watch = store.watch(WatchOptions.of(Keys.prefix("/keys/")).from(start + 1))) {
       String seen = watch.next().key().utf8() + " " + store.get("/keys/a").get().valueText();
       if (!seen.equals("/keys/a " + value)) {
         throw new IllegalStateException(seen + " is not " + value);

@@ -31,8 +31,7 @@ enum DiskFault implements FaultRun.Trouble {
       String member = ProcessCluster.SMALL_DISK;
       SmallDisk disk = run.cluster().disk().orElseThrow();
       run.cluster().moveLeader(member);
-      disk.fill();
-      endsByItself(run, load, member);
+      endsByItself(run, load, member, disk::fill);
       disk.free();
       run.cluster().launch(member);
     }
@@ -56,7 +55,7 @@ enum DiskFault implements FaultRun.Trouble {
       Path segments = segments(run.cluster().data(member).resolve("log"));
       assertTrue(immutable(segments, true));
       try {
-        endsByItself(run, load, member);
+        endsByItself(run, load, member, () -> {});
       } finally {
         assertTrue(immutable(segments, false));
       }
@@ -66,7 +65,9 @@ enum DiskFault implements FaultRun.Trouble {
 
   private static final int BALLAST_BYTES = 500_000;
 
-  private static void endsByItself(FaultRun run, ClientLoad load, String member) throws Exception {
+  /** Writes until a member ends. Runs {@code renewal} before each write to keep up the fault. */
+  private static void endsByItself(FaultRun run, ClientLoad load, String member, Runnable renewal)
+      throws Exception {
     ProcessCluster cluster = run.cluster();
     List<String> others = new ArrayList<>(cluster.names());
     others.remove(member);
@@ -75,6 +76,7 @@ enum DiskFault implements FaultRun.Trouble {
     cluster.await(
         member + " ends",
         () -> {
+          renewal.run();
           var unused = cluster.client(others.getFirst()).run("ballast", new Action.Put(ballast));
           return !cluster.process(member).isAlive();
         });

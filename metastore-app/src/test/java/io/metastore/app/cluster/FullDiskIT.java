@@ -61,8 +61,7 @@ final class FullDiskIT {
       try {
         KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
         fillAndRecover(kv);
-        disk.fill();
-        assertStops(kv);
+        assertStopsOnAFullDisk(kv, disk);
       } finally {
         channel.shutdownNow();
       }
@@ -110,7 +109,7 @@ final class FullDiskIT {
     Await.until("puts are accepted again", () -> status(() -> kv.put(small)).isOk());
   }
 
-  private static void assertStops(KVGrpc.KVBlockingStub kv) throws InterruptedException {
+  private static void assertStopsOnAFullDisk(KVGrpc.KVBlockingStub kv, SmallDisk disk) {
     // Deletes are never refused, and take space in the log.
     DeleteRangeRequest delete =
         DeleteRangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[VALUE_BYTES])).build();
@@ -123,9 +122,15 @@ final class FullDiskIT {
           }
           ends.add(end);
         };
-    for (Thread thread : Stream.generate(() -> TestThread.start(client)).limit(CLIENTS).toList()) {
-      thread.join();
-    }
+    disk.fill();
+    List<Thread> clients = Stream.generate(() -> TestThread.start(client)).limit(CLIENTS).toList();
+    Await.until(
+        "the deletes fail",
+        () -> {
+          // What a late purge of the log frees can be enough for any number of deletes.
+          disk.fill();
+          return clients.stream().noneMatch(Thread::isAlive);
+        });
     assertTrue(
         ends.stream().allMatch(end -> end.getCode() == Status.Code.UNAVAILABLE), ends::toString);
     assertTrue(

@@ -1,7 +1,11 @@
 package io.metastore.app.cluster;
 
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -64,16 +68,16 @@ public final class SmallDisk implements AutoCloseable {
     return Path.of("/proc/" + holder.pid() + "/root" + directory);
   }
 
-  /** Fills the disk. */
-  public void fill() throws IOException {
-    try (OutputStream filler = Files.newOutputStream(directory().resolve("filler"))) {
+  /** Takes the space that is free now. A member frees more when it purges its log. */
+  public void fill() {
+    Path file = directory().resolve("filler");
+    try (OutputStream filler = Files.newOutputStream(file, CREATE, APPEND)) {
       while (true) {
         filler.write(BLOCK);
       }
     } catch (IOException e) {
-      // A member may free space again at any time.
       if (!String.valueOf(e.getMessage()).contains("No space left on device")) {
-        throw e;
+        throw new UncheckedIOException(e);
       }
     }
   }

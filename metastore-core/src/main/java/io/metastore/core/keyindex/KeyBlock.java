@@ -24,7 +24,13 @@ final class KeyBlock {
    */
   // Nothing compares entries.
   @SuppressWarnings("ArrayRecordComponent")
-  record Entry(byte[] key, byte[] metadata, int valueBytes) {}
+  record Entry(byte[] key, byte[] metadata, int valueBytes) {
+    /** Returns the size of the entry in a block. */
+    int bytes() {
+      return CodedOutputStream.computeByteArraySizeNoTag(key)
+          + CodedOutputStream.computeByteArraySizeNoTag(metadata);
+    }
+  }
 
   private final KeyRange range;
   private final byte[] encoded;
@@ -38,8 +44,7 @@ final class KeyBlock {
   static KeyBlock of(KeyRange range, List<Entry> entries) {
     int size = CodedOutputStream.computeByteArraySizeNoTag(range.from());
     for (Entry entry : entries) {
-      size += CodedOutputStream.computeByteArraySizeNoTag(entry.key());
-      size += CodedOutputStream.computeByteArraySizeNoTag(entry.metadata());
+      size += entry.bytes();
     }
     byte[] encoded = new byte[size];
     CodedOutputStream out = CodedOutputStream.newInstance(encoded);

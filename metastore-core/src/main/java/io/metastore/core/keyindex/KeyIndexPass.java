@@ -115,11 +115,11 @@ public final class KeyIndexPass {
     keysLeft--;
     try (Cursor blocks = KeyIndexRows.blocksFrom(view, key)) {
       if (!blocks.next()) {
-        return cover(view, KeyRange.from(key), batch);
+        return begin(view, KeyRange.from(key), batch);
       }
       KeyBlock block = KeyIndexRows.block(blocks);
       if (!block.range().contains(key)) {
-        return cover(view, KeyRange.of(key, block.range().from()), batch);
+        return begin(view, KeyRange.of(key, block.range().from()), batch);
       }
       KeyIndexRows.deleteBlock(batch, block);
       byte[] done = cover(view, block.range(), batch);
@@ -132,6 +132,27 @@ public final class KeyIndexPass {
   }
 
   /**
+   * Begins blocks at the first key of a range that has none. A small value or a delete seldom makes
+   * a range worth a block, and so causes no scan.
+   */
+  private byte @Nullable [] begin(StorageView view, KeyRange range, WriteBatch batch) {
+    byte[] key = range.from();
+    if (changed == null
+        || view.get(Keyspace.CURRENT, key)
+            .map(record -> entry(key, record))
+            .filter(entry -> entry.valueBytes() >= (long) limits.valueFactor() * entry.bytes())
+            .isPresent()) {
+      return cover(view, range, batch);
+    }
+    return changed.higher(key);
+  }
+
+  private static KeyBlock.Entry entry(byte[] key, byte[] encodedRecord) {
+    KeyRecord record = KeyRecord.decode(encodedRecord);
+    return new KeyBlock.Entry(key, record.metadata(), record.value().size());
+  }
+
+  /**
    * Makes blocks for a range that has none. It ends early at small values, unless the pass is over
    * all keys, and at the end of the step.
    */
@@ -141,8 +162,7 @@ public final class KeyIndexPass {
     long weight = 0;
     try (Cursor keys = view.scan(Keyspace.CURRENT, range, ScanDirection.FORWARD)) {
       while (keys.next()) {
-        KeyRecord record = KeyRecord.decode(keys.value());
-        entries.add(new KeyBlock.Entry(keys.key(), record.metadata(), record.value().size()));
+        entries.add(entry(keys.key(), keys.value()));
         weight += weight(entries.getLast());
         keysLeft -= weight(entries.getLast());
         if (weight > limits.blockKeysMax() && entries.size() > 1) {

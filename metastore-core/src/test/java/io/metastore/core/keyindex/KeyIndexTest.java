@@ -9,6 +9,7 @@ import io.metastore.api.storage.Cursor;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.ScanDirection;
+import io.metastore.api.storage.StorageView;
 import io.metastore.core.Ops;
 import io.metastore.core.StoreUnderTest;
 import io.metastore.core.Texts;
@@ -28,6 +29,7 @@ import io.metastore.core.task.TaskScope;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -225,6 +227,43 @@ final class KeyIndexTest {
         assertFalse(blocks.next());
       }
     }
+  }
+
+  @Test
+  void onlyALargeValueBeginsAScanBetweenBlocks() {
+    try (StoreUnderTest store = StoreUnderTest.open("memory", directory)) {
+      fill(store, "v".repeat(100));
+      catchUp(store, KeyIndexPass.Limits.DEFAULT);
+      store.doneTogether(List.of(Texts.put(key(1), "small"), Texts.put(key(MANY), "new")));
+      assertEquals(0, scansOfNextStep(store));
+      store.doneTogether(List.of(Texts.put(key(2), LARGE)));
+      assertEquals(1, scansOfNextStep(store));
+    }
+  }
+
+  /** Returns the number of scans of CURRENT in the first step of the next pass. */
+  private static int scansOfNextStep(StoreUnderTest store) {
+    List<Keyspace> scans = new ArrayList<>();
+    KeyIndexPass pass = nextPass(store, KeyIndexPass.Limits.DEFAULT).orElseThrow();
+    try (PublishedView view = store.view()) {
+      pass.step(
+          new StorageView() {
+            @Override
+            public Optional<byte[]> get(Keyspace keyspace, byte[] key) {
+              return view.view().get(keyspace, key);
+            }
+
+            @Override
+            public Cursor scan(Keyspace keyspace, KeyRange range, ScanDirection direction) {
+              scans.add(keyspace);
+              return view.view().scan(keyspace, range, direction);
+            }
+
+            @Override
+            public void close() {}
+          });
+    }
+    return Collections.frequency(scans, Keyspace.CURRENT);
   }
 
   @Test

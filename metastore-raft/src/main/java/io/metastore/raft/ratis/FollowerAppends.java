@@ -198,7 +198,7 @@ final class FollowerAppends {
         .thenCompose(
             reply ->
                 reply.getResult() == AppendResult.SUCCESS
-                    ? LogWorkers.drained(division.getId())
+                    ? LogWorkers.drained(division.getRaftLog())
                         .thenApply(written -> confirmed(reply, last.getIndex()))
                     : CompletableFuture.completedFuture(reply));
   }

@@ -93,7 +93,7 @@ final class PeerRequests {
     // A new incarnation will insist on the last entry in the answer, so a crash must not lose it.
     return question.getIntroduction().getState().getAdmitted()
         ? done(answer)
-        : LogWorkers.drained(peers.division().getId()).thenApply(written -> answer);
+        : LogWorkers.drained(peers.division().getRaftLog()).thenApply(written -> answer);
   }
 
   /** See {@link RatisServer#retire}. */

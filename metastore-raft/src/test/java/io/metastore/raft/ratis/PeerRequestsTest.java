@@ -86,6 +86,17 @@ class PeerRequestsTest {
   }
 
   @Test
+  void aRepeatedEntryWaitsForNoOtherLogWithTheSameMemberId(@TempDir Path folder) throws Exception {
+    try (LoneFollower other = new LoneFollower(folder, false, true)) {
+      other.flushed = new CompletableFuture<>();
+      CompletableFuture<AppendEntriesReplyProto> stalled = other.append(first());
+      append(first());
+      append(first());
+      assertFalse(stalled.isDone());
+    }
+  }
+
+  @Test
   void aRepeatedEntryIsNotAcknowledgedIfItCouldNotBeWritten() throws Exception {
     CompletableFuture<Void> disk = stallDisk();
     CompletableFuture<AppendEntriesReplyProto> first = follower.append(first());

@@ -19,6 +19,9 @@
 # storage: rocksdb                     # or memory, or the engine of a plug-in
 # plugins-dir: plugins                 # beside lib/
 
+# auto-compaction-mode: periodic
+# auto-compaction-retention: 0         # keeps all history; or a time such as 24h
+
 # memory-limit: 2.5GiB                 # for the whole process; less in a smaller container
 
 # log-level: info                      # debug, info, warn, error

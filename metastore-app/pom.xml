@@ -264,6 +264,25 @@
             </configuration>
           </execution>
           <execution>
+            <!-- The distribution has RocksDB's library in native/, so its jar needs only the classes. -->
+            <id>rocksdb-classes</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/jar</executable>
+              <workingDirectory>${project.basedir}/../third-party/rocksdbjni/target/classes</workingDirectory>
+              <arguments>
+                <argument>--create</argument>
+                <argument>--file=${project.build.directory}/rocksdb-classes.jar</argument>
+                <argument>--date=2000-01-01T00:00:00Z</argument>
+                <argument>module-info.class</argument>
+                <argument>org</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
             <id>start-cache</id>
             <phase>package</phase>
             <goals>

@@ -16,6 +16,7 @@ for tool in metastore etcd etcdctl; do
   command -v "$tool" > /dev/null || fail "$tool is not on the PATH"
 done
 case $(etcd --version) in
+  *MetaStore*) fail "$(command -v etcd) is MetaStore: put the real etcd first on the PATH" ;;
   *'etcd Version: 3.'[45].*) restorer=etcdctl ;;
   *) restorer=etcdutl ;;
 esac

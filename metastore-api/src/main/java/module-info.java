@@ -25,7 +25,8 @@ module io.metastore.api {
       io.metastore.client,
       io.metastore.client.plain,
       io.metastore.embedded,
-      io.metastore.raft;
+      io.metastore.raft,
+      io.metastore.spring;
   exports io.metastore.api.provider;
   exports io.metastore.api.storage;
 

@@ -13,11 +13,6 @@
       <directory>${project.build.directory}/metastore-${project.version}</directory>
       <outputDirectory>/</outputDirectory>
       <useDefaultExcludes>false</useDefaultExcludes>
-      <excludes>
-        <!-- Valid only for the path where it was created. -->
-        <exclude>cache/start.*</exclude>
-        <exclude>cache/made-for</exclude>
-      </excludes>
     </fileSet>
   </fileSets>
 </assembly>

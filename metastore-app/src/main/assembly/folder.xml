@@ -13,6 +13,7 @@
       <directory>${project.basedir}/../bin</directory>
       <outputDirectory>bin</outputDirectory>
       <includes>
+        <include>etcd</include>
         <include>make-start-cache</include>
         <include>metastore</include>
       </includes>
@@ -31,6 +32,16 @@
     <fileSet>
       <directory>${project.basedir}/../conf</directory>
       <outputDirectory>conf</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../packaging/monitoring</directory>
+      <outputDirectory>monitoring</outputDirectory>
+      <includes>
+        <include>alerts.yaml</include>
+        <include>dashboard.json</include>
+      </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
@@ -83,6 +94,12 @@
       <destName>librocksdbjnijni-${native.platform}.so</destName>
       <fileMode>0644</fileMode>
     </file>
+    <file>
+      <source>${project.build.directory}/rocksdb-classes.jar</source>
+      <outputDirectory>lib</outputDirectory>
+      <destName>metastore-rocksdbjni-${project.version}.jar</destName>
+      <fileMode>0644</fileMode>
+    </file>
   </files>
 
   <dependencySets>
@@ -91,6 +108,8 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
       <excludes>
+        <!-- Replaced by the jar above, which lacks the libraries for two architectures. -->
+        <exclude>io.metastore:metastore-rocksdbjni</exclude>
         <!-- Annotations for compilers, which no module requires. -->
         <exclude>com.google.android:annotations</exclude>
         <exclude>com.google.code.findbugs:jsr305</exclude>

@@ -3,7 +3,7 @@
 #
 # Creating the cache requires a start and a stop of the server. Therefore a copy is kept in KEPT, and the
 # cache is created again only if an input has changed. The JVM compares only times and sizes of jars, which
-# may be equal for different builds. This script compares their content.
+# may be equal for different builds. This script compares their content, and the time that the build gives all files.
 #
 # Unless MAKE is true, no new cache is created. The file FOLDER.cache-postponed then tells bin/metastore of the
 # clone to complete the build before it starts a server.
@@ -12,7 +12,10 @@ set -eu
 folder=$1 kept=$2 make=$3
 rm -f "$folder.cache-postponed"
 
-made_from="$folder $(cat "$folder"/lib/*.jar "$folder/runtime/lib/modules" "$folder"/conf/*.options | cksum)"
+made_from=$({
+  cat "$folder"/lib/*.jar "$folder/runtime/lib/modules" "$folder"/conf/*.options "$folder/bin/make-start-cache"
+  date -r "$folder/runtime/lib/modules" +%s
+} | cksum)
 if [ "$(cat "$kept/made-from" 2>/dev/null)" != "$made_from" ]; then
   if [ "$make" != true ]; then
     : >"$folder.cache-postponed"
@@ -24,7 +27,9 @@ if [ "$(cat "$kept/made-from" 2>/dev/null)" != "$made_from" ]; then
   [ -d "$folder/cache" ] || exit 0
   cp -Rp "$folder/cache" "$kept"
   printf '%s\n' "$made_from" >"$kept/made-from"
-  exit 0
+else
+  mkdir -m 755 "$folder/cache"
+  cp -p "$kept"/start.* "$kept"/client.* "$folder/cache"
 fi
-mkdir "$folder/cache"
-cp -p "$kept"/start.* "$kept/made-for" "$kept"/client.* "$folder/cache"
+# A JVM with a start cache does not read the runtime's own class archive.
+rm -f "$folder"/runtime/lib/server/*.jsa

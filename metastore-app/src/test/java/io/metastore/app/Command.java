@@ -16,11 +16,11 @@ import java.util.stream.Stream;
  * @param output standard output
  * @param errors standard error
  */
-record Command(int exitCode, String output, String errors) {
+public record Command(int exitCode, String output, String errors) {
   private static final long DEADLINE_SECONDS = 300;
 
   /** Folder of the packed distribution. */
-  static Path home() throws IOException {
+  public static Path home() throws IOException {
     Path target = Path.of("target").toAbsolutePath();
     try (Stream<Path> files = Files.list(target)) {
       return files
@@ -31,7 +31,7 @@ record Command(int exitCode, String output, String errors) {
   }
 
   /** Returns the command line of the packed {@code metastore} with arguments. */
-  static String[] metastore(String... arguments) throws IOException {
+  public static String[] metastore(String... arguments) throws IOException {
     return Stream.concat(
             Stream.of(home().resolve("bin/metastore").toString()), Arrays.stream(arguments))
         .toArray(String[]::new);
@@ -41,7 +41,8 @@ record Command(int exitCode, String output, String errors) {
    * Prepares a process with exactly the given environment, without JAVA_HOME and ETCD_ variables of
    * the developer.
    */
-  static ProcessBuilder prepare(Path folder, Map<String, String> environment, String... command) {
+  public static ProcessBuilder prepare(
+      Path folder, Map<String, String> environment, String... command) {
     ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
     builder.environment().clear();
     builder.environment().put("PATH", "/usr/bin:/bin");
@@ -51,7 +52,7 @@ record Command(int exitCode, String output, String errors) {
   }
 
   /** Runs a program in a folder and waits until it ends. */
-  static Command run(Path folder, Map<String, String> environment, String... command)
+  public static Command run(Path folder, Map<String, String> environment, String... command)
       throws IOException, InterruptedException {
     Path output = Files.createTempFile(folder, "output", "");
     Path errors = Files.createTempFile(folder, "errors", "");

@@ -3,7 +3,9 @@ package io.metastore.app;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +59,55 @@ class DistributionIT {
     Command outcome = run(link.toString(), "engines");
     assertEquals(0, outcome.exitCode(), outcome::output);
     assertEquals("", outcome.errors());
+  }
+
+  /** With {@code AOTMode=on}, a JVM that cannot use its cache does not start. */
+  @Test
+  void theManualsCommandsStartWithTheCacheWhichNeedsTheTimesOfTheJars() throws Exception {
+    assumeTrue(Runtime.version().feature() >= 25, "older runtimes have no start cache");
+    Path place = Files.createDirectory(folder.resolve("a place"));
+    Files.copy(Path.of(home + ".tar.gz"), place.resolve(home.getFileName() + ".tar.gz"));
+    String manual = Files.readString(Path.of("../docs/install.md"));
+    List<String> commands =
+        manual.split("## Tarball", 2)[1].split("```(sh\n)?", 3)[1].lines().toList();
+    // The last command is the server, which gets the flags of the test.
+    String script =
+        "cd 'a place'\n%s\nexec %s \"$@\""
+            .formatted(
+                String.join("\n", commands.subList(0, commands.size() - 1)), commands.getLast());
+    Path log = folder.resolve("cache.log");
+    String options =
+        "-XX:AOTMode=on -XX:+AOTAdapterCaching -Xmx200m -Xlog:class+load,aot+codecache*:file="
+            + log;
+    List<String> shell = List.of("sh", "-ec", "shift 2\n" + script, "sh");
+    try (ServerProcess server =
+        ServerProcess.launch(
+            shell, folder, FreePorts.next(), Map.of("METASTORE_JAVA_OPTS", options))) {
+      server.awaitLine("ready to serve client requests");
+      assertFalse(server.errors().contains("start cache"), server.errors());
+    }
+    String loaded = Files.readString(log);
+    assertTrue(loaded.contains("org.rocksdb.RocksDB source: shared objects file"));
+    assertTrue(loaded.contains("AOT Code Cache is empty"), "has code for the build's processor");
+
+    Path unpacked = place.resolve(home.getFileName());
+    assertEquals(0, run("sh", "-c", "touch \"$0\"/lib/*.jar", unpacked.toString()).exitCode());
+    shell = List.of("sh", "-c", "shift; exec \"$0\" \"$@\"", unpacked + "/bin/metastore");
+    Path second = Files.createDirectory(folder.resolve("second"));
+    try (ServerProcess server =
+        ServerProcess.launch(shell, second, FreePorts.next(), Map.of("METASTORE_JAVA_OPTS", ""))) {
+      server.awaitLine("ready to serve client requests");
+      assertTrue(server.errors().contains("run bin/make-start-cache"), server.errors());
+    }
+  }
+
+  @Test
+  void rocksDbsLibraryIsNotAlsoInItsJar() throws IOException {
+    String name = home.getFileName().toString().replace("metastore-", "metastore-rocksdbjni-");
+    try (ZipFile jar = new ZipFile(home.resolve("lib/" + name + ".jar").toFile())) {
+      assertEquals(
+          List.of(), jar.stream().map(ZipEntry::getName).filter(n -> n.endsWith(".so")).toList());
+    }
   }
 
   @Test

@@ -96,7 +96,7 @@ final class MigrationIT {
 
   private Command script(String name, Map<String, String> settings) throws Exception {
     Map<String, String> environment = new TreeMap<>(settings);
-    environment.put("PATH", Command.home().resolve("bin") + ":/usr/bin:/bin");
+    environment.put("PATH", "/usr/bin:/bin:" + Command.home().resolve("bin"));
     Command run = Command.run(temp, environment, SCRIPTS.resolve(name).toString());
     assertEquals(0, run.exitCode(), run::toString);
     return run;

@@ -82,6 +82,13 @@ final class ToEtcdScriptTest {
   }
 
   @Test
+  void metaStoreIsNotTakenForEtcd() throws Exception {
+    Command run = run("3.7.1\nMetaStore Version: 1", true, "none");
+    assertTrue(run.errors().contains("is MetaStore"), run::toString);
+    assertFalse(calls().contains("--fence"), calls());
+  }
+
+  @Test
   void aFailureBehindTheFenceSaysHowToLiftIt() throws Exception {
     Command run = run("3.7.1", true, "restore");
     assertEquals(1, run.exitCode(), run::toString);

@@ -31,7 +31,7 @@ class WarmUpIT {
 
   @Test
   void pathsOfRequestsAndOfReplicationAreCompiledWithoutARequest() throws Exception {
-    assumeTrue(Files.exists(Command.home().resolve("cache/made-for")), "needs the start cache");
+    assumeTrue(Files.exists(Command.home().resolve("cache/start.aot")), "needs the start cache");
     Path compiled = folder.resolve("compiled");
     Map<String, String> options =
         Map.of("METASTORE_JAVA_OPTS", "-Xlog:jit+compilation=debug:file=" + compiled);

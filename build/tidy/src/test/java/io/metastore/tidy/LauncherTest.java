@@ -152,19 +152,29 @@ class LauncherTest {
   }
 
   @Test
-  void theStartCacheCountsOnlyWhereItWasMade() throws Exception {
+  void theStartCacheNeedsAFreeDescriptor() throws Exception {
     Path home = machine.distribution("app", sources);
     machine.runtime("app/runtime", "25");
-    Path madeFor = Files.createDirectory(home.resolve("cache")).resolve("made-for");
     String launcher = home.resolve("bin/metastore").toString();
-    String option = " -XX:AOTCache=" + home + "/cache/start.aot ";
-    assertFalse(machine.run(launcher).output().contains("AOTCache"), "no cache");
-    Files.writeString(madeFor, home + "\n");
+    String plain = machine.run(launcher).output();
+    assertFalse(plain.contains("AOTCache"), plain);
+    Files.createFile(Files.createDirectory(home.resolve("cache")).resolve("start.aot"));
+    assertEquals(plain, machine.run(launcher).output(), "no /proc");
+    Path descriptors = Files.createDirectories(folder.resolve("proc/self/fd"));
     String command = machine.run(launcher).output();
-    assertTrue(command.contains(option), command);
-    assertTrue(command.contains(" -Dmetastore.warm-up=" + home + "/cache "), command);
-    Files.writeString(madeFor, "/elsewhere\n");
-    assertFalse(machine.run(launcher).output().contains("AOTCache"), "moved");
+    assertTrue(command.contains(" -XX:AOTCache=" + home + "/cache/start.aot "), command);
+    assertTrue(command.contains("warm-up=" + home + "/cache -p /proc/self/fd/7/lib "), command);
+    Files.createFile(descriptors.resolve("7"));
+    assertEquals(plain, machine.run(launcher).output(), "the caller's descriptor");
+  }
+
+  @Test
+  void aLinkNamedEtcdStartsThatCommand() throws Exception {
+    Path home = machine.distribution("app", sources);
+    machine.runtime("app/runtime", "25");
+    Path link = Files.createSymbolicLink(folder.resolve("etcd"), home.resolve("bin/metastore"));
+    String command = machine.run(link.toString(), "--name=a").output();
+    assertTrue(command.endsWith("Main etcd --name=a"), command);
   }
 
   @Test

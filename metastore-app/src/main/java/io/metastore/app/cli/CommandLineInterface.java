@@ -4,11 +4,13 @@ import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIS
 import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING;
 
 import io.metastore.app.config.ConfigException;
+import io.metastore.app.config.Dialect;
 import io.metastore.app.config.EtcdFlags;
 import io.metastore.app.config.Settings;
 import io.metastore.app.config.value.Names;
 import io.metastore.app.config.value.Nearest;
 import io.metastore.app.config.value.Setting;
+import io.metastore.app.logging.Logging;
 import io.metastore.app.version.Versions;
 import io.metastore.bench.BenchCommand;
 import io.metastore.core.backup.BackupException;
@@ -71,7 +73,9 @@ public final class CommandLineInterface {
   public static int run(String[] args, PrintStream out, StandardStreams streams) {
     Optional<String> unreadable = unreadable(args);
     if (unreadable.isPresent()) {
-      streams.err().println(SafeText.of("metastore: " + unreadable.get()));
+      streams
+          .err()
+          .println(errorLine(args.length > 0 ? args[0] : "", SafeText.of(unreadable.get())));
       return ExitCodes.USAGE;
     }
     String[] normal = normalize(args);
@@ -101,7 +105,9 @@ public final class CommandLineInterface {
       List<String> args, PrintStream out, StandardStreams streams) {
     Map<String, String> environment = streams.environment();
     Map<String, Supplier<Object>> servers = new LinkedHashMap<>();
-    servers.put("serve", () -> ServeCommand.commandLine(args, environment, out));
+    servers.put("serve", () -> ServeCommand.commandLine(Dialect.METASTORE, args, environment, out));
+    servers.put(
+        ServeCommand.ETCD, () -> ServeCommand.commandLine(Dialect.ETCD, args, environment, out));
     servers.put("dev", () -> new DevCommand(out));
     servers.put("engines", () -> new EnginesCommand(environment, out));
     Map<String, Supplier<Object>> cluster = ClientCommands.forCluster(streams);
@@ -179,7 +185,9 @@ public final class CommandLineInterface {
     if (!help && (args.length == 0 || args[0].startsWith("-"))) {
       normal.add("serve");
     }
-    boolean serve = !normal.isEmpty() || (args.length > 0 && args[0].equals("serve"));
+    boolean serve =
+        !normal.isEmpty()
+            || (args.length > 0 && List.of("serve", ServeCommand.ETCD).contains(args[0]));
     for (String arg : args) {
       normal.add(serve && oneDash(arg) ? "-" + arg : arg);
     }
@@ -200,10 +208,17 @@ public final class CommandLineInterface {
   private static int invalid(ParameterException e) {
     CommandLine command = e.getCommandLine();
     String name = command.getCommandSpec().qualifiedName();
-    command
-        .getErr()
-        .println(SafeText.of("metastore: " + reason(e) + " (" + name + " --help lists all)"));
+    report(command, SafeText.of(reason(e) + " (" + name + " --help lists all)"));
     return ExitCodes.USAGE;
+  }
+
+  /** Prints the reason why a command ends. */
+  static void report(CommandLine command, String reason) {
+    command.getErr().println(errorLine(command.getCommandName(), reason));
+  }
+
+  private static String errorLine(String command, String reason) {
+    return command.equals(ServeCommand.ETCD) ? Logging.fatalJson(reason) : "metastore: " + reason;
   }
 
   private static String reason(ParameterException e) {
@@ -238,12 +253,12 @@ public final class CommandLineInterface {
 
   private static int failed(Exception e, CommandLine command) throws Exception {
     if (e instanceof ConfigException || e instanceof StartException) {
-      command.getErr().println("metastore: " + firstLine(e));
+      report(command, firstLine(e));
       return e instanceof StartException refusal ? exitCode(refusal) : ExitCodes.USAGE;
     }
     if (e instanceof IOException failure) {
       String reason = FileErrors.describe(failure);
-      command.getErr().println("metastore: " + reason);
+      report(command, reason);
       if (failure instanceof BackupException refusal) {
         return refusal.isNewerFormat() ? ExitCodes.USAGE : ExitCodes.DATA;
       }

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class DevMember {
+  /** Descriptor through which {@code bin/metastore} names the distribution's folder (ADR 8). */
+  private static final Path DISTRIBUTION = Path.of("/proc/self/fd/7");
+
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final Duration RESPONSE_MAX = Duration.ofSeconds(5);
   private static final int HTTP_OK = 200;
@@ -121,6 +124,11 @@ final class DevMember {
    */
   private static List<String> ownCommand() throws IOException {
     List<String> command = new ArrayList<>();
+    if (System.getProperty("jdk.module.path", "").startsWith(DISTRIBUTION + "/")) {
+      // A child of the JVM inherits no descriptors, so a shell opens this one again.
+      String folder = DISTRIBUTION.toRealPath().toString();
+      command.addAll(List.of("/bin/sh", "-c", "exec \"$@\" 7<\"$0\"", folder));
+    }
     command.add(ProcessHandle.current().info().command().orElseThrow(DevMember::unknown));
     String[] own = Files.readString(Path.of("/proc/self/cmdline")).split("\0", -1);
     for (int i = 1; i < own.length; i++) {

@@ -22,7 +22,7 @@ final class EtcdDataCheck {
   /**
    * Checks the settings of a server.
    *
-   * @return a warning if the member has data of its own, and etcd's lies beside it
+   * @return a warning if the member has data of its own, and etcd's lies beside or in it
    * @throws ConfigException if the member is new; the message has the command that takes the data
    *     over
    */
@@ -42,7 +42,9 @@ final class EtcdDataCheck {
                       + " it over, run metastore snapshot restore %s --data-dir=<new directory>;"
                       + " if that is done, move it away")
                   .formatted(etcd, ours, quoted(etcd.toString())))
-          : List.of();
+          : List.of(
+              "%s holds data of etcd, which is not served: this member has its own in %s"
+                  .formatted(etcd.resolve("member"), ours));
     }
     if (unnamed) {
       throw new ConfigException(

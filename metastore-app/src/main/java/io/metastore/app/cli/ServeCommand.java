@@ -2,6 +2,7 @@ package io.metastore.app.cli;
 
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.app.config.ConfigException;
+import io.metastore.app.config.Dialect;
 import io.metastore.app.config.EtcdFlags;
 import io.metastore.app.config.MemoryLimit;
 import io.metastore.app.config.ServerConfig;
@@ -29,7 +30,10 @@ import picocli.CommandLine.Model.ArgGroupSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Command {@code metastore serve}: runs a server until a signal stops it. */
+/**
+ * Commands {@code metastore serve} and {@code metastore etcd}: run a server until a signal stops
+ * it.
+ */
 @Command(
     name = "serve",
     description = "Run a server until SIGTERM or SIGINT stops it.",
@@ -52,21 +56,37 @@ import picocli.CommandLine.Model.OptionSpec;
       "5:not started: the disk is full or fails"
     })
 final class ServeCommand implements Callable<Integer> {
+  /** Name of the command in etcd's dialect. */
+  static final String ETCD = "etcd";
+
   private static final Logger LOG = LoggerFactory.getLogger(ServeCommand.class);
   private static final int FLAG_WIDTH = 40;
 
   /** System property with which {@code bin/metastore} asks for the memory limit, not a server. */
   private static final String PRINT_MEMORY_LIMIT = "metastore.print-memory-limit";
 
+  private final Dialect dialect;
   private final Map<String, String> environment;
   private final PrintStream out;
   private final CommandSpec spec;
 
-  private ServeCommand(Map<String, String> environment, PrintStream out) {
+  private ServeCommand(Dialect dialect, Map<String, String> environment, PrintStream out) {
+    this.dialect = dialect;
     this.environment = environment;
     this.out = out;
     this.spec = CommandSpec.forAnnotatedObject(this);
     this.spec.usageMessage().longOptionsMaxWidth(FLAG_WIDTH);
+    if (dialect == Dialect.ETCD) {
+      spec.name(ETCD).versionProvider(VersionCommand::linesOfEtcd);
+      spec.usageMessage()
+          .customSynopsis("metastore etcd [flags]")
+          .description("Run a server with etcd's defaults and log format, as bin/etcd does.")
+          .footer(
+              "",
+              "Each flag can also be set by an environment variable: --data-dir by ETCD_DATA_DIR or"
+                  + " METASTORE_DATA_DIR. A flag takes precedence over the environment. As in etcd,"
+                  + " a configuration file replaces all flags and ETCD_ variables.");
+    }
   }
 
   /**
@@ -76,8 +96,8 @@ final class ServeCommand implements Callable<Integer> {
    * @param args arguments that will be parsed
    */
   static CommandLine commandLine(
-      List<String> args, Map<String, String> environment, PrintStream out) {
-    ServeCommand command = new ServeCommand(environment, out);
+      Dialect dialect, List<String> args, Map<String, String> environment, PrintStream out) {
+    ServeCommand command = new ServeCommand(dialect, environment, out);
     command.spec.addOption(
         OptionSpec.builder("-h", "--help").usageHelp(true).description("Print this page.").build());
     command.spec.addOption(
@@ -94,7 +114,7 @@ final class ServeCommand implements Callable<Integer> {
               .order(order++);
       for (Setting<?> setting : Settings.all()) {
         if (setting.group() == group) {
-          flags.addArg(SettingFlags.of(setting, order++));
+          flags.addArg(SettingFlags.of(dialect.adapt(setting), order++));
         }
       }
       command.spec.addArgGroup(flags.build());
@@ -138,10 +158,10 @@ final class ServeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws ConfigException, StartException, InterruptedException {
     if (Boolean.getBoolean(PRINT_MEMORY_LIMIT)) {
-      MemoryLimit.given(SettingFlags.given(spec), environment).ifPresent(out::println);
+      MemoryLimit.given(SettingFlags.given(spec), environment, dialect).ifPresent(out::println);
       return 0;
     }
-    ServerConfig config = ServerConfig.of(SettingFlags.given(spec), environment);
+    ServerConfig config = ServerConfig.of(SettingFlags.given(spec), environment, dialect);
     ServerConfig.LogSettings log = config.service().log();
     try {
       Logging.start(log.level(), log.format(), log.outputs());
@@ -186,7 +206,7 @@ final class ServeCommand implements Callable<Integer> {
       if (end.isSignalled()) {
         return 0;
       }
-      spec.commandLine().getErr().println("metastore: " + config.describe(e));
+      CommandLineInterface.report(spec.commandLine(), config.describe(e));
       return CommandLineInterface.exitCode(e);
     } catch (InterruptedException e) {
       if (end.isSignalled()) {

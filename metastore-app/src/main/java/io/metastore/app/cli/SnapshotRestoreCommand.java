@@ -139,7 +139,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
           spec.commandLine(),
           "--until needs the directory of an archive, not " + (ofEtcd ? "that of etcd" : "a file"));
     }
-    ServerConfig config = ServerConfig.of(SettingFlags.given(spec), environment);
+    ServerConfig config = ServerConfig.ofRestore(SettingFlags.given(spec), environment);
     StorageEngines engines = StorageEngines.installed(config);
     MemberRestore restore =
         new MemberRestore(

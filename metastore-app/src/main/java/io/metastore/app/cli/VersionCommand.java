@@ -34,6 +34,18 @@ final class VersionCommand implements Runnable {
     };
   }
 
+  /**
+   * Returns the versions in the layout of {@code etcd --version}, whose first line scripts read.
+   */
+  static String[] linesOfEtcd() {
+    return new String[] {
+      "etcd Version: " + Versions.ETCD_SERVER,
+      "MetaStore Version: " + Versions.metastore(),
+      "Java Version: " + Runtime.version(),
+      "Java OS/Arch: " + System.getProperty("os.name") + "/" + System.getProperty("os.arch"),
+    };
+  }
+
   /** Output of {@code metastore --version}, which is the same. */
   static final class Provider implements IVersionProvider {
     @Override

@@ -70,7 +70,19 @@ final class WarmUp {
 
   /** Begins the warm-up of this process, if {@link #PROPERTY} asks for one. */
   static WarmUp begin() {
-    return begin(System.getProperty(PROPERTY, ""));
+    String folder = System.getProperty(PROPERTY, "");
+    // A JVM that rejects its cache shares no classes. One that records a training has no cache.
+    if (!folder.isEmpty()
+        && Files.exists(Path.of(folder, "start.aot"))
+        && !System.getProperty("java.vm.info", "").contains("sharing")) {
+      LOG.atWarn()
+          .addKeyValue("cache", folder)
+          .log(
+              "the start cache does not fit the jars or the JVM's options, so the first requests"
+                  + " are slow; if the jars or their times have changed, run bin/make-start-cache");
+      return begin("");
+    }
+    return begin(folder);
   }
 
   /** Begins a warm-up with the files that {@code bin/make-start-cache} has written to a folder. */

@@ -6,7 +6,6 @@ import java.util.regex.Pattern;
 
 /** Data directory of a member without {@code --data-dir}. Stateless. */
 final class DefaultDirectory {
-  static final String SUFFIX = ".metastore";
   private static final Pattern DECIMAL =
       Pattern.compile("-?\\d++(\\.\\d*+([eE][-+]?\\d++)?|[eE][-+]?\\d++)");
 
@@ -18,10 +17,10 @@ final class DefaultDirectory {
    *
    * @param folder working directory
    */
-  static Path of(Value name, Path folder) {
-    Path own = folder.resolve(name.text() + SUFFIX);
+  static Path of(Value name, Path folder, Dialect dialect) {
+    Path own = folder.resolve(name.text() + dialect.suffix());
     if (name.isOfFile("name") && DECIMAL.matcher(name.text()).matches() && Files.notExists(own)) {
-      Path former = folder.resolve(Double.parseDouble(name.text()) + SUFFIX);
+      Path former = folder.resolve(Double.parseDouble(name.text()) + dialect.suffix());
       return Files.isDirectory(former) ? former : own;
     }
     return own;

@@ -33,6 +33,11 @@ final class GivenValues {
       Set.of("count", "bytes", "ms", "seconds", "years", "number");
 
   private final List<String> warnings = new ArrayList<>();
+  private final Dialect dialect;
+
+  GivenValues(Dialect dialect) {
+    this.dialect = dialect;
+  }
 
   /** Returns the warnings so far, one line each. */
   List<String> warnings() {
@@ -96,7 +101,7 @@ final class GivenValues {
     if (NOT_EMPTY_AS_A_RULE.contains(setting)) {
       warn(value, "is empty; using the default");
     }
-    return Value.fallback(setting);
+    return Value.fallback(dialect.adapt(setting));
   }
 
   private static boolean hasMeaningIfEmpty(Setting<?> setting) {

@@ -32,6 +32,15 @@ record InitialCluster(Map<String, List<URI>> members, AdvertisedUrls own, List<S
           .value(DiscoverySettings.DISCOVERY_SRV)
           .refuse("must not be set together with --initial-cluster");
     }
+    if (found.get(Settings.INITIAL_CLUSTER_STATE) == ClusterState.AUTO) {
+      if (discovered) {
+        throw found
+            .value(DiscoverySettings.DISCOVERY_SRV)
+            .refuse("must not be set together with --initial-cluster-state=auto");
+      }
+      // Also with data: a directory that waited for its founders must not found a cluster alone.
+      return listed ? listed(found, name, own, hosts) : alone(name, own, List.of());
+    }
     if (Node.hasData(dataDirectory)) {
       return listed ? atRestart(found, name, own, hosts.impatient()) : alone(name, own, List.of());
     }

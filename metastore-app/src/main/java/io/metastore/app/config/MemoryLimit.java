@@ -44,8 +44,9 @@ public final class MemoryLimit {
    * @throws ConfigException if the value or the configuration file cannot be used
    */
   public static Optional<Long> given(
-      Map<String, List<String>> flags, Map<String, String> environment) throws ConfigException {
-    return given(Resolution.of(flags, environment));
+      Map<String, List<String>> flags, Map<String, String> environment, Dialect dialect)
+      throws ConfigException {
+    return given(Resolution.of(flags, environment, dialect));
   }
 
   private static Optional<Long> given(Resolution found) throws ConfigException {

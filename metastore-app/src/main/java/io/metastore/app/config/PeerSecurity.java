@@ -1,6 +1,7 @@
 package io.metastore.app.config;
 
 import io.metastore.api.net.Urls;
+import io.metastore.app.config.value.Setting;
 import io.metastore.core.tls.TrustOptions;
 import java.net.URI;
 import java.nio.file.Path;
@@ -37,17 +38,18 @@ public record PeerSecurity(PortTls port) {
   }
 
   /**
-   * Checks that URLs of members have the same scheme as the one on which this member listens.
+   * Checks that URLs of members have the same scheme as a URL of this member.
    *
    * @throws ConfigException if one has another scheme
    */
-  void check(Value setting, List<URI> urls) throws ConfigException {
-    boolean secure = port.options().isPresent();
+  static void check(Value setting, List<URI> urls, Setting<?> ownSetting, URI own)
+      throws ConfigException {
+    boolean secure = Urls.isSecure(own);
     for (URI url : urls) {
       if (Urls.isSecure(url) != secure) {
         throw setting.refuse(
             "must have %s:// like %s, because either all members use TLS with each other or none"
-                .formatted(secure ? "https" : "http", Settings.LISTEN_PEER_URLS.flag()));
+                .formatted(secure ? "https" : "http", ownSetting.flag()));
       }
     }
   }

@@ -1,6 +1,8 @@
 package io.metastore.app.config;
 
 import io.metastore.api.net.Urls;
+import io.metastore.app.config.value.Setting;
+import io.metastore.raft.options.ClusterEntry;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,11 +15,13 @@ import java.util.Map;
  * @param listenUrls URLs on which they are served
  * @param advertiseUrls URLs under which they reach this member
  * @param initialCluster peer URLs of each member by its name
+ * @param entry way into the cluster while the data directory is empty
  */
 record PeerSetup(
     List<URI> listenUrls,
     List<URI> advertiseUrls,
     Map<String, List<URI>> initialCluster,
+    ClusterEntry entry,
     PeerSecurity security,
     List<String> warnings) {
 
@@ -25,21 +29,35 @@ record PeerSetup(
    * Resolves the settings.
    *
    * @param listen the listen URLs, with their ports chosen
+   * @param listens false for a restore, which opens no port and so needs no certificate
    */
-  static PeerSetup of(Resolution found, Path dataDirectory, List<URI> listen, Hosts hosts)
+  static PeerSetup of(
+      Resolution found, Path dataDirectory, List<URI> listen, Hosts hosts, boolean listens)
       throws ConfigException {
     List<String> warnings = new ArrayList<>();
     List<URI> used = ofOneScheme(found, listen, warnings);
-    AdvertisedUrls own = AdvertisedUrls.of(found, Settings.INITIAL_ADVERTISE_PEER_URLS, used);
-    PeerSecurity security = PeerSecurity.of(found, dataDirectory, used.getFirst());
-    security.check(found.value(Settings.INITIAL_ADVERTISE_PEER_URLS), own.urls());
+    Setting<List<URI>> advertised = Settings.INITIAL_ADVERTISE_PEER_URLS;
+    AdvertisedUrls own = AdvertisedUrls.of(found, advertised, used);
+    PeerSecurity security =
+        listens
+            ? PeerSecurity.of(found, dataDirectory, used.getFirst())
+            : new PeerSecurity(PortTls.NONE);
+    Setting<List<URI>> model = listens ? Settings.LISTEN_PEER_URLS : advertised;
+    URI modelUrl = (listens ? used : own.urls()).getFirst();
+    PeerSecurity.check(found.value(advertised), own.urls(), model, modelUrl);
     InitialCluster cluster = InitialCluster.of(found, own, dataDirectory, hosts);
     for (List<URI> urls : cluster.members().values()) {
-      security.check(found.value(Settings.INITIAL_CLUSTER), urls);
+      PeerSecurity.check(found.value(Settings.INITIAL_CLUSTER), urls, model, modelUrl);
     }
     warnings.addAll(cluster.own().warnings());
     warnings.addAll(cluster.warnings());
-    return new PeerSetup(used, cluster.own().urls(), cluster.members(), security, warnings);
+    ClusterEntry entry =
+        switch (found.get(Settings.INITIAL_CLUSTER_STATE)) {
+          case NEW -> ClusterEntry.FOUND;
+          case EXISTING -> ClusterEntry.ADDED;
+          case AUTO -> ClusterEntry.FOUND_OR_JOIN;
+        };
+    return new PeerSetup(used, cluster.own().urls(), cluster.members(), entry, security, warnings);
   }
 
   /**

@@ -39,13 +39,20 @@ final class Resolution {
     this.warnings = List.copyOf(warnings);
   }
 
+  /** Finds the values in MetaStore's own dialect. */
+  static Resolution of(Map<String, List<String>> flags, Map<String, String> environment)
+      throws ConfigException {
+    return of(flags, environment, Dialect.METASTORE);
+  }
+
   /**
    * Finds the value of each setting and of each flag of etcd.
    *
    * @param flags values of each flag, by the name that the operator wrote
    * @param environment environment variables of the process
    */
-  static Resolution of(Map<String, List<String>> flags, Map<String, String> environment)
+  static Resolution of(
+      Map<String, List<String>> flags, Map<String, String> environment, Dialect dialect)
       throws ConfigException {
     Map<String, Value> given = given(flags, environment);
     Map<String, Value> inFile = new TreeMap<>();
@@ -55,9 +62,18 @@ final class Resolution {
       ConfigFile file = ConfigFile.read(path, parse(Settings.CONFIG_FILE, path));
       inFile.putAll(file.values());
       warnings.addAll(file.warnings());
+      if (dialect == Dialect.ETCD) {
+        Map<String, Value> kept = given(Map.of(), ownVariables(environment));
+        kept.put(Settings.CONFIG_FILE.name(), path);
+        given.values().stream()
+            .filter(value -> !kept.containsValue(value))
+            .map(value -> value.spelled() + " is ignored beside a configuration file, as in etcd")
+            .forEach(warnings::add);
+        given = kept;
+      }
     }
-    Map<String, Value> values = new HashMap<>(ofDefaults().values);
-    GivenValues meanings = new GivenValues();
+    Map<String, Value> values = defaults(dialect);
+    GivenValues meanings = new GivenValues(dialect);
     given.forEach(
         (name, value) -> {
           values.put(name, meanings.interpret(name, value, false));
@@ -74,6 +90,12 @@ final class Resolution {
     inFile.forEach((name, value) -> values.put(name, meanings.interpret(name, value, true)));
     warnings.addAll(meanings.warnings());
     return new Resolution(values, warnings);
+  }
+
+  private static Map<String, String> ownVariables(Map<String, String> environment) {
+    Map<String, String> own = new HashMap<>(environment);
+    own.keySet().removeIf(variable -> variable.startsWith(ETCD));
+    return own;
   }
 
   /** Returns the values of the flags and of the environment. */
@@ -105,11 +127,15 @@ final class Resolution {
 
   /** Returns the default of each setting. */
   static Resolution ofDefaults() {
+    return new Resolution(defaults(Dialect.METASTORE), List.of());
+  }
+
+  private static Map<String, Value> defaults(Dialect dialect) {
     Map<String, Value> values = new HashMap<>();
     for (Setting<?> setting : Settings.all()) {
-      values.put(setting.name(), Value.fallback(setting));
+      values.put(setting.name(), Value.fallback(dialect.adapt(setting)));
     }
-    return new Resolution(values, List.of());
+    return values;
   }
 
   private static List<String> known() {

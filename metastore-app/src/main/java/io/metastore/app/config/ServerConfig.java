@@ -1,6 +1,5 @@
 package io.metastore.app.config;
 
-import io.metastore.app.config.value.ClusterState;
 import io.metastore.app.config.value.CompactionMode;
 import io.metastore.app.config.value.CompactionRetention;
 import io.metastore.app.config.value.LogFormat;
@@ -120,6 +119,12 @@ public record ServerConfig(
   private static final String DEFAULT = " (default)";
   private static final int HEARTBEATS_PER_ELECTION_MIN = 5;
 
+  /** Finds and checks every setting in MetaStore's own dialect. */
+  public static ServerConfig of(Map<String, List<String>> flags, Map<String, String> environment)
+      throws ConfigException {
+    return of(flags, environment, Dialect.METASTORE);
+  }
+
   /**
    * Finds and checks every setting.
    *
@@ -127,9 +132,25 @@ public record ServerConfig(
    * @param environment environment variables of the process
    * @throws ConfigException for the first value that cannot be used
    */
-  public static ServerConfig of(Map<String, List<String>> flags, Map<String, String> environment)
+  public static ServerConfig of(
+      Map<String, List<String>> flags, Map<String, String> environment, Dialect dialect)
       throws ConfigException {
-    Resolution found = Resolution.of(flags, environment);
+    return of(Resolution.of(flags, environment, dialect), environment, dialect, true);
+  }
+
+  /** Resolves the settings of a member that is restored, and does not start. */
+  public static ServerConfig ofRestore(
+      Map<String, List<String>> flags, Map<String, String> environment) throws ConfigException {
+    return of(
+        Resolution.of(flags, environment, Dialect.METASTORE),
+        environment,
+        Dialect.METASTORE,
+        false);
+  }
+
+  private static ServerConfig of(
+      Resolution found, Map<String, String> environment, Dialect dialect, boolean starts)
+      throws ConfigException {
     String name = found.get(Settings.NAME);
     ListenAddresses listen = ListenAddresses.of(found);
     AdvertisedUrls advertised =
@@ -138,16 +159,15 @@ public record ServerConfig(
         Resolution.absolute(
             found.present(Settings.DATA_DIR)
                 ? found.get(Settings.DATA_DIR)
-                : defaultDirectory(found));
+                : defaultDirectory(found, dialect));
     ClientSecurity security = ClientSecurity.of(found, dataDirectory);
     Value clientUrls = found.value(Settings.LISTEN_CLIENT_URLS);
-    security.port().check(TlsFlags.CLIENTS, clientUrls, listen.clients());
     Value httpUrls = found.value(HttpSettings.LISTEN_CLIENT_HTTP_URLS);
+    Value metricsUrls = found.value(Settings.LISTEN_METRICS_URLS);
+    security.port().check(TlsFlags.CLIENTS, clientUrls, listen.clients());
     security.port().check(TlsFlags.CLIENTS, httpUrls, listen.http());
-    security
-        .port()
-        .check(TlsFlags.CLIENTS, found.value(Settings.LISTEN_METRICS_URLS), listen.metrics());
-    PeerSetup peers = PeerSetup.of(found, dataDirectory, listen.peers(), Hosts.SYSTEM);
+    security.port().check(TlsFlags.CLIENTS, metricsUrls, listen.metrics());
+    PeerSetup peers = PeerSetup.of(found, dataDirectory, listen.peers(), Hosts.SYSTEM, starts);
     Duration election = electionTimeout(found);
     Resolution.IgnoredFlags ignored = found.ignoredFlags(dataDirectory);
     return new ServerConfig(
@@ -165,7 +185,7 @@ public record ServerConfig(
             pluginsDirectory(found),
             raftLog(found),
             SnapshotSettings.options(found)),
-        cluster(found, peers.initialCluster()),
+        cluster(found, peers),
         tuning(found, election),
         MaintenanceSettings.options(found),
         service(
@@ -187,7 +207,7 @@ public record ServerConfig(
                     .flatMap(List::stream)
                     .toList(),
                 environment),
-            spelled(found)));
+            spelled(found, dialect)));
   }
 
   private static RaftLogOptions raftLog(Resolution found) throws ConfigException {
@@ -236,23 +256,23 @@ public record ServerConfig(
             found.get(LoggingSettings.LOG_OUTPUTS)));
   }
 
-  private static Path defaultDirectory(Resolution found) {
-    return DefaultDirectory.of(found.value(Settings.NAME), Path.of(""));
+  private static Path defaultDirectory(Resolution found, Dialect dialect) {
+    return DefaultDirectory.of(found.value(Settings.NAME), Path.of(""), dialect);
   }
 
-  private static Map<String, String> spelled(Resolution found) {
+  private static Map<String, String> spelled(Resolution found, Dialect dialect) {
     Map<String, String> spelled = new HashMap<>(found.spelled());
     if (!found.present(Settings.DATA_DIR)) {
       spelled.put(
           Settings.DATA_DIR.name(),
-          Settings.DATA_DIR.flag() + "=" + defaultDirectory(found) + DEFAULT);
+          Settings.DATA_DIR.flag() + "=" + defaultDirectory(found, dialect) + DEFAULT);
     }
     return spelled;
   }
 
-  /** Returns true if the operator has not named a data directory. */
+  /** Returns true if the data directory is MetaStore's default, which is not that of etcd. */
   public boolean hasDefaultDataDirectory() {
-    return spelled(Settings.DATA_DIR.name()).endsWith(DefaultDirectory.SUFFIX + DEFAULT);
+    return spelled(Settings.DATA_DIR.name()).endsWith(Dialect.METASTORE.suffix() + DEFAULT);
   }
 
   /** Returns a setting and its value as the operator wrote them, for messages. */
@@ -301,12 +321,11 @@ public record ServerConfig(
         .orElse(message);
   }
 
-  private static ClusterOptions cluster(Resolution found, Map<String, List<URI>> initialCluster)
-      throws ConfigException {
+  private static ClusterOptions cluster(Resolution found, PeerSetup peers) throws ConfigException {
     return new ClusterOptions(
-        initialCluster,
+        peers.initialCluster(),
         found.get(Settings.INITIAL_CLUSTER_TOKEN),
-        found.get(Settings.INITIAL_CLUSTER_STATE) == ClusterState.EXISTING,
+        peers.entry(),
         found.get(Settings.FORCE_NEW_CLUSTER),
         found.get(Settings.PRE_VOTE),
         found.get(Settings.STRICT_RECONFIG_CHECK),

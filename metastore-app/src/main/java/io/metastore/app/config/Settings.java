@@ -105,10 +105,12 @@ public final class Settings {
       new Setting<>(
           "initial-cluster-state",
           CLUSTER,
-          "new|existing",
+          "new|existing|auto",
           "new",
           Parsers.oneOf(ClusterState.class),
-          "Start with an empty data directory: new creates a cluster, existing joins one.");
+          "Start with an empty data directory: new creates a cluster, existing joins one."
+              + " auto adds this member to a running cluster, or else creates one with all listed"
+              + " members; it also lets others add themselves.");
   static final Setting<String> INITIAL_CLUSTER_TOKEN =
       new Setting<>(
           "initial-cluster-token",

@@ -1,10 +1,13 @@
 package io.metastore.app.http;
 
 import com.google.protobuf.ByteString;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.RangeRequest;
+import io.metastore.core.task.Failures;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.text.JsonText;
 import java.time.Duration;
@@ -34,6 +37,10 @@ public final class HealthEndpoints {
       LINEARIZABLE.toBuilder().setSerializable(true).build();
 
   private static final Set<AlarmType> KNOWN_ALARMS = Set.of(AlarmType.NOSPACE, AlarmType.CORRUPT);
+
+  /** The store is being replaced or migrated into. A restart would only delay that. */
+  private static final Set<ErrorCode> REFUSALS_WHILE_ALIVE =
+      Set.of(ErrorCode.CORRUPT, ErrorCode.MIRROR_INCOMPLETE);
 
   private static final String SERIALIZABLE_READ = "serializable_read";
   private static final int HTTP_OK = 200;
@@ -118,7 +125,8 @@ public final class HealthEndpoints {
         "/health",
         Router.getOnly(
             exchange -> exchange.reply(health(exchange.call()).thenApply(this::counted))));
-    probe(endpoints, "/livez", checks, List.of(SERIALIZABLE_READ));
+    probe(
+        endpoints, "/livez", Map.of(SERIALIZABLE_READ, this::liveness), List.of(SERIALIZABLE_READ));
     probe(
         endpoints,
         "/readyz",
@@ -170,6 +178,19 @@ public final class HealthEndpoints {
     }
     return read("", serializable ? SERIALIZABLE : LINEARIZABLE)
         .thenApply(read -> health(read.passed() ? "" : "RANGE ERROR:" + read.failure()));
+  }
+
+  private CompletableFuture<Outcome> liveness() {
+    return store
+        .range(SERIALIZABLE, timeout)
+        .handle(
+            (response, failure) -> {
+              boolean alive =
+                  failure == null
+                      || (Failures.cause(failure) instanceof MetastoreException refusal
+                          && REFUSALS_WHILE_ALIVE.contains(refusal.code()));
+              return new Outcome(SERIALIZABLE_READ, alive ? "" : FailureText.text(failure));
+            });
   }
 
   private Outcome dataCorruption() {

@@ -33,6 +33,16 @@ final class JsonLayout extends LayoutBase<ILoggingEvent> {
     return JsonText.object(json -> write(json, event)) + "\n";
   }
 
+  /** Returns a line, without its end, of the level that zap has for the end of a process. */
+  static String fatal(String message) {
+    return JsonText.object(
+        json -> {
+          json.writeStringField("level", "fatal");
+          json.writeStringField("ts", ConsoleLayout.TIME.format(Instant.now()));
+          json.writeStringField("msg", message);
+        });
+  }
+
   private void write(JsonGenerator json, ILoggingEvent event) throws IOException {
     json.writeStringField("level", event.getLevel().toString().toLowerCase(Locale.ROOT));
     json.writeStringField(

@@ -41,6 +41,11 @@ public final class Logging {
     return logger.startsWith(OURS);
   }
 
+  /** Returns a line of the JSON log with the reason why the process ends. Needs no started log. */
+  public static String fatalJson(String reason) {
+    return JsonLayout.fatal(reason);
+  }
+
   /** Configures the log, including uncaught exceptions, with output to standard error. */
   public static void start(LogLevel level, LogFormat format) {
     start(level, format, System.err);

@@ -57,9 +57,10 @@ final class Plugins {
       return Optional.empty();
     }
     try {
-      return Optional.of(Path.of(source.getLocation().toURI()).resolveSibling("../plugins"))
-          .map(Path::normalize);
-    } catch (URISyntaxException e) {
+      // The real path, because the start script names the jars through a file descriptor.
+      Path jars = Path.of(source.getLocation().toURI()).resolveSibling(".").toRealPath();
+      return Optional.of(jars.resolveSibling("plugins"));
+    } catch (URISyntaxException | IOException e) {
       throw new IllegalStateException("not a location: " + source.getLocation(), e);
     }
   }

@@ -19,6 +19,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -100,6 +101,47 @@ abstract class ClientClusterContract extends ClientKeysContract {
       run("alarm disarm").ok();
     }
     run("status").ok();
+  }
+
+  @Test
+  void keepRemovesTheOtherMembers() {
+    String own = store.admin().members().getFirst().name();
+    assertEquals("There is no other member.\n", run("member keep " + own + " later").ok());
+    String id = Long.toHexString(addLearner());
+    try {
+      run("member keep -y " + own + " typo").failed(ExitCodes.NOT_FOUND, "no member typo");
+      run("member keep -y", "").failed(ExitCodes.NOT_FOUND, "none is removed");
+      run("member keep -y --wait=soon " + own).failed(ExitCodes.USAGE, "--wait=soon");
+      run("member keep " + own).failed(ExitCodes.USAGE, "add --yes");
+      assertTrue(run("member keep --dry-run " + own).ok().contains(id));
+      assertEquals(2, store.admin().members().size());
+    } finally {
+      assertTrue(run("member keep -y " + own).ok().contains(id));
+    }
+    assertEquals(1, store.admin().members().size());
+  }
+
+  @Test
+  void keepAlsoRemovesAMemberThatTakesAFreedPlace() {
+    String own = store.admin().members().getFirst().name();
+    long first = addLearner();
+    Runnable replace =
+        () -> {
+          store.admin().removeMember(first);
+          addLearner();
+        };
+
+    String output = call().answering("y", replace).run("member keep " + own).ok();
+
+    assertEquals(2, output.lines().filter(line -> line.startsWith("Removed")).count(), output);
+    assertEquals(1, store.admin().members().size());
+  }
+
+  private long addLearner() {
+    return store
+        .admin()
+        .addLearner(List.of(URI.create("http://127.0.0.1:" + FreePorts.next())))
+        .id();
   }
 
   private void raiseAlarm() throws Exception {

@@ -1,6 +1,7 @@
 package io.metastore.app.cli;
 
 import io.metastore.app.config.ConfigException;
+import io.metastore.app.config.Dialect;
 import io.metastore.app.config.ServerConfig;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,8 @@ public final class ServeArguments {
   public static ServerConfig parse(List<String> arguments, Map<String, String> environment)
       throws ConfigException {
     List<String> normal = List.of(CommandLineInterface.normalize(arguments.toArray(String[]::new)));
-    CommandLine serve = ServeCommand.commandLine(normal, environment, System.out);
+    CommandLine serve =
+        ServeCommand.commandLine(Dialect.METASTORE, normal, environment, System.out);
     serve.parseArgs(normal.subList(1, normal.size()).toArray(String[]::new));
     return ServerConfig.of(SettingFlags.given(serve.getCommandSpec()), environment);
   }

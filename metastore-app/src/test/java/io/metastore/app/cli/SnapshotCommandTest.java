@@ -116,6 +116,26 @@ final class SnapshotCommandTest {
         new PrintStream(err, true, StandardCharsets.UTF_8));
   }
 
+  @ParameterizedTest
+  @CsvSource({"https, https, 0", "http, https, 2", "https, http, 2"})
+  void aRestoreNeedsNoCertificatesButOneScheme(String own, String other, int exitCode)
+      throws IOException {
+    String url = own + "://127.0.0.1:2380";
+    int ended =
+        run(
+            "snapshot",
+            "restore",
+            snapshot(SnapshotFormat.METASTORE),
+            "--name=a",
+            "--data-dir=" + temp.resolve("data"),
+            "--initial-advertise-peer-urls=" + url,
+            "--initial-cluster=a=" + url + ",b=" + other + "://127.0.0.2:2380");
+
+    assertEquals(exitCode, ended, this::err);
+    assertEquals(exitCode == 0, Files.exists(temp.resolve("data")));
+    assertEquals(exitCode != 0, err().contains("like --initial-advertise-peer-urls"), this::err);
+  }
+
   private String out() {
     return out.toString(StandardCharsets.UTF_8);
   }

@@ -28,6 +28,8 @@ class DefaultDirectoryTest {
     }
     Value value = inFile ? Value.file("name", "f.yaml", name) : Value.flag("name", name);
 
-    assertEquals(folder.resolve(expected + ".metastore"), DefaultDirectory.of(value, folder));
+    assertEquals(
+        folder.resolve(expected + ".metastore"),
+        DefaultDirectory.of(value, folder, Dialect.METASTORE));
   }
 }

@@ -22,7 +22,8 @@ final class MemoryLimitTest {
   @ValueSource(
       strings = {"1.5GiB", "1.5g", "1536Mi", " 1536 MB ", "1572864k", "1610612736", "1610612736B"})
   void sizesAreReadAsPeopleWriteThem(String text) throws Exception {
-    assertEquals(Optional.of(3 * GIB / 2), MemoryLimit.given(flag(text), Map.of()));
+    assertEquals(
+        Optional.of(3 * GIB / 2), MemoryLimit.given(flag(text), Map.of(), Dialect.METASTORE));
   }
 
   @ParameterizedTest
@@ -47,10 +48,12 @@ final class MemoryLimitTest {
   void flagComesBeforeVariableAndVariableBeforeFile(@TempDir Path folder) throws Exception {
     String file = Files.writeString(folder.resolve("a.yaml"), "memory-limit: 1GiB").toString();
     Map<String, String> both = Map.of("ETCD_CONFIG_FILE", file, "METASTORE_MEMORY_LIMIT", "2GiB");
-    assertEquals(Optional.empty(), MemoryLimit.given(Map.of(), Map.of()));
-    assertEquals(Optional.of(GIB), MemoryLimit.given(Map.of(), Map.of("ETCD_CONFIG_FILE", file)));
-    assertEquals(Optional.of(2 * GIB), MemoryLimit.given(Map.of(), both));
-    assertEquals(Optional.of(3 * GIB), MemoryLimit.given(flag("3GiB"), both));
+    assertEquals(Optional.empty(), MemoryLimit.given(Map.of(), Map.of(), Dialect.METASTORE));
+    assertEquals(
+        Optional.of(GIB),
+        MemoryLimit.given(Map.of(), Map.of("ETCD_CONFIG_FILE", file), Dialect.METASTORE));
+    assertEquals(Optional.of(2 * GIB), MemoryLimit.given(Map.of(), both, Dialect.METASTORE));
+    assertEquals(Optional.of(3 * GIB), MemoryLimit.given(flag("3GiB"), both, Dialect.METASTORE));
   }
 
   @Test

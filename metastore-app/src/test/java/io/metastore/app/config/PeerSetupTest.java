@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.net.Resolver;
 import io.metastore.api.net.Urls;
+import io.metastore.raft.options.ClusterEntry;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +46,7 @@ final class PeerSetupTest {
     set("initial-advertise-peer-urls", advertise);
     set("initial-cluster", cluster);
     Resolution found = Resolution.of(flags, Map.of());
-    return PeerSetup.of(found, data, ListenAddresses.of(found).peers(), hosts);
+    return PeerSetup.of(found, data, ListenAddresses.of(found).peers(), hosts, true);
   }
 
   private void set(String flag, @Nullable String value) {
@@ -186,6 +187,34 @@ final class PeerSetupTest {
     assertWarning(warning, config.remarks().warnings());
     assertEquals(advertised, Urls.isWildcard(config.member().advertiseClientUrls().getFirst()));
     assertFalse(Urls.isWildcard(config.member().advertisePeerUrls().getFirst()));
+  }
+
+  @Test
+  void autoFoundsOrJoins() throws Exception {
+    set("initial-cluster-state", "auto");
+    assertEquals(
+        ClusterEntry.FOUND_OR_JOIN, setup(null, "http://x:1", "a=http://x:1,b=http://y:1").entry());
+  }
+
+  /**
+   * With a list that is ignored, the directory of a waiting founder would found a cluster alone.
+   */
+  @ParameterizedTest
+  @CsvSource({
+    "initial-cluster, b=http://x:1, must name this member",
+    "initial-cluster, b=http://y:1, must name this member",
+    "initial-cluster, a=http://y:1, must give \"a\" the URLs",
+    "initial-cluster, a, --initial-cluster=a",
+    "discovery-srv, example.invalid, together with --initial-cluster-state=auto",
+  })
+  void autoRefusesAWrongListAlsoWithData(String flag, String value, String reason)
+      throws Exception {
+    Files.createFile(data.resolve("identity"));
+    set("initial-cluster-state", "auto");
+    set(flag, value);
+    String message =
+        assertThrows(ConfigException.class, () -> setup(null, "http://x:1", null)).toString();
+    assertTrue(message.contains(reason), message);
   }
 
   @Test

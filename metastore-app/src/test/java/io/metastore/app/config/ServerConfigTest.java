@@ -198,7 +198,7 @@ final class ServerConfigTest {
         "name=a b|--name=\"a b\": must be a name without spaces, commas and equals signs",
         "log-level=loud|--log-level=loud: must be one of debug, info, warn, error",
         "log-format=xml|--log-format=xml: must be one of console, json",
-        "initial-cluster-state=old|--initial-cluster-state=old: must be one of new, existing",
+        "initial-cluster-state=old|--initial-cluster-state=old: must be one of new, existing, auto",
         "heartbeat-interval=x|--heartbeat-interval=x: must be a whole number of milliseconds from 1"
             + " to 10000",
         "election-timeout=200|--election-timeout=200: must be at least 5 times the heartbeat"

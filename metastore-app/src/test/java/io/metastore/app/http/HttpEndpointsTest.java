@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 final class HttpEndpointsTest {
   private TestServer server;
@@ -85,6 +86,15 @@ final class HttpEndpointsTest {
         "{\"health\":\"false\",\"reason\":\"RANGE ERROR:etcdserver: request timed out\"}");
     answers("/livez", 503, "[-]serializable_read failed: etcdserver: request timed out\n\n");
     answers("/readyz/data_corruption", 200, "ok\n");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"CORRUPT", "MIRROR_INCOMPLETE"})
+  void aMemberThatFillsItsStoreIsAliveAndNotReady(ErrorCode refusal) throws Exception {
+    server.node().store().failWith(refusal);
+    answers("/livez", 200, "ok\n");
+    assertEquals(503, server.http("GET", "/readyz/serializable_read").status());
+    assertEquals(503, server.http("GET", "/health?serializable=true").status());
   }
 
   @Test

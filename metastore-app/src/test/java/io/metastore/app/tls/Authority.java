@@ -16,11 +16,12 @@ import java.security.KeyPairGenerator;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
 /** Authority that issues certificates into files of a folder. */
-final class Authority {
+public final class Authority {
   private static final int RSA_BITS = 2048;
 
   /** Long enough that the server does not warn of the end. */
@@ -30,7 +31,8 @@ final class Authority {
   private final CertifiedKey own;
   private final KeyFiles files;
 
-  Authority(Path folder, String name) throws IOException {
+  /** Creates an authority, with its files in a folder. */
+  public Authority(Path folder, String name) throws IOException {
     this.folder = folder;
     this.own =
         CertifiedKey.selfSigned(
@@ -45,7 +47,7 @@ final class Authority {
   }
 
   /** Returns the file with the certificate of this authority. */
-  Path certificate() {
+  public Path certificate() {
     return files.certificate();
   }
 
@@ -63,15 +65,24 @@ final class Authority {
   }
 
   /** Issues a certificate into files with its name. */
-  KeyFiles issue(KeyPair key, CertificateRequest request) throws IOException {
+  public KeyFiles issue(KeyPair key, CertificateRequest request) throws IOException {
     KeyFiles issued = files(request.name());
     own.issue(key, request).write(issued);
     return issued;
   }
 
   /** Issues a certificate for a client. */
-  KeyFiles client(String name) throws IOException {
+  public KeyFiles client(String name) throws IOException {
     return issue(CertifiedKey.newKey(), request(name, Usage.CLIENT));
+  }
+
+  /** Issues a certificate for both sides of a connection, valid for loopback and more hosts. */
+  public KeyFiles member(String name, String... hosts) throws IOException {
+    List<String> names = new ArrayList<>(List.of("127.0.0.1", "localhost"));
+    names.addAll(List.of(hosts));
+    return issue(
+        CertifiedKey.newKey(),
+        CertificateRequest.of(name, names, Set.of(Usage.SERVER, Usage.CLIENT), VALIDITY));
   }
 
   /** Reads a certificate. */

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Search of an embedded node without data for its place in a cluster (ADR 61). It runs before the
- * node's peer port is open. Belongs to one thread.
+ * Search of a node without data for its place in a cluster (ADR 61). It runs before the node's peer
+ * port is open. Belongs to one thread.
  */
 public final class ClusterSearch {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterSearch.class);

@@ -176,7 +176,9 @@ final class Enrolments {
       }
     }
     if (!options.cluster().entry().isOfEmbedded()) {
-      return refusal("it is a server, which lets no member add itself; " + ADD_FIRST);
+      return refusal(
+          "it is a server, which lets no member add itself without --initial-cluster-state=auto; "
+              + ADD_FIRST);
     }
     // As in etcd, a change of the members then needs a credential, and the token is none.
     if (authenticates.getAsBoolean() && !demandsCertificates()) {

@@ -15,7 +15,10 @@ public enum ClusterEntry {
   /** The node adds itself to a running cluster, and stays a learner. */
   JOIN_AS_LEARNER;
 
-  /** Returns true for the ways of embedded members. Only these let other nodes add themselves. */
+  /**
+   * Returns true for the ways of embedded members, which a server takes on request (ADR 70). Only
+   * these let other nodes add themselves.
+   */
   public boolean isOfEmbedded() {
     return this != FOUND && this != ADDED;
   }

@@ -1,8 +1,8 @@
 package io.metastore.raft.options;
 
 /**
- * Failure of an embedded member without data that waited to found a cluster with members that are
- * in another one. Its next start looks for its place there.
+ * Failure of a member without data that waited to found a cluster with members that are in another
+ * one. Its next start looks for its place there.
  */
 public final class MisplacedException extends Exception {
   private static final long serialVersionUID = 1L;
@@ -14,7 +14,7 @@ public final class MisplacedException extends Exception {
    */
   public MisplacedException(String name, String address) {
     super(
-        "member %s has no data, and the member at %s is in a running cluster: starting again"
+        "member %s has no data, and the member at %s is in a running cluster: its next start asks for a place there"
             .formatted(name, address),
         null,
         false,

@@ -96,7 +96,12 @@ final class NativeLibrary {
   }
 
   private static void unpack() throws IOException {
-    try (InputStream library = RocksDB.class.getResourceAsStream(RESOURCE)) {
+    // The jar of a distribution has no library.
+    Optional<Path> shipped = shipped();
+    try (InputStream library =
+        shipped.isPresent()
+            ? Files.newInputStream(shipped.get().resolve(FILE))
+            : RocksDB.class.getResourceAsStream(RESOURCE)) {
       if (library == null) {
         // RocksDB's own loader fails with a message that names what is missing.
         RocksDB.loadLibrary();

@@ -153,7 +153,8 @@ final class ClusterHealth {
     }
   }
 
-  private static String name(ClusterMember member) {
+  /** Returns the name of a member, or its id if it has never started. */
+  static String name(ClusterMember member) {
     return member.name().isEmpty() ? Notation.id(member.id()) : member.name();
   }
 

@@ -3,11 +3,13 @@ package io.metastore.tools.command;
 import io.metastore.api.ClusterMember;
 import io.metastore.api.Metastore;
 import io.metastore.tools.ExitCodes;
+import io.metastore.tools.context.DurationText;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.OutputRow;
 import io.metastore.tools.terminal.OutputTable;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -108,6 +110,54 @@ final class MemberCommand extends ClientCommand {
           store.admin().removeMember(id);
           return done("Removed the member " + member + ".");
         });
+  }
+
+  @Command(
+      name = "keep",
+      description = "Remove all other members, one at a time, while the named ones are healthy.")
+  int keep(
+      @Parameters(paramLabel = "<name>", arity = "1..*", description = "Members that stay.")
+          List<String> names,
+      @Option(
+              names = "--wait",
+              defaultValue = "2m",
+              paramLabel = "<duration>",
+              description = "Longest wait before each removal. Default: 2m")
+          String patience,
+      @Mixin ConsentFlags consent)
+      throws IOException {
+    return connected(
+        store -> {
+          Duration wait = DurationText.parse("--wait", patience);
+          ScaleDown scaleDown = ScaleDown.of(store, names);
+          if (scaleDown.surplus().isEmpty()) {
+            return done("There is no other member.");
+          }
+          String surplus = String.join(", ", scaleDown.surplus());
+          if (consent.isDryRun()) {
+            return done("Would remove " + surplus + ".");
+          }
+          consent.require(this, "Remove " + surplus + ", and members that join meanwhile");
+          long endpoint = store.status().member().id();
+          while (!scaleDown.surplus().isEmpty()) {
+            removeSurplus(scaleDown, wait);
+            if (!scaleDown.findLateJoiners(endpoint, wait)) {
+              out()
+                  .note(
+                      "The endpoint was removed. Check with `metastore member list` that nobody has joined.");
+            }
+          }
+          return 0;
+        });
+  }
+
+  private void removeSurplus(ScaleDown scaleDown, Duration wait)
+      throws IOException, InterruptedException {
+    while (!scaleDown.surplus().isEmpty()) {
+      String removed = scaleDown.removeNext(wait);
+      out().result(new OutputRow().with("removed", removed), "Removed the member " + removed + ".");
+      out().flush();
+    }
   }
 
   @Command(name = "move-leader", description = "Make a member the leader.")

@@ -6,5 +6,7 @@ package io.metastore.app.config.value;
  */
 public enum ClusterState {
   NEW,
-  EXISTING
+  EXISTING,
+  /** The member finds out by itself, and lets other members add themselves (ADR 70). */
+  AUTO
 }

@@ -1,0 +1,101 @@
+package io.metastore.app;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.app.version.Versions;
+import io.metastore.testkit.Etcd;
+import io.metastore.testkit.Installed;
+import io.metastore.testkit.network.FreePorts;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Test of the distribution's {@code bin/etcd}, called by a link. */
+final class EtcdNameIT {
+  private static final Pattern LINE =
+      Pattern.compile("\\{\"level\":\"(\\w+)\",\"ts\":\"([^\"]+)\",.*\"msg\":\".+}");
+
+  @TempDir private Path folder;
+
+  @BeforeEach
+  void link() throws Exception {
+    Path links = Files.createDirectory(folder.resolve("my links"));
+    Files.createSymbolicLink(links.resolve("etcd"), Command.home().resolve("bin/etcd"));
+  }
+
+  /** JUnit would warn about a link to a file outside its folder. */
+  @AfterEach
+  void unlink() throws Exception {
+    Files.delete(Path.of(etcd()));
+  }
+
+  private String etcd() {
+    return folder.resolve("my links/etcd").toString();
+  }
+
+  /** Returns the levels of the lines of a log, all of which must be JSON as zap writes it. */
+  static List<String> levels(String log) {
+    return log.lines()
+        .map(
+            line -> {
+              Matcher fields = LINE.matcher(line);
+              assertTrue(fields.matches(), line);
+              assertTrue(Instant.parse(fields.group(2)).isAfter(Instant.EPOCH), line);
+              return fields.group(1);
+            })
+        .toList();
+  }
+
+  private void assertRefused(String reason, String... command) throws Exception {
+    Command run = Command.run(folder, Map.of(), command);
+    assertEquals(2, run.exitCode(), run::toString);
+    assertEquals("fatal", levels(run.errors()).getLast());
+    assertTrue(run.errors().contains(reason), run::toString);
+  }
+
+  @Test
+  void versionBeginsAsThatOfEtcd() throws Exception {
+    List<String> lines =
+        Command.run(folder, Map.of(), etcd(), "-version").output().lines().toList();
+
+    assertEquals("etcd Version: " + Versions.ETCD_SERVER, lines.getFirst());
+    assertTrue(lines.get(1).matches("MetaStore Version: \\d.*"), lines::toString);
+  }
+
+  @Test
+  void wrongFlagsAreReportedAsJson() throws Exception {
+    assertRefused("unknown flag --nmae", etcd(), "--nmae=a");
+    assertRefused("--log-level=\\\"very loud\\\"", etcd(), "-log-level", "very loud");
+  }
+
+  @Test
+  void dataOfEtcdInTheDefaultDirectoryIsRefusedAndUnchanged() throws Exception {
+    Installed.require(Etcd.EXECUTABLE, "etcd-server");
+    try (Etcd real = Etcd.start(folder)) {
+      List<String> put = new ArrayList<>(List.of("etcdctl", "--endpoints=" + real.endpoint()));
+      put.addAll(Etcd.PATIENT_ETCDCTL);
+      put.addAll(List.of("put", "key", "value"));
+      assertEquals(0, Command.run(folder, Map.of(), put.toArray(String[]::new)).exitCode());
+    }
+    Path data = Files.move(folder.resolve("etcd"), folder.resolve("default.etcd"));
+    Map<String, String> before = Tree.contents(data);
+
+    assertRefused(
+        "metastore snapshot restore " + data,
+        etcd(),
+        "--listen-client-urls=http://127.0.0.1:" + FreePorts.next(),
+        "--listen-peer-urls=http://127.0.0.1:" + FreePorts.next());
+
+    assertEquals(before, Tree.contents(data));
+  }
+}

@@ -1,0 +1,155 @@
+package io.metastore.app.tls;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.metastore.app.Command;
+import io.metastore.app.ServerProcess;
+import io.metastore.app.TestServer;
+import io.metastore.core.tls.KeyFiles;
+import io.metastore.testkit.Await;
+import io.metastore.testkit.network.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Three server processes that require certificates of clients and peers, with metrics ports. */
+public final class TlsCluster implements AutoCloseable {
+  /** Settings of a member, which stay when it restarts. */
+  public record Member(
+      String name, Path folder, KeyFiles keys, int clientPort, String peerUrl, int metricsPort) {
+    /** Returns the URL for clients. */
+    public String clientUrl() {
+      return "https://127.0.0.1:" + clientPort;
+    }
+  }
+
+  private final Path folder;
+  private final Authority authority;
+  private final KeyFiles client;
+  private final List<Member> members = new ArrayList<>();
+  private final Map<Member, ServerProcess> running = new HashMap<>();
+
+  /** Prepares a cluster in a folder, without starting it. */
+  public TlsCluster(Path folder) throws IOException {
+    this.folder = folder;
+    this.authority = new Authority(folder, "ca");
+    this.client = authority.client("client");
+    for (String name : List.of("n1", "n2", "n3")) {
+      Path own = Files.createDirectory(folder.resolve(name));
+      String peerUrl = "https://127.0.0.1:" + ServerProcess.peerPort(own);
+      members.add(
+          new Member(
+              name, own, authority.member(name), FreePorts.next(), peerUrl, FreePorts.next()));
+    }
+  }
+
+  /** Returns all members, also those that do not run. */
+  public List<Member> members() {
+    return List.copyOf(members);
+  }
+
+  /** Returns the file with the certificate of the CA. */
+  public Path authority() {
+    return authority.certificate();
+  }
+
+  /** Returns the certificate and key of a client. */
+  public KeyFiles client() {
+    return client;
+  }
+
+  /** Returns the flags that say who a member is, for a start or a restore. */
+  public List<String> identity(Member member) {
+    return List.of(
+        "--name=" + member.name(),
+        "--data-dir=" + member.folder().resolve("data"),
+        "--initial-advertise-peer-urls=" + member.peerUrl(),
+        members.stream()
+            .map(each -> each.name() + "=" + each.peerUrl())
+            .collect(Collectors.joining(",", "--initial-cluster=", "")));
+  }
+
+  /** Starts the members that do not run, and waits until all serve. */
+  public void start(String... flags) throws Exception {
+    for (Member member : members) {
+      if (!running.containsKey(member)) {
+        running.put(member, launch(member, flags));
+      }
+    }
+    for (ServerProcess process : running.values()) {
+      process.awaitServing();
+    }
+  }
+
+  private ServerProcess launch(Member member, String... flags) throws IOException {
+    List<String> all = new ArrayList<>(identity(member));
+    all.add("--listen-client-urls=" + member.clientUrl());
+    all.add("--advertise-client-urls=" + member.clientUrl());
+    all.add("--listen-peer-urls=" + member.peerUrl());
+    all.add("--listen-metrics-urls=http://127.0.0.1:" + member.metricsPort());
+    for (String side : List.of("--", "--peer-")) {
+      all.add(side + "cert-file=" + member.keys().certificate());
+      all.add(side + "key-file=" + member.keys().key());
+      all.add(side + "trusted-ca-file=" + authority());
+      all.add(side + "client-cert-auth=true");
+    }
+    all.addAll(List.of(flags));
+    return ServerProcess.launch(
+        member.folder(), member.clientPort(), Map.of(), all.toArray(String[]::new));
+  }
+
+  /** Waits until a member says that it is the leader, and returns it. */
+  public Member leader() {
+    return Await.answer(
+        "a leader",
+        () -> running.keySet().stream().filter(TlsCluster::leads).findAny().orElseThrow());
+  }
+
+  private static boolean leads(Member member) {
+    try {
+      return TestServer.http(member.metricsPort(), "GET", "/metrics")
+          .body()
+          .contains("\netcd_server_is_leader 1");
+    } catch (IOException e) {
+      throw new IllegalStateException("no metrics of " + member.name(), e);
+    }
+  }
+
+  /** Runs {@code metastore} as a client of the leader. It must succeed. */
+  public String call(String... arguments) throws IOException, InterruptedException {
+    Command run = tryCall(arguments);
+    assertEquals(0, run.exitCode(), run::errors);
+    return run.output();
+  }
+
+  /** Runs {@code metastore} as a client of the leader. */
+  public Command tryCall(String... arguments) throws IOException, InterruptedException {
+    Stream<String> connection =
+        Stream.of(
+            "--endpoints=" + leader().clientUrl(),
+            "--cacert=" + authority(),
+            "--cert=" + client.certificate(),
+            "--key=" + client.key());
+    String[] all = Stream.concat(Stream.of(arguments), connection).toArray(String[]::new);
+    return Command.run(folder, Map.of(), Command.metastore(all));
+  }
+
+  /** Ends a member with SIGKILL, if it runs. */
+  public void kill(Member member) {
+    ServerProcess process = running.remove(member);
+    if (process != null) {
+      process.close();
+    }
+  }
+
+  @Override
+  public void close() {
+    members.forEach(this::kill);
+  }
+}

@@ -1,0 +1,169 @@
+package io.metastore.app.kubernetes;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.api.ClusterMember;
+import io.metastore.api.Metastore;
+import io.metastore.app.Command;
+import io.metastore.app.Document;
+import io.metastore.testkit.Await;
+import java.io.File;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands that the chart renders, run as processes under the names of their pods. */
+final class ChartMembersIT {
+  @TempDir private Path folder;
+
+  @Test
+  void aReleaseWithTlsLosesNoWriteInItsLife() throws Exception {
+    try (ChartProcesses release = new ChartProcesses(folder, true);
+        SteadyWriter writer = new SteadyWriter(release::clients)) {
+      release.createUnpublished(0, 1, 2);
+      release.awaitAll("startupProbe");
+      release.reconcile();
+      Map<String, Long> founders = voters(release, 3);
+      writer.assertNothingLost();
+
+      release.render("replicaCount=5");
+      assertJobSucceeds(release);
+      release.reconcile();
+      Map<String, Long> five = voters(release, 5);
+      writer.assertNothingLost();
+
+      loseAVolumeBeforeScalingDown(release);
+      assertEquals(five, voters(release, 5));
+      writer.assertNothingLost();
+
+      scaleDown(release);
+      assertEquals(founders, voters(release, 3));
+      long revision = writer.assertNothingLost();
+
+      release.render("image.tag=next", "snapshots.schedule=5s");
+      assertJobSucceeds(release);
+      release.reconcile();
+      assertEquals(founders, voters(release, 3));
+      writer.assertNothingLost();
+      assertSnapshotAfter(revision, release.volume("snapshots", 0));
+
+      returnWithTheOldVolume(release);
+      assertNotEquals(five.get(release.name(3)), voters(release, 4).get(release.name(3)));
+      writer.assertNothingLost();
+    }
+  }
+
+  private static void loseAVolumeBeforeScalingDown(ChartProcesses release) throws Exception {
+    release.delete(0);
+    release.loseData(0);
+    release.render("replicaCount=3");
+    Pod job = release.startJob("--wait=0");
+    assertNotEquals(0, job.exitCode(), job::log);
+    assertTrue(job.log().contains(release.name(0) + " does not answer"), job::log);
+    release.render("replicaCount=5");
+    release.reconcile();
+  }
+
+  private static void scaleDown(ChartProcesses release) throws Exception {
+    release.render("replicaCount=3");
+    assertJobSucceeds(release);
+    assertEndsAsRemoved(release.pod(3));
+    assertEndsAsRemoved(release.pod(4));
+    // The kubelet restarts a container until its pod is deleted.
+    release.pod(4).restartIfEnded();
+    assertEndsAsRemoved(release.pod(4));
+    release.reconcile();
+  }
+
+  private static void returnWithTheOldVolume(ChartProcesses release) throws Exception {
+    release.render("replicaCount=4");
+    release.create(3);
+    assertEndsAsRemoved(release.pod(3));
+    release.delete(3);
+    release.loseData(3);
+    release.create(3);
+    release.awaitAll("readinessProbe");
+  }
+
+  @Test
+  void theFirstMemberFoundsNoSecondClusterWhileTheOthersAreAway() throws Exception {
+    try (ChartProcesses release = new ChartProcesses(folder, false);
+        SteadyWriter writer = new SteadyWriter(release::clients)) {
+      release.render("replicaCount=1");
+      release.reconcile();
+      writer.assertNothingLost();
+      release.render("replicaCount=3");
+      release.create(1, 2);
+      release.awaitAll("readinessProbe");
+      Map<String, Long> members = voters(release, 3);
+      writer.assertNothingLost();
+
+      for (int ordinal = 0; ordinal < 3; ordinal++) {
+        release.delete(ordinal);
+      }
+      release.loseData(0);
+      release.create(0);
+      release.awaitAll("startupProbe");
+      release.await("it waits", () -> release.pod(0).log().contains("still waiting"));
+      assertFalse(release.pod(0).passes("readinessProbe"));
+
+      release.reconcile();
+      assertEquals(members, voters(release, 3));
+      writer.assertNothingLost();
+    }
+  }
+
+  private static void assertJobSucceeds(ChartProcesses release) throws Exception {
+    Pod job = release.startJob();
+    assertEquals(0, job.exitCode(), job::log);
+  }
+
+  private static void assertEndsAsRemoved(Pod pod) throws InterruptedException {
+    assertEquals(1, pod.exitCode(), pod::log);
+    assertTrue(pod.log().contains("with an empty data directory"), pod::log);
+  }
+
+  /** Checks that the first pods are the members and have votes, and returns their ids by name. */
+  private static Map<String, Long> voters(ChartProcesses release, int count) {
+    Metastore client = release.clients().getFirst();
+    Map<String, Long> ids = new TreeMap<>();
+    for (ClusterMember member : Await.answer("the members", () -> client.admin().members())) {
+      assertFalse(member.learner(), member::toString);
+      ids.put(member.name(), member.id());
+    }
+    assertEquals(
+        IntStream.range(0, count).mapToObj(release::name).toList(), List.copyOf(ids.keySet()));
+    return ids;
+  }
+
+  private void assertSnapshotAfter(long revision, Path volume) throws Exception {
+    String before = newestSnapshot(volume);
+    Await.until("a scheduled snapshot", () -> !newestSnapshot(volume).equals(before));
+    Command status =
+        Command.run(
+            folder,
+            Map.of(),
+            Command.metastore("snapshot", "status", newestSnapshot(volume), "--json"));
+    assertEquals(0, status.exitCode(), status::errors);
+    assertTrue(
+        Long.parseLong(Document.parse(status.output()).text("revision")) >= revision,
+        status::output);
+  }
+
+  private static String newestSnapshot(Path volume) {
+    return Arrays.stream(Objects.requireNonNull(volume.toFile().listFiles()))
+        .map(File::getPath)
+        .filter(file -> file.endsWith(".snapshot"))
+        .max(String::compareTo)
+        .orElse("");
+  }
+}

@@ -1,0 +1,220 @@
+package io.metastore.app.kubernetes;
+
+import io.metastore.api.ConnectOptions;
+import io.metastore.api.Metastore;
+import io.metastore.app.Document;
+import io.metastore.app.Programs;
+import io.metastore.app.tls.Authority;
+import io.metastore.testkit.Await;
+import io.metastore.testkit.network.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Release of the chart whose pods are processes. This class stands in for the StatefulSet
+ * controller, the kubelet and the cluster's DNS. Each new pod has a new address. Belongs to one
+ * thread, except for {@link #clients}.
+ */
+final class ChartProcesses implements AutoCloseable {
+  private static final String NAMESPACE = "test";
+  private static final String DOMAIN = "cluster.invalid";
+  private static final String SECRET = "certificate";
+  private static final int ADDRESSES = 60;
+
+  private final Path root;
+  private final boolean tls;
+  private final List<String> values = new ArrayList<>();
+  private final NavigableMap<Integer, Pod> pods = new TreeMap<>();
+  private final Map<Integer, Metastore> clients = new ConcurrentSkipListMap<>();
+  private final List<Pod> allPods = new ArrayList<>();
+  private final List<Metastore> allClients = new ArrayList<>();
+  private List<Document> objects = List.of();
+
+  /** Creates a release without pods. */
+  ChartProcesses(Path root, boolean tls) throws IOException, InterruptedException {
+    this.root = root;
+    this.tls = tls;
+    for (String port : List.of("client", "peer", "metrics")) {
+      values.add("ports." + port + "=" + FreePorts.next());
+    }
+    values.addAll(List.of("tls.enabled=" + tls, "tls.secretName=" + (tls ? SECRET : "")));
+    render("clusterDomain=" + DOMAIN);
+    publishNames();
+    if (tls) {
+      issueCertificate();
+    }
+  }
+
+  private void issueCertificate() throws IOException {
+    Path secret = Files.createDirectories(root.resolve(SECRET));
+    // The addresses are for the clients of the test, which do not know the pods' names.
+    Stream<String> addresses = IntStream.range(0, ADDRESSES).mapToObj(ChartProcesses::address);
+    String[] hosts = Stream.concat(Stream.of("*." + domain()), addresses).toArray(String[]::new);
+    var unused = new Authority(secret, "ca").member("tls", hosts);
+  }
+
+  /** Renders the chart with further values, and changes no pod. */
+  void render(String... more) throws IOException, InterruptedException {
+    values.addAll(List.of(more));
+    objects =
+        Document.parseAll(
+            Programs.output(
+                root,
+                "helm",
+                "template",
+                "metastore",
+                Programs.CHECKOUT.resolve("packaging/helm/metastore").toString(),
+                "--namespace=" + NAMESPACE,
+                "--set=" + String.join(",", values)));
+  }
+
+  private Document object(String kind) {
+    return objects.stream().filter(one -> one.text("kind").equals(kind)).findFirst().orElseThrow();
+  }
+
+  private String domain() {
+    return object("StatefulSet").text("spec", "serviceName") + "." + NAMESPACE + ".svc." + DOMAIN;
+  }
+
+  private static String address(int number) {
+    return "127.0.1." + (number + 1);
+  }
+
+  String name(int ordinal) {
+    return object("StatefulSet").text("metadata", "name") + "-" + ordinal;
+  }
+
+  Pod pod(int ordinal) {
+    return Objects.requireNonNull(pods.get(ordinal));
+  }
+
+  /** Returns the folder of a pod's claim. */
+  Path volume(String claim, int ordinal) {
+    return root.resolve(claim + "-" + name(ordinal));
+  }
+
+  /** Returns a client of each pod. Thread-safe. */
+  List<Metastore> clients() {
+    return List.copyOf(clients.values());
+  }
+
+  /** Starts the rendered hook, with further arguments. */
+  Pod startJob(String... more) throws IOException {
+    Pod job =
+        new Pod(root, "job", address(allPods.size()), object("Job").at("spec", "template"), more);
+    allPods.add(job);
+    return job;
+  }
+
+  /** Starts pods from the rendered template, without names in DNS. */
+  void createUnpublished(int... ordinals) throws IOException {
+    for (int ordinal : ordinals) {
+      Document template = object("StatefulSet").at("spec", "template");
+      Pod pod = new Pod(root, name(ordinal), address(allPods.size()), template);
+      allPods.add(pod);
+      pods.put(ordinal, pod);
+      ConnectOptions options =
+          ConnectOptions.to(
+                  (tls ? "https://" : "http://") + pod.address() + ":" + pod.port("client"))
+              .withRequestTimeout(Duration.ofSeconds(3));
+      Path secret = root.resolve(SECRET);
+      allClients.add(
+          Metastore.connect(
+              tls
+                  ? options
+                      .trusting(secret.resolve("ca.crt"))
+                      .identifiedBy(secret.resolve("tls.crt"), secret.resolve("tls.key"))
+                  : options));
+      clients.put(ordinal, allClients.getLast());
+    }
+  }
+
+  /** Starts pods from the rendered template. */
+  void create(int... ordinals) throws IOException {
+    createUnpublished(ordinals);
+    publishNames();
+  }
+
+  /** Makes the names of the present pods resolve, and no others. */
+  void publishNames() throws IOException {
+    List<String> lines = new ArrayList<>(List.of("127.0.0.1 localhost"));
+    pods.forEach((ordinal, pod) -> lines.add(pod.address() + " " + name(ordinal) + "." + domain()));
+    Path written = Files.write(root.resolve("hosts.new"), lines);
+    Files.move(written, root.resolve("hosts"), StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  /** Stops a pod, and keeps its volumes. */
+  void delete(int ordinal) throws IOException, InterruptedException {
+    pod(ordinal).stop();
+    clients.remove(ordinal);
+    pods.remove(ordinal);
+    publishNames();
+  }
+
+  /** Takes the data volume from a deleted pod. */
+  void loseData(int ordinal) throws IOException {
+    Files.move(volume("data", ordinal), Files.createTempDirectory(root, "lost").resolve("data"));
+  }
+
+  /**
+   * Brings the pods to the rendered state, as the controller does: it creates and deletes pods at
+   * once, and replaces outdated ones from the highest ordinal down, each when all are ready.
+   */
+  void reconcile() throws IOException, InterruptedException {
+    Document set = object("StatefulSet").at("spec");
+    int replicas = Integer.parseInt(set.text("replicas"));
+    for (int surplus : List.copyOf(pods.tailMap(replicas).keySet())) {
+      delete(surplus);
+    }
+    create(IntStream.range(0, replicas).filter(ordinal -> !pods.containsKey(ordinal)).toArray());
+    awaitAll("readinessProbe");
+    for (int ordinal = replicas - 1; ordinal >= 0; ordinal--) {
+      if (!pod(ordinal).template().equals(set.at("template"))) {
+        delete(ordinal);
+        create(ordinal);
+        awaitAll("readinessProbe");
+      }
+    }
+  }
+
+  /** Waits until each pod has passed a probe. */
+  void awaitAll(String probe) {
+    for (Pod pod : pods.values()) {
+      await(pod.address() + " passes its " + probe, () -> pod.passes(probe));
+    }
+  }
+
+  /** Waits for a condition, and meanwhile restarts ended containers. */
+  void await(String what, BooleanSupplier condition) {
+    try {
+      Await.until(
+          what,
+          () -> {
+            pods.values().forEach(Pod::restartIfEnded);
+            return condition.getAsBoolean();
+          });
+    } catch (AssertionError e) {
+      pods.values().forEach(pod -> System.err.println(pod.address() + ":\n" + pod.log()));
+      throw e;
+    }
+  }
+
+  @Override
+  public void close() {
+    allPods.forEach(Pod::close);
+    allClients.forEach(Metastore::close);
+  }
+}

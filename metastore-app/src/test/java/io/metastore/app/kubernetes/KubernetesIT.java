@@ -1,0 +1,273 @@
+package io.metastore.app.kubernetes;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.app.Command;
+import io.metastore.app.Document;
+import io.metastore.app.Programs;
+import io.metastore.app.kubernetes.ObjectWatch.Event;
+import io.metastore.app.tls.TlsCluster;
+import io.metastore.app.tls.TlsCluster.Member;
+import io.metastore.testkit.Await;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A real API server of Kubernetes on three members, with mutual TLS. Each test covers config maps,
+ * which the API server serves from its cache, and secrets, for which it always asks the store.
+ */
+final class KubernetesIT {
+  private static final List<String> KINDS = List.of("ConfigMap", "Secret");
+  private static final List<String> RESOURCES = List.of("configmaps", "secrets");
+  private static final int PAGE = 10;
+
+  @TempDir private static Path folder;
+  private static final List<AutoCloseable> STARTED = new ArrayList<>();
+  private static TlsCluster cluster;
+  private static ApiServer server;
+
+  @BeforeAll
+  static void start() throws Exception {
+    Programs.require("kube-apiserver");
+    cluster = new TlsCluster(folder);
+    STARTED.add(cluster);
+    cluster.start();
+    server =
+        ApiServer.start(
+            folder.resolve("kubernetes"),
+            cluster.members().stream().map(Member::clientUrl).toList(),
+            "--etcd-cafile=" + cluster.authority(),
+            "--etcd-certfile=" + cluster.client().certificate(),
+            "--etcd-keyfile=" + cluster.client().key(),
+            "--watch-cache-sizes=secrets#0",
+            // A compaction would expire old versions, as only the restore may do here.
+            "--etcd-compaction-interval=0");
+    STARTED.add(server);
+  }
+
+  @BeforeEach
+  void startKilledMembers() throws Exception {
+    cluster.start();
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    for (AutoCloseable started : STARTED.reversed()) {
+      started.close();
+    }
+  }
+
+  /** Repeats a call of kubectl until it succeeds, because any election may fail a call. */
+  private static String kubectl(String... arguments) {
+    return Await.answer(
+        "kubectl " + List.of(arguments),
+        () -> {
+          try {
+            Command run = server.tryKubectl(arguments);
+            if (run.exitCode() != 0) {
+              throw new IllegalStateException(run.errors());
+            }
+            return run.output();
+          } catch (IOException | InterruptedException e) {
+            throw new AssertionError(e);
+          }
+        });
+  }
+
+  private static List<String> names(int from, int to) {
+    return IntStream.range(from, to).mapToObj("o%03d"::formatted).toList();
+  }
+
+  /** Returns the arguments that create a namespace, and objects of both kinds. They may repeat. */
+  private static String[] creation(String namespace, List<String> names) throws IOException {
+    String object = "---\n{apiVersion: v1, kind: %s, metadata: {%s, labels: {test: made}}}\n";
+    StringBuilder all = new StringBuilder(object.formatted("Namespace", "name: " + namespace));
+    for (String name : names) {
+      for (String kind : KINDS) {
+        all.append(object.formatted(kind, "name: " + name + ", namespace: " + namespace));
+      }
+    }
+    Path file = Files.writeString(Files.createTempFile(folder, namespace, ".yaml"), all);
+    return new String[] {
+      "--kubeconfig=" + server.kubeconfig(),
+      "apply",
+      "--server-side",
+      "--validate=false",
+      "--filename=" + file
+    };
+  }
+
+  private static void delete(String namespace, String name) {
+    kubectl("delete", "configmaps,secrets", name, "-n", namespace, "--ignore-not-found");
+  }
+
+  private static String path(String namespace, String resource) {
+    return "/api/v1/namespaces/" + namespace + "/" + resource;
+  }
+
+  private static Document get(String path) {
+    return Document.parse(kubectl("get", "--raw=" + path));
+  }
+
+  private static List<String> namesIn(Document list) {
+    return list.list("items").stream().map(item -> item.text("metadata", "name")).toList();
+  }
+
+  private static long version(Document object) {
+    return Long.parseLong(object.text("metadata", "resourceVersion"));
+  }
+
+  @Test
+  void pagesOfAListShowOneMomentWhileObjectsChange() throws Exception {
+    kubectl(creation("pages", names(0, 25)));
+    List<Document> firstPages =
+        RESOURCES.stream().map(each -> get(path("pages", each) + "?limit=" + PAGE)).toList();
+    kubectl(creation("pages", names(25, 26)));
+    delete("pages", "o015");
+
+    for (String resource : RESOURCES) {
+      Document page = firstPages.get(RESOURCES.indexOf(resource));
+      assertEquals("15", page.text("metadata", "remainingItemCount"), resource);
+      List<List<String>> pages = new ArrayList<>(List.of(namesIn(page)));
+      while (page.at("metadata", "continue").exists()) {
+        String next = "?limit=" + PAGE + "&continue=" + page.text("metadata", "continue");
+        page = get(path("pages", resource) + next);
+        pages.add(namesIn(page));
+      }
+      assertEquals(List.of(names(0, 10), names(10, 20), names(20, 25)), pages, resource);
+      List<String> present = new ArrayList<>(names(0, 26));
+      present.remove("o015");
+      assertEquals(present, namesIn(get(path("pages", resource))), resource);
+    }
+  }
+
+  @Test
+  void updateOfAnOutdatedObjectConflicts() throws Exception {
+    kubectl(creation("updates", names(0, 1)));
+    for (String resource : RESOURCES) {
+      String object = path("updates", resource) + "/o000";
+      Path outdated = folder.resolve(resource + ".json");
+      Files.writeString(outdated, kubectl("get", "--raw=" + object));
+      kubectl("label", resource, "o000", "-n", "updates", "--overwrite", "test=changed");
+
+      Command refused = server.tryKubectl("replace", "--raw=" + object, "--filename=" + outdated);
+
+      assertTrue(refused.errors().contains("(Conflict)"), refused::toString);
+      assertEquals("changed", get(object).text("metadata", "labels", "test"));
+    }
+  }
+
+  private static ObjectWatch watch(String namespace, String resource) throws IOException {
+    String path = path(namespace, resource);
+    return new ObjectWatch(server, folder.resolve(resource + ".watch"), path, version(get(path)));
+  }
+
+  @Test
+  void watchesMissNothingWhenTheLeaderIsKilledDuringWrites() throws Exception {
+    kubectl(creation("watches", List.of()));
+    try (ObjectWatch cached = watch("watches", "configmaps");
+        ObjectWatch direct = watch("watches", "secrets")) {
+      String[] creation = creation("watches", names(0, 60));
+      Member leader = cluster.leader();
+      Process writer = Programs.start(folder.resolve("writer"), "kubectl", creation);
+      try {
+        direct.await("ADDED", "o005");
+        cluster.kill(leader);
+        writer.waitFor();
+      } finally {
+        writer.destroyForcibly();
+      }
+      // What was acknowledged must be there before the writes that failed are repeated.
+      List<String> present =
+          kubectl("get", "cm,secrets", "-n", "watches", "-oname").lines().toList();
+      for (String line : Files.readAllLines(folder.resolve("writer"))) {
+        if (line.matches("(configmap|secret)/\\w+ serverside-applied")) {
+          assertTrue(present.contains(line.substring(0, line.indexOf(' '))), line);
+        }
+      }
+      kubectl(creation);
+      List<List<Event>> created = RESOURCES.stream().map(KubernetesIT::creations).toList();
+      delete("watches", "o000");
+
+      List<ObjectWatch> watches = List.of(cached, direct);
+      for (int i = 0; i < watches.size(); i++) {
+        List<Event> events = watches.get(i).await("DELETED", "o000");
+        assertEquals(60, created.get(i).size());
+        assertEquals(created.get(i), events.subList(0, events.size() - 1), RESOURCES.get(i));
+      }
+    }
+  }
+
+  /** Returns the events that have created the present objects, in the order of their versions. */
+  private static List<Event> creations(String resource) {
+    return get(path("watches", resource)).list("items").stream()
+        .map(item -> new Event("ADDED", item.text("metadata", "name"), version(item)))
+        .sorted(Comparator.comparingLong(Event::version))
+        .toList();
+  }
+
+  /** Returns the flags of a restore that the manual advises for Kubernetes. */
+  private static List<String> advisedFlags() throws IOException {
+    String manual = Files.readString(Programs.CHECKOUT.resolve("docs/operations.md"));
+    Matcher advice = Pattern.compile("Kubernetes[^.`]*`(--bump-revision[^`]*)`").matcher(manual);
+    assertTrue(advice.find(), "docs/operations.md has no advice for Kubernetes");
+    return List.of(advice.group(1).split("\\s+"));
+  }
+
+  private static void restore(Path backup) throws Exception {
+    cluster.members().forEach(cluster::kill);
+    for (Member member : cluster.members()) {
+      Files.move(member.folder().resolve("data"), member.folder().resolve("lost"));
+      List<String> arguments = new ArrayList<>(List.of("snapshot", "restore", backup.toString()));
+      arguments.addAll(cluster.identity(member));
+      arguments.addAll(advisedFlags());
+      Command run =
+          Command.run(folder, Map.of(), Command.metastore(arguments.toArray(String[]::new)));
+      assertEquals(0, run.exitCode(), run::errors);
+    }
+    cluster.start();
+  }
+
+  @Test
+  void runningApiServerReturnsToTheStateOfARestoredBackup() throws Exception {
+    kubectl(creation("restore", names(0, 3)));
+    Path backup = folder.resolve("backup.snapshot");
+    cluster.call("snapshot", "save", backup.toString());
+    delete("restore", "o001");
+    kubectl(creation("restore", names(3, 5)));
+    long lost = version(get(path("restore", "secrets")));
+
+    restore(backup);
+
+    for (String resource : RESOURCES) {
+      String path = path("restore", resource);
+      // The version 0 asks for what the cache has.
+      Await.until(
+          "the " + resource + " of the backup",
+          () -> namesIn(get(path + "?resourceVersion=0")).equals(names(0, 3)));
+      assertEquals(names(0, 3), namesIn(get(path)));
+      Document end = get(path + "?watch=true&timeoutSeconds=60&resourceVersion=" + lost);
+      assertEquals("Expired", end.text("object", "reason"), "a controller must list again");
+    }
+    try (ObjectWatch watch = watch("restore", "configmaps")) {
+      kubectl(creation("restore", names(5, 6)));
+      List<Event> events = watch.await("ADDED", "o005");
+      assertEquals(1, events.size(), events::toString);
+      assertTrue(events.getFirst().version() > lost, events::toString);
+    }
+  }
+}

@@ -1,0 +1,63 @@
+{{- /*
+Removes the surplus members before their pods go. The job needs a healthy cluster, so it is left out of upgrades that
+do not shrink the cluster: one of them may be the repair. A rollback runs the hooks that were rendered for its
+target, when the later size was unknown, so it always has the job.
+*/ -}}
+{{- $name := include "metastore.name" . -}}
+{{- $count := int .Values.replicaCount -}}
+{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
+{{- $shrinks := or (not $running) (gt (dig "metadata" "annotations" "metastore/members" 0 $running | int) $count) -}}
+{{- $endpoints := list -}}
+apiVersion: batch/v1
+kind: Job
+metadata:
+  {{- include "metastore.metadata" (list . "-scale-down") | nindent 2 }}
+  annotations:
+    helm.sh/hook: {{ if $shrinks }}pre-upgrade,{{ end }}pre-rollback
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+spec:
+  backoffLimit: 0
+  # Below Helm's timeout, so that the job does not run after its upgrade has failed.
+  activeDeadlineSeconds: 270
+  template:
+    metadata:
+      labels:
+        {{- merge (dict "app.kubernetes.io/component" "scale-down") (include "metastore.labels" . | fromYaml) | toYaml | nindent 8 }}
+    spec:
+      {{- include "metastore.pod" . | nindent 6 }}
+      restartPolicy: Never
+      containers:
+        - name: metastore
+          {{- include "metastore.container" . | nindent 10 }}
+          args:
+            - member
+            - keep
+            {{- range until $count }}
+            - {{ $name }}-{{ . }}
+            {{- $endpoints = append $endpoints (printf "%s://%s-%d.%s:%v" (include "metastore.scheme" $) $name . (include "metastore.domain" $) $.Values.ports.client) }}
+            {{- end }}
+            - --yes
+            - --endpoints={{ join "," $endpoints }}
+            {{- if .Values.tls.enabled }}
+            - --cacert=/etc/metastore/tls/ca.crt
+            - --cert=/etc/metastore/tls/tls.crt
+            - --key=/etc/metastore/tls/tls.key
+            {{- end }}
+            {{- if .Values.rootPasswordSecret }}
+            - --user=root
+            - --password-file=/etc/metastore/root/password
+            {{- end }}
+          volumeMounts:
+            {{- include "metastore.mounts" . | nindent 12 }}
+            {{- if .Values.rootPasswordSecret }}
+            - name: root
+              mountPath: /etc/metastore/root
+              readOnly: true
+            {{- end }}
+      volumes:
+        {{- include "metastore.volumes" . | nindent 8 }}
+        {{- with .Values.rootPasswordSecret }}
+        - name: root
+          secret:
+            secretName: {{ quote . }}
+        {{- end }}

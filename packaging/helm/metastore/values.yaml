@@ -1,0 +1,104 @@
+# docs/install.md explains the chart. values.schema.json refuses unknown keys and wrong values.
+
+# Members. Three survive the loss of one, five the loss of two. Change it with helm upgrade, not with kubectl scale.
+replicaCount: 3
+
+image:
+  # Where you have pushed the image.
+  repository: metastore
+  # Default: the version of the chart.
+  tag: ''
+  pullPolicy: IfNotPresent
+  # Names of secrets.
+  pullSecrets: []
+
+# Name of the StatefulSet and of the Service for clients. Default: the release's name, with "-metastore" if it lacks that.
+fullnameOverride: ''
+clusterDomain: cluster.local
+
+# In a cluster with IPv6: '[::]'
+listenAddress: 0.0.0.0
+ports:
+  client: 2379
+  peer: 2380
+  # Metrics and probes, without TLS.
+  metrics: 2381
+
+# Further flags of metastore serve, without the dashes.
+settings:
+  auto-compaction-retention: 1h
+
+# The heap and the caches follow the memory limit, which is at least 384Mi.
+resources:
+  requests:
+    cpu: 500m
+    memory: 1Gi
+  limits:
+    memory: 1Gi
+
+# Each member's volume. Kubernetes refuses to change this after the installation.
+persistence:
+  size: 8Gi
+  # Default: the cluster's default class.
+  storageClass: ''
+
+# Each member saves snapshots on a second volume. Only schedule and keep can change after the installation.
+snapshots:
+  enabled: true
+  # An interval such as 6h, or times of the day in UTC such as '02:30,14:30'.
+  schedule: 6h
+  keep: 8
+  size: 8Gi
+  storageClass: ''
+  # A ReadWriteMany claim for all members, instead of a volume for each.
+  existingClaim: ''
+
+# TLS for clients and between the members. It needs either secretName or certManager.issuerRef.
+tls:
+  enabled: false
+  # A secret with tls.crt, tls.key and ca.crt.
+  secretName: ''
+  certManager:
+    # Such as {name: my-ca, kind: ClusterIssuer}. The issuer must fill ca.crt, as CA issuers do.
+    issuerRef: {}
+  # Clients need a certificate of the same CA.
+  clientAuth: true
+
+# If you enable authentication: a secret with root's password in the key "password". Scaling down needs it.
+rootPasswordSecret: ''
+
+# required: at most one member on a node. preferred: members share a node if there are too few.
+antiAffinity: preferred
+nodeSelector: {}
+tolerations: []
+topologySpreadConstraints: []
+priorityClassName: ''
+podAnnotations: {}
+podLabels: {}
+# Further environment variables, as in a container.
+env: []
+
+# Where the platform assigns the ids, set runAsUser, runAsGroup and fsGroup to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 65532
+  runAsGroup: 65532
+  fsGroup: 65532
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+
+# Only members may connect to the peer port.
+networkPolicy:
+  enabled: true
+
+monitoring:
+  # For the Prometheus operator.
+  serviceMonitor: false
+  # A PrometheusRule, and a ConfigMap with the label grafana_dashboard. Both cover all clusters that Prometheus
+  # scrapes, so one release with them is enough.
+  alerts: false
+  dashboard: false
+  interval: 30s
+  # Labels by which your Prometheus selects these objects.
+  labels: {}

@@ -44,6 +44,9 @@ public final class KeyIndexPass {
   /** Likewise for their values, which bounds what a step or the renewal of a block reads. */
   private static final int VALUE_BYTES = 16 << 10;
 
+  /** Number of looks at small values after which one more changed key is skipped between looks. */
+  private static final int LOOKS_PER_STRIDE = 8;
+
   private final Limits limits;
   // Null in a pass over all keys.
   private final @Nullable NavigableSet<byte[]> changed;
@@ -51,6 +54,8 @@ public final class KeyIndexPass {
   // The keys before this one are done; null if all are.
   private byte @Nullable [] next = {};
   private long keysLeft;
+  // Number of looks in a row that have found no large value.
+  private int smallValues;
 
   private KeyIndexPass(Limits limits, @Nullable NavigableSet<byte[]> changed, Revision target) {
     this.limits = limits;
@@ -121,6 +126,7 @@ public final class KeyIndexPass {
       if (!block.range().contains(key)) {
         return begin(view, KeyRange.of(key, block.range().from()), batch);
       }
+      smallValues = 0;
       KeyIndexRows.deleteBlock(batch, block);
       byte[] done = cover(view, block.range(), batch);
       if (done != null && block.range().contains(done)) {
@@ -142,9 +148,17 @@ public final class KeyIndexPass {
             .map(record -> entry(key, record))
             .filter(entry -> entry.valueBytes() >= (long) limits.valueFactor() * entry.bytes())
             .isPresent()) {
+      smallValues = 0;
       return cover(view, range, batch);
     }
-    return changed.higher(key);
+    // In a run of small values the looks become samples. The next block is never passed over.
+    int skipped = Math.min(smallValues++ / LOOKS_PER_STRIDE, limits.blockKeysMax() / 2);
+    for (byte[] later : changed.tailSet(key, false)) {
+      if (skipped-- == 0 || !range.contains(later)) {
+        return later;
+      }
+    }
+    return null;
   }
 
   private static KeyBlock.Entry entry(byte[] key, byte[] encodedRecord) {

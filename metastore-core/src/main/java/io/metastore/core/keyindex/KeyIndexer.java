@@ -5,6 +5,7 @@ import io.metastore.core.compact.Compactor;
 import io.metastore.core.message.AlarmType;
 import io.metastore.core.mvcc.KnownCounts;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.quota.Alarms;
 import io.metastore.core.task.TaskScope;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Background task that runs the passes of the key index, with the time that the writes leave. No
@@ -33,12 +35,16 @@ public final class KeyIndexer {
 
   private static final long PAUSE_FACTOR_MAX = 30;
 
+  /** Store and state that need no pass, so that an idle member does not ask its engine again. */
+  private record Indexed(KnownCounts store, StoreState state) {}
+
   private final Supplier<PublishedView> views;
   private final LongSupplier changes;
   private final LongSupplier nanoTime;
   private long lookedNanos;
   private long lookedChanges;
   private long rate;
+  private @Nullable Indexed indexed;
 
   /**
    * Creates an indexer. {@link #start} starts it.
@@ -90,12 +96,13 @@ public final class KeyIndexer {
     // Stands for the store, because a snapshot that replaces the store brings a new cache.
     KnownCounts store;
     try (PublishedView view = views.get()) {
-      if (lacksSpace(view)) {
+      if (lacksSpace(view) || new Indexed(view.knownCounts(), view.state()).equals(indexed)) {
         return false;
       }
       boolean idle = changes.getAsLong() == lookedChanges && rate == 0;
       pass = KeyIndexPass.next(view, idle ? 1 : LAG_MIN, KeyIndexPass.Limits.DEFAULT);
       store = view.knownCounts();
+      indexed = idle && pass.isEmpty() ? new Indexed(store, view.state()) : null;
     }
     while (pass.isPresent() && !pass.get().isComplete()) {
       long started = nanoTime.getAsLong();

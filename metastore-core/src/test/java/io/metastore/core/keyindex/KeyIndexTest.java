@@ -235,14 +235,25 @@ final class KeyIndexTest {
       fill(store, "v".repeat(100));
       catchUp(store, KeyIndexPass.Limits.DEFAULT);
       store.doneTogether(List.of(Texts.put(key(1), "small"), Texts.put(key(MANY), "new")));
-      assertEquals(0, scansOfNextStep(store));
+      assertEquals(0, scansOfNextStep(store, Keyspace.CURRENT));
       store.doneTogether(List.of(Texts.put(key(2), LARGE)));
-      assertEquals(1, scansOfNextStep(store));
+      assertEquals(1, scansOfNextStep(store, Keyspace.CURRENT));
     }
   }
 
-  /** Returns the number of scans of CURRENT in the first step of the next pass. */
-  private static int scansOfNextStep(StoreUnderTest store) {
+  @Test
+  void aRunOfSmallValuesIsOnlySampled() {
+    try (StoreUnderTest store = StoreUnderTest.open("memory", directory)) {
+      fill(store, "v".repeat(100));
+      catchUp(store, KeyIndexPass.Limits.DEFAULT);
+      store.doneTogether(IntStream.range(0, 500).mapToObj(i -> Texts.put(key(i), "v")).toList());
+      // Eight looks for each stride from 1 to 10 cover 440 keys.
+      assertEquals(86, scansOfNextStep(store, Keyspace.META));
+    }
+  }
+
+  /** Returns the number of scans of a keyspace in the first step of the next pass. */
+  private static int scansOfNextStep(StoreUnderTest store, Keyspace counted) {
     List<Keyspace> scans = new ArrayList<>();
     KeyIndexPass pass = nextPass(store, KeyIndexPass.Limits.DEFAULT).orElseThrow();
     try (PublishedView view = store.view()) {
@@ -263,7 +274,7 @@ final class KeyIndexTest {
             public void close() {}
           });
     }
-    return Collections.frequency(scans, Keyspace.CURRENT);
+    return Collections.frequency(scans, counted);
   }
 
   @Test

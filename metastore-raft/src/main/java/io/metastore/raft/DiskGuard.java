@@ -37,7 +37,15 @@ final class DiskGuard {
   /** Starts the task in a scope. */
   void start(TaskScope scope) {
     parts.disks.all().forEach(disk -> scope.fork(disk.name() + "-disk-probe", disk::probeLoop));
-    scope.forkEvery("disk-guard", limit.dividedBy(WatchedDisk.LOOKS_IN_LIMIT), this::look);
+    // A platform thread: each wake-up of a virtual one wakes two or three threads of an idle JVM.
+    scope.forkPlatform("disk-guard", this::lookLoop);
+  }
+
+  private void lookLoop() throws InterruptedException {
+    while (true) {
+      TaskScope.pause(limit.toNanos() / WatchedDisk.LOOKS_IN_LIMIT);
+      look();
+    }
   }
 
   private void look() {

@@ -100,9 +100,11 @@ public final class ClientPort {
       int connectionsMax)
       throws StartException {
     EventLoopGroup acceptor = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    // One processor is left to the log and the store. A loop that competes for it only splits
+    // batches.
+    int loops = Math.max(1, Runtime.getRuntime().availableProcessors() - 1);
     EventLoopGroup workers =
-        new MultiThreadIoEventLoopGroup(
-            Runtime.getRuntime().availableProcessors(), NioIoHandler.newFactory());
+        new MultiThreadIoEventLoopGroup(loops, BurstIoHandler.over(NioIoHandler.newFactory()));
     ConnectionGate gate = gate(connections, connectionsMax);
     Consumer<ChannelPipeline> http1 =
         http.alone().addresses().isEmpty()

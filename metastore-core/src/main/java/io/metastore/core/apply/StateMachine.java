@@ -23,6 +23,7 @@ import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.mvcc.range.RangeCollector;
 import io.metastore.core.reply.ExpectedReplies;
+import io.metastore.core.task.Burst;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -228,7 +229,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
       membersChanged = false;
       listeners.members().run();
     }
-    answers.forEach(answer -> local.replied(answer.entry(), answer.replies()));
+    Burst.run(() -> answers.forEach(answer -> local.replied(answer.entry(), answer.replies())));
     return proposalCount;
   }
 

@@ -13,8 +13,9 @@
  * <p>The JDK's {@code StructuredTaskScope} is a preview API that changes from release to release,
  * and it ties class files to one JDK. This package replaces it, with the JDK's method names. {@link
  * io.metastore.core.task.ThreadPool} runs the work of requests that would hold the carrier of a
- * virtual thread, and {@link io.metastore.core.task.ScopeTimer} has delays and timeouts. This
- * package may use only the API's errors.
+ * virtual thread, and {@link io.metastore.core.task.ScopeTimer} has delays and timeouts. A {@link
+ * io.metastore.core.task.Burst} saves hand-overs between threads. This package may use only the
+ * API's errors.
  */
 @NullMarked
 package io.metastore.core.task;

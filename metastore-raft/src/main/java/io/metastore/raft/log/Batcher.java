@@ -6,9 +6,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -101,36 +101,32 @@ public final class Batcher<T> {
   }
 
   /**
-   * Adds an element for the thread in {@link #take}.
+   * Adds an element. The caller must then call {@link #wake} or {@link #poll}.
    *
    * @param always true to add it even if there is no room
    */
   public Offer offer(T element, boolean always) {
     lock.lock();
     try {
-      Offer offer = add(element, always);
-      signal();
-      return offer;
+      return add(element, always);
     } finally {
       lock.unlock();
     }
   }
 
-  /** Adds an element. If the stage is not busy, the calling thread does the stage's work. */
-  public Offer offer(T element, Consumer<Batch> stage) {
-    Offer offer;
-    Batch batch;
+  /** Leaves the waiting elements to the thread in {@link #take}. */
+  public void wake() {
+    change(() -> {});
+  }
+
+  /** Returns the next batch for the calling thread; empty if the stage is busy or nothing waits. */
+  public Optional<Batch> poll() {
     lock.lock();
     try {
-      offer = add(element, false);
-      batch = isDue() ? next() : null;
+      return isDue() ? Optional.of(next()) : Optional.empty();
     } finally {
       lock.unlock();
     }
-    if (batch != null) {
-      stage.accept(batch);
-    }
-    return offer;
   }
 
   private Offer add(T element, boolean always) {

@@ -26,6 +26,15 @@ record PendingProposal(
     return new PendingProposal(proposal, new CompletableFuture<>(), nowNanos, nowNanos + wait);
   }
 
+  /**
+   * Returns true for commands that keep leases alive and end the expired ones. A full queue refuses
+   * none, or an overload would also cost locks, and keep keys that clients no longer need. They are
+   * small, and there are few: each belongs to an open call, or is one of the leader's.
+   */
+  boolean isForLeases() {
+    return proposal.hasLeaseRevoke() || proposal.hasLeaseCheckpoint();
+  }
+
   boolean isExpired(long nowNanos) {
     return nowNanos - deadlineNanos >= 0;
   }

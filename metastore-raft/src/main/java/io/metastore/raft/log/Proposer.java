@@ -11,6 +11,7 @@ import io.metastore.core.consensus.Consensus;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.consensus.Reply;
 import io.metastore.core.message.Proposal;
+import io.metastore.core.task.Burst;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
 import java.time.Duration;
@@ -24,13 +25,15 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Path of proposals into the log: a {@link Batcher}, and one loop that makes a log entry of each
- * batch. The loop does not wait for the log's answers.
+ * batch. The loop does not wait for the log's answers. A {@link Burst} of proposals sends its own
+ * batch, unless the stage is busy.
  *
  * <p>The apply loop reports the outcome of a proposal, through {@link LocalProposals}, so that a
  * caller with an answer can read its own write. The log reports failures only.
@@ -75,7 +78,9 @@ public final class Proposer implements Consensus.Log, LocalProposals {
   private final CountDownLatch closing = new CountDownLatch(1);
   // Has a permit if something was proposed since the last sweep.
   private final Semaphore proposed = new Semaphore(0);
-  private volatile boolean started;
+  private final AtomicLong lastNumber = new AtomicLong();
+  // Sends the next batch on the calling thread. Null before the start.
+  private volatile @Nullable Runnable sendNext;
   // Description for clients of the failure that ends the member.
   private volatile @Nullable String memberFailure;
 
@@ -107,9 +112,9 @@ public final class Proposer implements Consensus.Log, LocalProposals {
 
   /** Starts the loops as tasks of a scope. Earlier proposals have waited for this. */
   public void start(TaskScope scope, ScopeTimer timer) {
-    started = true;
     // Created before the first entry, so that it notices every election after that.
     TimeoutCodes timeoutCodes = new TimeoutCodes(log, leaderMissedMax);
+    sendNext = () -> sendInBurst(scope, timer);
     // A platform thread, which a proposal wakes directly, and which may wait for Ratis' monitor.
     scope.forkPlatform("proposer", () -> proposeLoop(timer));
     scope.fork("proposal-sweeper", () -> sweepLoop(timeoutCodes));
@@ -118,8 +123,14 @@ public final class Proposer implements Consensus.Log, LocalProposals {
   @Override
   public CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {
     PendingProposal pending = PendingProposal.of(proposal, timeout, System.nanoTime());
-    switch (queue.offer(pending, isForLeases(proposal))) {
+    switch (queue.offer(pending, pending.isForLeases())) {
       case ACCEPTED -> {
+        Runnable send = sendNext;
+        if (send != null && Burst.isRunning()) {
+          Burst.atEnd(send);
+        } else {
+          queue.wake();
+        }
         if (proposed.availablePermits() == 0) {
           proposed.release();
         }
@@ -128,15 +139,6 @@ public final class Proposer implements Consensus.Log, LocalProposals {
       case CLOSED -> fail(pending, ErrorCode.STOPPED);
     }
     return pending.outcome();
-  }
-
-  /**
-   * Returns true for commands that keep leases alive and end the expired ones. A full queue refuses
-   * none, or an overload would also cost locks, and keep keys that clients no longer need. They are
-   * small, and there are few: each belongs to an open call, or is one of the leader's.
-   */
-  private static boolean isForLeases(Proposal proposal) {
-    return proposal.hasLeaseRevoke() || proposal.hasLeaseCheckpoint();
   }
 
   /** Returns the number of proposals without an outcome, queued ones included. */
@@ -151,25 +153,44 @@ public final class Proposer implements Consensus.Log, LocalProposals {
   }
 
   private void proposeLoop(ScopeTimer timer) throws InterruptedException {
-    long number = 0;
     try {
       for (var taken = queue.take(); taken != null; taken = queue.take()) {
-        // This thread is the stage: it takes the next batch when it has sent this one.
-        taken.letNext();
-        taken.elements().removeIf(pending -> pending.outcome().isDone());
-        if (taken.elements().isEmpty()) {
-          taken.answered();
-        } else {
-          submit(
-              new EntryCodec.Header(origin, ++number),
-              new Batch(taken, new AtomicBoolean()),
-              timer);
-        }
+        send(taken, timer);
       }
     } catch (InterruptedException e) {
       // The apply loop has ended, too, so nothing answers the entries in the log.
       closing.countDown();
       throw e;
+    }
+  }
+
+  private void sendInBurst(TaskScope scope, ScopeTimer timer) {
+    try {
+      queue.poll().ifPresent(taken -> send(taken, timer));
+    } catch (RuntimeException | Error e) {
+      // The batch would stay in the window for ever, so the member ends, as after a failed loop.
+      scope.fork(
+          "burst",
+          () -> {
+            throw e;
+          });
+    }
+  }
+
+  private void send(Batcher<PendingProposal>.Batch taken, ScopeTimer timer) {
+    // One thread sends at a time, so entries leave in their order. A hold stands for a retry.
+    queue.setBlocked(true);
+    try {
+      taken.letNext();
+      taken.elements().removeIf(pending -> pending.outcome().isDone());
+      if (taken.elements().isEmpty()) {
+        taken.answered();
+      } else {
+        var header = new EntryCodec.Header(origin, lastNumber.incrementAndGet());
+        submit(header, new Batch(taken, new AtomicBoolean()), timer);
+      }
+    } finally {
+      queue.setBlocked(false);
     }
   }
 
@@ -324,7 +345,7 @@ public final class Proposer implements Consensus.Log, LocalProposals {
       return;
     }
     queue.close();
-    boolean quiet = !started || awaitAnswered(System.nanoTime() + drainMax.toNanos());
+    boolean quiet = sendNext == null || awaitAnswered(System.nanoTime() + drainMax.toNanos());
     closing.countDown();
     if (!quiet || !batches.isEmpty() || !queue.waiting().isEmpty()) {
       failRest();

@@ -4,6 +4,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.consensus.Consensus;
 import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.core.task.Burst;
 import io.metastore.core.task.Failures;
 import io.metastore.core.task.ScopeTimer;
 import java.time.Duration;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * write.
  *
  * <p>There is no task for that, because each hand-over between threads costs more than a read. The
- * first caller begins a round, and the thread with its outcome begins the next one.
+ * first caller begins a round, at the end of its {@link Burst}, and the thread with its outcome
+ * begins the next one.
  *
  * <p>If there is no leader, or it changes, the round asks the next one. It fails with {@code
  * request timed out} if it has no answer in time. (In etcd it also fails with {@code leader
@@ -37,6 +39,9 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
 
   /** Time that a close gives to running rounds. A round with a leader takes much less. */
   private static final Duration CLOSING_MAX = Duration.ofMillis(500);
+
+  /** Number of reads whose replies leave together. Each read may have to wait for the disk. */
+  private static final int BURST_READS_MAX = 32;
 
   private static final CompletableFuture<Void> PASSED = CompletableFuture.completedFuture(null);
 
@@ -54,6 +59,7 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
   private final Duration timeout;
   private final Duration closingMax;
   private final NodeMetrics metrics;
+  private final Runnable rounds = this::runRounds;
 
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, like the fields below: callers that came after the start of the last round.
@@ -106,7 +112,7 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
     } finally {
       lock.unlock();
     }
-    runRounds();
+    Burst.atEnd(rounds);
     return caller;
   }
 
@@ -198,7 +204,11 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
   private void answer(Round round, @Nullable Throwable failure) {
     if (failure == null) {
       metrics.readBarrierPassed(round.callers().size(), System.nanoTime() - round.startedNanos());
-      round.callers().forEach(caller -> caller.complete(null));
+      List<CompletableFuture<Void>> callers = round.callers();
+      for (int from = 0; from < callers.size(); from += BURST_READS_MAX) {
+        var part = callers.subList(from, Math.min(callers.size(), from + BURST_READS_MAX));
+        Burst.run(() -> part.forEach(caller -> caller.complete(null)));
+      }
       return;
     }
     metrics.readBarrierFailed();

@@ -2,6 +2,7 @@ package io.metastore.raft.ratis;
 
 import io.metastore.core.apply.EntryGroup;
 import io.metastore.core.consensus.Backlog;
+import io.metastore.core.task.Burst;
 import io.metastore.core.task.Failures;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.raft.log.Batcher;
@@ -84,14 +85,15 @@ final class GroupAppender {
   }
 
   /**
-   * Appends an entry: on the calling thread, unless the log is busy.
+   * Appends an entry: on the calling thread, unless the log is busy. A thread in a {@link Burst}
+   * does not append either, because that may wait for Ratis' monitor.
    *
    * @return completes when it is applied here; fails with a {@link RetryableException} if this
    *     member does not lead, or too much waits
    */
   CompletableFuture<Void> append(byte[] entry) {
     Waiting added = new Waiting(entry);
-    if (queue.offer(added, this::appendGroup) != Offer.ACCEPTED) {
+    if (queue.offer(added, false) != Offer.ACCEPTED) {
       // After a pause, because its member sends it again at once.
       var unused =
           timer
@@ -100,6 +102,10 @@ final class GroupAppender {
                   (paused, stopped) ->
                       added.outcome.completeExceptionally(
                           new RetryableException("too many entries wait for the log", null)));
+    } else if (Burst.isRunning()) {
+      queue.wake();
+    } else {
+      queue.poll().ifPresent(this::appendGroup);
     }
     return added.outcome;
   }

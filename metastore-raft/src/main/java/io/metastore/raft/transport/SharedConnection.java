@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 public final class SharedConnection implements AutoCloseable {
   /**
    * Bytes that the buffers of a connection take without a wait. Within them a request is written by
-   * the calling thread, which saves a hand-over.
+   * the calling thread, which saves a hand-over. That may be an event loop, so this must not exceed
+   * what a stream of gRPC takes before it is no longer ready.
    */
   private static final int ROOM_BYTES = 32 << 10;
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.core.apply.EntryGroup;
 import io.metastore.core.consensus.Backlog;
+import io.metastore.core.task.Burst;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.TestTimer;
 import io.metastore.raft.log.RaftLog.RetryableException;
@@ -30,13 +31,22 @@ class GroupAppenderTest {
   private final List<CompletableFuture<Void>> answers = new CopyOnWriteArrayList<>();
   private final List<CompletableFuture<Void>> outcomes = new ArrayList<>();
   private final List<CompletableFuture<Void>> writes = new CopyOnWriteArrayList<>();
+  private final List<Thread> appenders = new CopyOnWriteArrayList<>();
   private final GroupAppender appender =
       new GroupAppender(this::log, TestTimer.SHARED, WAITING_MAX);
   private final TaskScope scope = TaskScope.open("test");
 
   @BeforeEach
   void start() {
-    scope.fork("appender", appender::run);
+    CompletableFuture<Thread> loop = new CompletableFuture<>();
+    scope.fork(
+        "appender",
+        () -> {
+          loop.complete(Thread.currentThread());
+          appender.run();
+        });
+    // A loop that is still starting could take an entry that the caller is about to append.
+    TestThreads.await("the loop waits", () -> loop.join().getState() == Thread.State.WAITING);
   }
 
   @AfterEach
@@ -45,6 +55,7 @@ class GroupAppenderTest {
   }
 
   private GroupAppender.Appended log(byte[] group) {
+    appenders.add(Thread.currentThread());
     writes.add(new CompletableFuture<>());
     answers.add(new CompletableFuture<>());
     GroupAppender.Appended appended =
@@ -84,6 +95,13 @@ class GroupAppenderTest {
     answers.get(1).complete(null);
     outcomes.get(1).get();
     outcomes.get(2).get();
+  }
+
+  @Test
+  void aThreadInABurstLeavesTheLogToAnother() {
+    Burst.run(() -> append(1));
+    awaitPositions(1);
+    assertFalse(appenders.contains(Thread.currentThread()));
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
+import io.metastore.core.task.Burst;
 import io.metastore.testkit.history.Action;
 import io.metastore.testkit.history.HistoryRecorder;
 import io.metastore.testkit.history.Outcome;
@@ -26,6 +27,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Client that runs its steps one after the other, and tells the invariants what it got. */
 final class Client {
@@ -142,7 +144,8 @@ final class Client {
     try {
       T response =
           Hooks.get(
-              cluster.network.ask(-1, machine, number, target -> request.apply(target.store)));
+              cluster.network.ask(
+                  -1, machine, number, target -> start(() -> request.apply(target.store))));
       if (member != null && member == cluster.member(number)) {
         member.seenRevision = Math.max(member.seenRevision, header.apply(response).getRevision());
       }
@@ -158,6 +161,16 @@ final class Client {
     } finally {
       invariants.answered(name, started, quiet && cluster.disturbedAt() < started);
     }
+  }
+
+  /** Starts a call like an embedding program, or in a burst like the client port. */
+  private <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> call) {
+    if (random.nextBoolean()) {
+      return call.get();
+    }
+    List<CompletableFuture<T>> started = new ArrayList<>();
+    Burst.run(() -> started.add(call.get()));
+    return started.getFirst();
   }
 
   private static Throwable cause(Throwable failure) {

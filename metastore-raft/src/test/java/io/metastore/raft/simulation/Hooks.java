@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /**
  * Replacements of the JDK's calls that wait, start threads or read a clock. {@link Rewriting} puts
@@ -34,6 +35,25 @@ public final class Hooks {
     if (Scheduler.isActive()) {
       throw new IllegalStateException(call + " is not simulated");
     }
+  }
+
+  /** {@link ThreadLocal#withInitial}, with a value for each task. */
+  public static <T> ThreadLocal<T> withInitial(Supplier<? extends T> initial) {
+    return new ThreadLocal<>() {
+      @Override
+      protected T initialValue() {
+        return initial.get();
+      }
+
+      @Override
+      @SuppressWarnings("unchecked") // Only this object writes the value under its key.
+      public T get() {
+        Scheduler.Task task = Scheduler.runningIfAny();
+        return task == null
+            ? super.get()
+            : (T) task.locals.computeIfAbsent(this, key -> initial.get());
+      }
+    };
   }
 
   /** {@link System#nanoTime()} */

@@ -42,6 +42,7 @@ final class Rewriting extends ClassVisitor {
       Set.of(
           "java/lang/System.nanoTime",
           "java/lang/System.currentTimeMillis",
+          "java/lang/ThreadLocal.withInitial",
           "io/metastore/raft/transport/PeerLink.ask",
           FUTURE + ".get",
           FUTURE + ".join",

@@ -1,7 +1,9 @@
 package io.metastore.raft.simulation;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
@@ -25,6 +27,7 @@ final class Scheduler {
   static final class Task {
     final Machine machine;
     final String name;
+    final Map<ThreadLocal<?>, Object> locals = new HashMap<>();
     private final Coroutine coroutine;
     // Number of the task's present or last wait. A timer of an earlier wait has no effect.
     private long wait;
@@ -154,6 +157,12 @@ final class Scheduler {
       throw new IllegalStateException("no task is running");
     }
     return task;
+  }
+
+  /** Returns the running task; null between tasks, and outside of a simulation. */
+  static @Nullable Task runningIfAny() {
+    Scheduler found = current;
+    return found == null ? null : found.running;
   }
 
   /** Starts a task. */

@@ -1,0 +1,80 @@
+package io.metastore.core.task;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.IntSupplier;
+
+/**
+ * Work of one thread on requests or replies that it has at hand, whose hand-overs to other threads
+ * are made once, at its end (ADR 66). A thread that was woken for the first of them would take that
+ * one alone, and often the processor from the thread that has the others.
+ *
+ * <p>Within a burst a thread must not wait for the result of a hand-over. Each thread has its own
+ * burst.
+ */
+public final class Burst {
+  private static final ThreadLocal<Burst> OWN = ThreadLocal.withInitial(Burst::new);
+
+  private final Deque<Runnable> handovers = new ArrayDeque<>();
+  // Of the thread.
+  private boolean running;
+
+  private Burst() {}
+
+  /** Does work as a burst, or as a part of the running one. */
+  public static void run(Runnable work) {
+    int unused =
+        call(
+            () -> {
+              work.run();
+              return 0;
+            });
+  }
+
+  /** Like {@link #run}, for work with a result. */
+  public static int call(IntSupplier work) {
+    Burst burst = OWN.get();
+    if (burst.running) {
+      return work.getAsInt();
+    }
+    burst.running = true;
+    try {
+      return work.getAsInt();
+    } finally {
+      burst.end();
+    }
+  }
+
+  /** Returns true if this thread is in a burst or makes its hand-overs, and so must not block. */
+  public static boolean isRunning() {
+    return OWN.get().running;
+  }
+
+  /**
+   * Makes a hand-over at the end of this thread's burst, or now if it has none.
+   *
+   * @param handover is ignored if the same object waits already
+   */
+  public static void atEnd(Runnable handover) {
+    Burst burst = OWN.get();
+    if (!burst.running) {
+      handover.run();
+    } else if (!burst.handovers.contains(handover)) {
+      burst.handovers.add(handover);
+    }
+  }
+
+  /** Makes all hand-overs in their order, even if one throws. */
+  private void end() {
+    try {
+      while (!handovers.isEmpty()) {
+        handovers.remove().run();
+      }
+    } finally {
+      if (!handovers.isEmpty()) {
+        end();
+      }
+      running = false;
+    }
+  }
+}

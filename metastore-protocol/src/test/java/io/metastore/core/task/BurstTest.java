@@ -1,0 +1,67 @@
+package io.metastore.core.task;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+final class BurstTest {
+  private final List<String> events = new ArrayList<>();
+  private final Runnable wake = () -> events.add("wake");
+
+  private static void fail() {
+    throw new IllegalStateException("of this test");
+  }
+
+  @Test
+  void aHandoverIsMadeOnceAfterTheOutermostPart() {
+    Burst.run(
+        () -> {
+          Burst.run(() -> Burst.atEnd(wake));
+          Burst.atEnd(wake);
+          events.add("work");
+        });
+    assertEquals(List.of("work", "wake"), events);
+  }
+
+  @Test
+  void aHandoverMayAskForOneThatWasMadeAlready() {
+    Burst.run(
+        () -> {
+          Burst.atEnd(wake);
+          Burst.atEnd(
+              () -> {
+                Burst.atEnd(wake);
+                events.add("running: " + Burst.isRunning());
+              });
+        });
+    assertEquals(List.of("wake", "running: true", "wake"), events);
+  }
+
+  @Test
+  void aThreadWithoutABurstHandsOverAtOnce() {
+    Burst.run(
+        () -> {
+          Burst.atEnd(() -> events.add("end"));
+          CompletableFuture.runAsync(() -> Burst.atEnd(wake), Thread::startVirtualThread).join();
+        });
+    assertEquals(List.of("wake", "end"), events);
+  }
+
+  @Test
+  void noFailureLosesAHandover() {
+    Runnable work =
+        () -> {
+          Burst.atEnd(BurstTest::fail);
+          Burst.atEnd(wake);
+          fail();
+        };
+    assertThrows(IllegalStateException.class, () -> Burst.run(work));
+    assertEquals(List.of("wake"), events);
+    assertFalse(Burst.isRunning());
+  }
+}

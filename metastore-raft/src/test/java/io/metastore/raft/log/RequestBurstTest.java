@@ -1,0 +1,120 @@
+package io.metastore.raft.log;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.core.apply.EntryCodec;
+import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.core.message.Proposal;
+import io.metastore.core.message.PutRequest;
+import io.metastore.core.task.Burst;
+import io.metastore.core.task.TaskScope;
+import io.metastore.raft.TestTimer;
+import io.metastore.testkit.storage.TestThreads;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests of the proposals and reads that one thread brings in a {@link Burst}. */
+final class RequestBurstTest {
+  private static final Duration LONG = Duration.ofMinutes(5);
+  private static final Proposal PUT =
+      Proposal.newBuilder().setPut(PutRequest.getDefaultInstance()).build();
+
+  private final FakeRaftLog log = new FakeRaftLog();
+  private final TaskScope scope = TaskScope.open("burst-test");
+  private final List<CompletableFuture<?>> outcomes = new ArrayList<>();
+
+  @AfterEach
+  void stop() {
+    scope.close();
+  }
+
+  /** Returns a proposer whose loop waits, so that it takes nothing unless it is woken. */
+  private Proposer idle(NodeMetrics metrics) {
+    Proposer proposer = new Proposer(log, 1, 100, Long.MAX_VALUE, LONG, LONG, metrics);
+    proposer.start(scope, TestTimer.SHARED);
+    TestThreads.await(
+        "the loop waits",
+        () ->
+            Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().equals("burst-test/proposer"))
+                .anyMatch(thread -> thread.getState() == Thread.State.WAITING));
+    return proposer;
+  }
+
+  private void propose(Proposer proposer, int count) {
+    Burst.run(
+        () -> {
+          for (int i = 0; i < count; i++) {
+            outcomes.add(proposer.propose(PUT, LONG));
+          }
+        });
+  }
+
+  @Test
+  void proposalsAreOneEntryThatTheirThreadSends() throws Exception {
+    propose(idle(new NodeMetrics() {}), 3);
+    assertEquals(3, EntryCodec.proposals(log.submitted().entry()).size());
+    assertSame(Thread.currentThread(), log.submitter);
+  }
+
+  @Test
+  void proposalsBeyondTheWindowFollowWithoutAnotherBurst() throws Exception {
+    Proposer proposer = idle(new NodeMetrics() {});
+    for (int i = 0; i < Window.BATCHES_MAX + 2; i++) {
+      propose(proposer, 1);
+    }
+    assertEquals(Window.BATCHES_MAX, log.submissionsLeft());
+    for (int number = 1; number <= Window.BATCHES_MAX; number++) {
+      FakeRaftLog.Submission submission = log.submitted();
+      assertEquals(number, submission.batch());
+      submission.answer().complete(null);
+    }
+    assertEquals(2, EntryCodec.proposals(log.submitted().entry()).size());
+  }
+
+  @Test
+  void aFailureOfTheSendingFailsTheMemberAndNotTheThread() {
+    IllegalStateException failure = new IllegalStateException("of this test");
+    NodeMetrics failing =
+        new NodeMetrics() {
+          @Override
+          public void proposed(int count) {
+            throw failure;
+          }
+        };
+    propose(idle(failing), 1);
+    TestThreads.await("the scope fails", () -> scope.failure().isPresent());
+    assertEquals(Optional.of(failure), scope.failure());
+  }
+
+  @Test
+  void readsShareOneRoundAndTheirRepliesLeaveInParts() throws Exception {
+    ReadBarrier barrier = new ReadBarrier(log, TestTimer.SHARED, 100, LONG, new NodeMetrics() {});
+    AtomicInteger reads = new AtomicInteger();
+    List<Integer> readsAtWakeup = new ArrayList<>();
+    Runnable wakeup = () -> readsAtWakeup.add(reads.get());
+    Runnable read =
+        () -> {
+          reads.incrementAndGet();
+          Burst.atEnd(wakeup);
+        };
+    Burst.run(
+        () -> {
+          for (int i = 0; i < 70; i++) {
+            outcomes.add(barrier.await().thenRun(read));
+          }
+        });
+    log.round().complete(null);
+    assertEquals(List.of(32, 64, 70), readsAtWakeup);
+    assertTrue(outcomes.stream().allMatch(CompletableFuture::isDone));
+    assertEquals(0, log.roundsLeft());
+  }
+}

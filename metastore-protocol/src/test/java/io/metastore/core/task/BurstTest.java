@@ -11,7 +11,11 @@ import org.junit.jupiter.api.Test;
 
 final class BurstTest {
   private final List<String> events = new ArrayList<>();
-  private final Runnable wake = () -> events.add("wake");
+  private final Runnable wake = this::woken;
+
+  private void woken() {
+    events.add("wake");
+  }
 
   private static void fail() {
     throw new IllegalStateException("of this test");

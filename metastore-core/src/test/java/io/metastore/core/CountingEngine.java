@@ -10,7 +10,9 @@ import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
 import io.metastore.testkit.storage.ForwardingEngine;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,7 @@ public final class CountingEngine extends ForwardingEngine {
   private final AtomicInteger steps = new AtomicInteger();
   private final AtomicInteger valuesRead = new AtomicInteger();
   private final AtomicInteger commitsLeft = new AtomicInteger(Integer.MAX_VALUE);
+  private final Map<Keyspace, Integer> gets = new ConcurrentHashMap<>();
   private volatile boolean commitsFail;
   private volatile @Nullable Keyspace scansFailIn;
 
@@ -48,6 +51,11 @@ public final class CountingEngine extends ForwardingEngine {
   /** Returns the number of committed batches. */
   public int commits() {
     return commits.get();
+  }
+
+  /** Returns the number of reads of single keys in a keyspace. */
+  public int gets(Keyspace keyspace) {
+    return gets.getOrDefault(keyspace, 0);
   }
 
   /** Returns the number of steps of all cursors. */
@@ -106,6 +114,7 @@ public final class CountingEngine extends ForwardingEngine {
 
     @Override
     public Optional<byte[]> get(Keyspace keyspace, byte[] key) {
+      gets.merge(keyspace, 1, Integer::sum);
       return view.get(keyspace, key);
     }
 

@@ -213,9 +213,10 @@ public final class MvccWriter implements ReadState {
   }
 
   /** Returns the newest record of a key as the running command sees it. */
-  Optional<KeyRecord> current(byte[] key) {
+  @Override
+  public Optional<KeyRecord> current(byte[] key) {
     Optional<KeyRecord> recent = cache.find(key);
-    return recent.isPresent() ? recent : view.get(Keyspace.CURRENT, key).map(KeyRecord::decode);
+    return recent.isPresent() ? recent : ReadState.super.current(key);
   }
 
   /**

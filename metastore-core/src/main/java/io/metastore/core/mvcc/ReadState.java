@@ -1,7 +1,9 @@
 package io.metastore.core.mvcc;
 
+import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.StorageView;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * State that reads are based on: the keyspaces at one moment, and the revisions that can be read.
@@ -9,6 +11,11 @@ import java.util.List;
 public interface ReadState {
   /** Returns the keyspaces. */
   StorageView view();
+
+  /** Returns the newest record of a key; empty if it is not live. */
+  default Optional<KeyRecord> current(byte[] key) {
+    return view().get(Keyspace.CURRENT, key).map(KeyRecord::decode);
+  }
 
   /** Returns the newest readable revision, which is also the default for reads. */
   long revisionToRead();

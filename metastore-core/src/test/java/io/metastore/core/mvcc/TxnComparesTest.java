@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.metastore.api.storage.Keyspace;
 import io.metastore.core.Ops;
 import io.metastore.core.Texts;
 import io.metastore.core.message.Compare;
@@ -20,12 +21,14 @@ import io.metastore.core.message.Compare.CompareTarget;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.message.PutRequest;
+import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.TxnResponse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -93,6 +96,22 @@ final class TxnComparesTest {
       results.append(holds(compare) ? 'x' : '-');
     }
     return results.toString();
+  }
+
+  @Test
+  void aRecentlyWrittenKeyIsComparedAndReadWithoutTheEngine() {
+    store.put("a", "1");
+    int gets = store.engine().gets(Keyspace.CURRENT);
+    var read = Ops.range(RangeRequest.newBuilder().setKey(bytes("a")));
+
+    TxnResponse done = store.txn(txn(read, Ops.put("a", "2"), read).addCompare(hasValue("a", "1")));
+
+    assertEquals(
+        List.of(bytes("1"), bytes("2")),
+        Stream.of(0, 2)
+            .map(i -> done.getResponses(i).getResponseRange().getKvs(0).getValue())
+            .toList());
+    assertEquals(gets, store.engine().gets(Keyspace.CURRENT));
   }
 
   @Test

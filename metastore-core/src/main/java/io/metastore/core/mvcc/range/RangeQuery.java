@@ -5,7 +5,6 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.KeyRange;
-import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.ScanDirection;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.RangeRequest;
@@ -86,7 +85,7 @@ record RangeQuery(ReadState state, RangeRequest request, long revision) {
 
   Optional<KeyRecord> find(byte[] key) {
     return revision == state.revisionToRead()
-        ? state.view().get(Keyspace.CURRENT, key).map(KeyRecord::decode)
+        ? state.current(key)
         : HistoryScan.find(state.view(), key, revision);
   }
 

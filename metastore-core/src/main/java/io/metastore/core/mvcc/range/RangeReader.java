@@ -4,14 +4,12 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.KeyRange;
-import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.ScanDirection;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.mvcc.KeyRanges;
-import io.metastore.core.mvcc.KeyRecord;
 import io.metastore.core.mvcc.KeyScan;
 import io.metastore.core.mvcc.ReadState;
 import io.metastore.core.mvcc.RecordPart;
@@ -90,10 +88,7 @@ public final class RangeReader {
   public static Optional<Boolean> allMatch(
       ReadState state, ByteString key, ByteString rangeEnd, Predicate<KeyValue> condition) {
     if (KeyRanges.isSingle(rangeEnd)) {
-      return state
-          .view()
-          .get(Keyspace.CURRENT, key.toByteArray())
-          .map(found -> condition.test(KeyRecord.decode(found).toKeyValue(key)));
+      return state.current(key.toByteArray()).map(found -> condition.test(found.toKeyValue(key)));
     }
     KeyRange range = KeyRanges.of(key, rangeEnd);
     if (range.isEmpty()) {

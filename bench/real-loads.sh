@@ -23,6 +23,7 @@
 #   IDLE             of the row idle (8)
 #   WARMUP           of each cluster, once (49); FAR_WARMUP for the far rows (28)
 #   SETTLE           longest wait for members to become idle, before a fault and before the next server (5)
+#   REST             before the rows idle and random of each round; etcd removes old logs every 30 s (30)
 #   TIMES            leaders lost in each round, for each signal (2)
 #   ROUND_TRIP       (20ms)
 #   KEYS, VALUE_SIZE of all rows but cas (10000, 256)
@@ -48,7 +49,7 @@ MEMBERS=${MEMBERS:-3}
 : "${SERVERS:=etcd rocksdb}" "${ROUNDS:=3}" "${TIMES:=2}" "${ROUND_TRIP:=20ms}" "${TABLE_ONLY:=}"
 : "${ROWS:=start:100 random:100 mix:8 mix:100 cas:8 cas:100 put:8 put:100 put:1000
   far-random:100 far-cas:100 kill silent stop idle}"
-: "${DURATION:=6}" "${RANDOM_DURATION:=12}" "${START_DURATION:=20}" "${IDLE:=8}"
+: "${DURATION:=6}" "${RANDOM_DURATION:=12}" "${START_DURATION:=20}" "${IDLE:=8}" "${REST:=30}"
 : "${WARMUP:=49}" "${FAR_WARMUP:=28}" "${SETTLE:=5}" "${KEYS:=10000}" "${VALUE_SIZE:=256}"
 : "${MIX:=--gets 9 --puts 1}" "${CAS:=--val-size 2048 --watchers 20 --ranges 10}"
 
@@ -67,7 +68,7 @@ refuse() {
 
 check_settings() {
   local name row
-  for name in DURATION RANDOM_DURATION START_DURATION IDLE WARMUP FAR_WARMUP SETTLE; do
+  for name in DURATION RANDOM_DURATION START_DURATION IDLE WARMUP FAR_WARMUP SETTLE REST; do
     [[ ${!name} =~ ^([0-9]+(\.[0-9]+)?)s?$ ]] || refuse "$name must be seconds, such as 10 or 0.5, not '${!name}'"
     printf -v "$name" %s "${BASH_REMATCH[1]}"
   done
@@ -213,29 +214,47 @@ measure_idle() { # server
   fi
 }
 
+# Measures the rows without a full load. Both servers merge or remove files long after such a load, on the same disk.
+light_rows() { # round row...
+  local round=$1 server row
+  shift
+  [[ $* =~ idle|random: ]] || return 0
+  say "round $round, resting for $REST s"
+  sleep "$REST"
+  for server in "${servers[@]}"; do
+    [ -n "${clusters[$server]:-}" ] || continue
+    use "$server"
+    if [[ " $* " == *" idle "* ]]; then measure_idle "$server"; fi
+    for row in "$@"; do
+      if [[ $row == *random:* ]]; then measure_load "$server" "$row" "$round" "$RANDOM_DURATION"; fi
+    done
+  done
+}
+
+full_rows() { # round row...
+  local round=$1 server row
+  shift
+  for server in "${servers[@]}"; do
+    [ -n "${clusters[$server]:-}" ] || continue
+    use "$server"
+    for row in "$@"; do
+      [[ $row =~ idle|random: ]] || measure_load "$server" "$row" "$round" "$DURATION"
+    done
+    if [ -z "$proxy" ]; then record "$server" loaded memory "$(largest_member_megabytes)"; fi
+    settle
+  done
+}
+
 # One cluster of each server lives through all rounds, and is idle while another is measured.
 warm_rounds() { # warm-up row...
-  local seconds=$1 server round row
+  local seconds=$1 server round
   shift
   for server in "${servers[@]}"; do
     if start_cluster "$server" "$@"; then warm_up "$server" "$seconds" && settle; fi
   done
   for round in $(seq "$ROUNDS"); do
-    for server in "${servers[@]}"; do
-      [ -n "${clusters[$server]:-}" ] || continue
-      use "$server"
-      # First, because the cluster has just had its longest rest.
-      if [[ " $* " == *" idle "* ]]; then measure_idle "$server"; fi
-      for row in "$@"; do
-        case $row in
-          idle) ;;
-          *random:*) measure_load "$server" "$row" "$round" "$RANDOM_DURATION" ;;
-          *) measure_load "$server" "$row" "$round" "$DURATION" ;;
-        esac
-      done
-      if [ -z "$proxy" ]; then record "$server" loaded memory "$(largest_member_megabytes)"; fi
-      settle
-    done
+    light_rows "$round" "$@"
+    full_rows "$round" "$@"
   done
 }
 

@@ -60,6 +60,7 @@ final class RealLoadsScriptIT {
             "KEYS=50",
             "FAR_WARMUP=0",
             "SETTLE=0",
+            "REST=0",
             "DURATION=0.2",
             "RANDOM_DURATION=0.2s");
 

@@ -132,6 +132,9 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
     private void useGrpc(ChannelHandlerContext ctx) {
       ChannelPipeline pipeline = ctx.pipeline();
       pipeline.addAfter(ctx.name(), null, InternalProtocolNegotiators.grpcNegotiationHandler(grpc));
+      if (security == null) {
+        pipeline.addBefore(ctx.name(), null, new WriteCoalescer());
+      }
       ctx.fireUserEventTriggered(
           InternalProtocolNegotiationEvent.withAttributes(
               InternalProtocolNegotiationEvent.getDefault(), attributes(ctx)));

@@ -1,0 +1,51 @@
+package io.metastore.raft.ratis;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.LongStream;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.impl.ElectionTurns;
+import org.junit.jupiter.api.Test;
+
+/** Tests of the order in which the followers of a silent leader stand. */
+final class ElectionTurnsTest {
+  private static final long LEADER = 2;
+
+  private final Random order = new Random(67);
+
+  private double place(long member, int voters, long term, double random) {
+    List<RaftPeerId> ids =
+        new ArrayList<>(LongStream.rangeClosed(1, voters).mapToObj(RatisIds::peer).toList());
+    Collections.shuffle(ids, order);
+    return ElectionTurns.place(RatisIds.peer(member), RatisIds.peer(LEADER), ids, term, random);
+  }
+
+  private List<Double> places(int voters, long term, double random) {
+    return LongStream.rangeClosed(1, voters)
+        .filter(member -> member != LEADER)
+        .mapToObj(member -> place(member, voters, term, random))
+        .toList();
+  }
+
+  @Test
+  void eachFollowerStandsEarlyInATurnOfItsOwn() {
+    assertEquals(List.of(0.0, 0.5), places(3, 4, 0));
+    assertEquals(List.of(0.125, 0.625), places(3, 4, 1));
+    assertEquals(List.of(0.0, 0.25, 0.5, 0.75), places(5, 4, 0));
+  }
+
+  @Test
+  void theTermRotatesTheOrder() {
+    assertEquals(List.of(0.25, 0.5, 0.75, 0.0), places(5, 5, 0));
+  }
+
+  @Test
+  void aMemberThatIsNoVoterHasARandomPlace() {
+    assertEquals(0.7, place(9, 3, 1, 0.7));
+    assertEquals(0.7, place(9, 0, 1, 0.7));
+  }
+}

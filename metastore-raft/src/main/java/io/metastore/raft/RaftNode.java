@@ -15,6 +15,7 @@ import io.metastore.core.message.PeerResponse;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.task.TaskScope;
+import io.metastore.core.task.Ticks;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.directory.NodeStorage;
@@ -151,7 +152,7 @@ final class RaftNode implements Node, TestHooks {
     parts.proposer.start(scope, parts.timer);
     scope.fork("log-mark", directory.logMark()::writeLoop);
     parts.log.start(scope);
-    scope.forkEvery("replies", LargeReplies.TICK, parts.readers.replies::tick);
+    scope.fork("replies", Ticks.every(LargeReplies.TICK, parts.readers.replies::tick));
     scope.fork("currency", parts.currency::run);
     scope.fork("startup", parts.startup::run);
     parts.membership.start(scope);

@@ -14,6 +14,7 @@ import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.quota.Quota;
 import io.metastore.core.task.TaskScope;
+import io.metastore.core.task.Ticks;
 import io.metastore.raft.options.MaintenanceOptions;
 import java.time.Duration;
 import java.util.Optional;
@@ -66,7 +67,7 @@ final class StoreMaintenance {
             policy ->
                 scope.forkEvery("auto-compaction", policy.interval(), () -> compactIfDue(policy)));
     if (options.disarmNoSpace()) {
-      scope.forkEvery("disarm", ALARM_INTERVAL, this::disarmIfBelowQuota);
+      scope.fork("disarm", Ticks.every(ALARM_INTERVAL, this::disarmIfBelowQuota));
     }
   }
 

@@ -14,6 +14,7 @@ import io.metastore.core.message.Proposal;
 import io.metastore.core.task.Burst;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
+import io.metastore.core.task.Ticks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +46,7 @@ public final class Proposer implements Consensus.Log, LocalProposals {
   private static final Logger LOG = LoggerFactory.getLogger(Proposer.class);
 
   private static final Duration SWEEP_INTERVAL = Duration.ofMillis(100);
+  private static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(20);
   private static final Duration QUORUM_CHECK_INTERVAL = Duration.ofMillis(20);
 
@@ -286,7 +288,7 @@ public final class Proposer implements Consensus.Log, LocalProposals {
 
   /** Fails proposals after their deadline. Those in the log may still be applied. */
   private void sweepLoop(TimeoutCodes timeoutCodes) throws InterruptedException {
-    while (!closing.await(SWEEP_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+    while (!closing.await(Ticks.untilNext(SWEEP_INTERVAL), TimeUnit.NANOSECONDS)) {
       long now = System.nanoTime();
       timeoutCodes.observe();
       List<PendingProposal> expired = new ArrayList<>();
@@ -299,7 +301,7 @@ public final class Proposer implements Consensus.Log, LocalProposals {
       batches.values().removeIf(batch -> batch.submitted().get() && !batch.isWanted());
       if (proposed.drainPermits() == 0 && pendingCount() == 0) {
         // An idle member still observes its leader, but less often.
-        boolean unused = proposed.tryAcquire(1, TimeUnit.SECONDS);
+        boolean unused = proposed.tryAcquire(Ticks.untilNext(IDLE_INTERVAL), TimeUnit.NANOSECONDS);
       }
     }
   }

@@ -11,6 +11,7 @@ import io.metastore.core.message.MemberCommand;
 import io.metastore.core.message.MemberPromoteRequest;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.task.Ticks;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.options.ClusterEntry;
@@ -129,7 +130,7 @@ final class OwnMembership {
     boolean settled = false;
     while (true) {
       Duration rest = settled ? SETTLED_INTERVAL : LOOK_INTERVAL;
-      if (wake.tryAcquire(rest.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (wake.tryAcquire(Ticks.untilNext(rest), TimeUnit.NANOSECONDS)) {
         wake.drainPermits();
       }
       settled = update(attendance, facade);

@@ -3,6 +3,7 @@ package io.metastore.raft.membership;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.logging.LogLine;
 import io.metastore.core.message.Member;
+import io.metastore.core.task.Ticks;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.log.Followers;
 import java.io.IOException;
@@ -89,7 +90,7 @@ final class Reconfigurer {
     boolean idle = false;
     while (true) {
       Duration pause = idle ? IDLE_INTERVAL : LOOK_INTERVAL;
-      if (wake.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (wake.tryAcquire(Ticks.untilNext(pause), TimeUnit.NANOSECONDS)) {
         wake.drainPermits();
       }
       if (log.isLeaderReady()) {

@@ -2,6 +2,7 @@ package io.metastore.raft.ratis;
 
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.task.TaskScope;
+import io.metastore.core.task.Ticks;
 import io.metastore.raft.incarnation.AdmissionRounds;
 import io.metastore.raft.log.ReadLeases;
 import io.metastore.raft.transport.Handshake;
@@ -299,10 +300,11 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
    */
   private void connectLoop() throws InterruptedException {
     while (true) {
-      TaskScope.pause(CONNECT_INTERVAL.toNanos());
+      TaskScope.pause(Ticks.untilNext(CONNECT_INTERVAL));
       connect();
       // Not for ever, because members are added and moved.
-      link.awaitLoss(settings.heartbeatInterval().multipliedBy(10));
+      Duration interval = settings.heartbeatInterval().multipliedBy(10);
+      link.awaitLoss(Duration.ofNanos(Ticks.untilNext(interval)));
     }
   }
 

@@ -37,6 +37,11 @@ import org.rocksdb.WriteOptions;
 final class NativeOptions implements AutoCloseable {
   private static final long MIB = 1L << 20;
 
+  // Files are written in small and frequent steps. A sync of the Raft log waits for all that the
+  // disk has got before it.
+  private static final long FILE_STEP_BYTES = 256 << 10;
+  private static final long FILE_STEP_MICROS = 10_000;
+
   // Native objects in reverse order of creation, which is the order to free them in.
   private final Deque<RocksObject> owned = new ArrayDeque<>();
   private final RocksDbSettings settings;
@@ -56,23 +61,24 @@ final class NativeOptions implements AutoCloseable {
     // Counters only: histograms would read the clock at every operation.
     statistics = own(new Statistics(EnumSet.allOf(HistogramType.class)));
     statistics.setStatsLevel(StatsLevel.EXCEPT_DETAILED_TIMERS);
-    fileRate = own(new RateLimiter(FileWriteRate.BYTES_PER_SECOND_MIN));
+    fileRate = own(new RateLimiter(FileWriteRate.BYTES_PER_SECOND_MIN, FILE_STEP_MICROS));
     database = own(databaseOptions(create));
-    ofAllFamilies = own(new Options(own(new DBOptions()), own(uncaching())));
+    ofAllFamilies = own(new Options(own(new DBOptions()), own(withoutSetters())));
     ofAllFamilies.setTablePropertiesCollectorFactory(List.of(own(deletionCollector())));
     // The Raft log is the write-ahead log.
     write = own(new WriteOptions().setDisableWAL(true));
     flush = own(new FlushOptions().setWaitForFlush(true));
   }
 
-  // The blocks of a merged file leave the cache with the file. Otherwise they would stay until the
-  // cache is full, however small the store is. 300 is the value that RocksDB recommends. The Java
-  // binding has no setter for the option.
-  private static ColumnFamilyOptions uncaching() {
+  private static ColumnFamilyOptions withoutSetters() {
     Properties properties = new Properties();
+    // The blocks of a merged file leave the cache with the file. Otherwise they would stay until
+    // the cache is full, however small the store is. 300 is the value that RocksDB recommends.
     properties.setProperty("uncache_aggressiveness", "300");
+    // Batches are sorted, so an insert searches from the last key with the same first byte.
+    properties.setProperty("memtable_insert_with_hint_prefix_extractor", "capped:1");
     return Objects.requireNonNull(
-        ColumnFamilyOptions.getColumnFamilyOptionsFromProps(properties), "uncache_aggressiveness");
+        ColumnFamilyOptions.getColumnFamilyOptionsFromProps(properties), properties::toString);
   }
 
   // Files with many deletes, in total or in a row, are merged soon, even if no level is full.
@@ -111,7 +117,8 @@ final class NativeOptions implements AutoCloseable {
         // A reader's thread that closes a view or cursor must not spend time on deleting files.
         .setAvoidUnnecessaryBlockingIO(true)
         // Write back steadily, so that the fsync at a file's end is short.
-        .setBytesPerSync(MIB)
+        .setBytesPerSync(FILE_STEP_BYTES)
+        .setWritableFileMaxBufferSize(FILE_STEP_BYTES)
         // Flush and merge steadily too, at a rate that follows the commits.
         .setRateLimiter(fileRate)
         .setManifestPreallocationSize(64 << 10)

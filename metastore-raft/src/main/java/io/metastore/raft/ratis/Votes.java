@@ -78,7 +78,7 @@ final class Votes {
                 : UnfinishedChange.vote(division, request));
   }
 
-  /** Ratis refuses for an election timeout after the leader's last message, even if it is gone. */
+  /** Ratis refuses while the leader's last message is recent, even if the leader is gone. */
   private RequestVoteReplyProto preVote(
       RaftServer.Division division, RequestVoteRequestProto request) throws IOException {
     RequestVoteReplyProto reply = UnfinishedChange.vote(division, request);

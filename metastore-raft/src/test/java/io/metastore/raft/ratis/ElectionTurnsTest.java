@@ -1,14 +1,18 @@
 package io.metastore.raft.ratis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.impl.ElectionTurns;
+import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.Test;
 
 /** Tests of the order in which the followers of a silent leader stand. */
@@ -29,6 +33,17 @@ final class ElectionTurnsTest {
         .filter(member -> member != LEADER)
         .mapToObj(member -> place(member, voters, term, random))
         .toList();
+  }
+
+  private static boolean keepsLeader(long silentMillis) {
+    TimeDuration silence = TimeDuration.valueOf(silentMillis, TimeUnit.MILLISECONDS);
+    return ElectionTurns.keepsLeader(silence, TimeDuration.ONE_SECOND);
+  }
+
+  @Test
+  void aFollowerThatHasHeardOneMoreHeartbeatVotesInTheFirstTurn() {
+    assertTrue(keepsLeader(899));
+    assertFalse(keepsLeader(900));
   }
 
   @Test

@@ -226,7 +226,7 @@ light_rows() { # round row...
     use "$server"
     if [[ " $* " == *" idle "* ]]; then measure_idle "$server"; fi
     for row in "$@"; do
-      if [[ $row == *random:* ]]; then measure_load "$server" "$row" "$round" "$RANDOM_DURATION"; fi
+      if [[ $row == *random:* ]]; then measure_load "$server" "$row" "$round" "$RANDOM_DURATION" && settle; fi
     done
   done
 }

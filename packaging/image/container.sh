@@ -104,15 +104,20 @@ run() {
   (enter "$@")
 }
 
-# start NAME [VARIABLE=VALUE]... COMMAND...: starts the first process of a container. Its output is in $work/NAME.log.
+# start NAME [VARIABLE=VALUE]... COMMAND...: starts the first process of a container, and waits until it runs or has
+# ended. Its output is in $work/NAME.log.
 start() {
   enter "$@" >"$work/$1.log" 2>&1 &
   launchers[$1]=$!
+  while ! process "$1" >/dev/null && [[ -d /proc/${launchers[$1]} ]]; do
+    sleep 0.05
+  done
 }
 
-# process NAME: prints the id of the first process of a container.
+# process NAME: prints the id of the first process of a container. Other children of the launcher set the container up.
 process() {
-  pgrep --parent "${launchers[$1]}"
+  local child
+  child=$(pgrep --parent "${launchers[$1]}") && grep -qsP '^NSpid:.*\t1$' "/proc/$child/status" && echo "$child"
 }
 
 # stop NAME SIGNAL: ends a container, and returns its exit code.

@@ -150,11 +150,31 @@ final class NativeOptions implements AutoCloseable {
       case CURRENT ->
           family(
               filtered(table()).setDataBlockIndexType(DataBlockIndexType.kDataBlockBinaryAndHash));
-      // Written by every put and rarely read, so these are merged half as often as the rest.
-      case VERSIONS, LOG -> family(table()).setLevel0FileNumCompactionTrigger(8);
+      case VERSIONS -> versions();
+      // Written by every put and rarely read, so it is merged half as often as the rest.
+      case LOG -> family(table()).setLevel0FileNumCompactionTrigger(8);
       // Small keyspaces that are scanned: a filter would gain nothing.
       case META, LEASE, AUTH, ALARM, MEMBER -> family(table());
     };
+  }
+
+  /**
+   * Returns the options of the history. Each flush has versions from the whole range of keys, so
+   * each merge of new files rewrites all of the next level. Many files therefore share a merge.
+   */
+  private ColumnFamilyOptions versions() {
+    boolean compressed = settings.files().compression() != CompressionType.NO_COMPRESSION;
+    // A watch looks up versions that exist. Filters spare it the new files, and the last level
+    // needs none.
+    return family(filtered(table()))
+        .setOptimizeFiltersForHits(true)
+        .setLevel0FileNumCompactionTrigger(16)
+        // Leaves room for the flushes during a merge.
+        .setLevel0SlowdownWritesTrigger(28)
+        // Versions of a key are much alike, so compressing them costs less than writing them.
+        .setCompressionPerLevel(
+            compression(
+                compressed ? CompressionType.LZ4_COMPRESSION : CompressionType.NO_COMPRESSION));
   }
 
   private BlockBasedTableConfig filtered(BlockBasedTableConfig table) {
@@ -187,17 +207,17 @@ final class NativeOptions implements AutoCloseable {
             // As large as the limit for all families together, so only that limit causes flushes.
             .setWriteBufferSize(settings.memory().writeBufferBytes())
             .setMaxWriteBufferNumber(4)
-            .setCompressionPerLevel(compression())
+            // Files of a flush are soon merged, and compression would slow down gets.
+            .setCompressionPerLevel(compression(CompressionType.NO_COMPRESSION))
             // Files are not rewritten because of their age.
             .setTtl(0)
             .setPeriodicCompactionSeconds(0));
   }
 
-  // Level 0 is not compressed: its files are soon merged, and compression would slow down flushes.
-  private List<CompressionType> compression() {
+  private List<CompressionType> compression(CompressionType ofFlushes) {
     List<CompressionType> levels =
         new ArrayList<>(Collections.nCopies(7, settings.files().compression()));
-    levels.set(0, CompressionType.NO_COMPRESSION);
+    levels.set(0, ofFlushes);
     return levels;
   }
 

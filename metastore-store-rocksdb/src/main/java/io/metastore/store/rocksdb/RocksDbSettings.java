@@ -33,7 +33,7 @@ record RocksDbSettings(Memory memory, Files files, int backgroundJobs, int openF
   /**
    * Form of the data files.
    *
-   * @param compression {@code compression}: compression, except for the files of a flush
+   * @param compression {@code compression}: compression of merged files
    * @param blockBytes {@code block-bytes}: size of the blocks in which files are read, verified and
    *     cached
    * @param bloomBits {@code bloom-bits}: bits for each key of the filter that avoids lookups of

@@ -149,13 +149,29 @@ final class LoneFollower implements AutoCloseable {
   /** Starts the member with a peer port. */
   LoneFollower(Path folder, boolean impatient, boolean admitted, List<SocketAddress> listen)
       throws Exception {
+    this(folder, impatient, admitted, listen, TimeDuration.valueOf(1, TimeUnit.HOURS));
+  }
+
+  /** Starts a member that votes after a short silence of its leader, and does not stand. */
+  LoneFollower(Path folder, TimeDuration electionTimeout) throws Exception {
+    this(folder, false, true, List.of(), electionTimeout);
+    electable = false;
+  }
+
+  private LoneFollower(
+      Path folder,
+      boolean impatient,
+      boolean admitted,
+      List<SocketAddress> listen,
+      TimeDuration electionTimeout)
+      throws Exception {
     this.listen = listen;
     RatisThreads.leaveProcessAlone();
     LogWorkers.watch();
     RaftProperties properties =
         RatisSettings.of(
             Nodes.options(folder, Nodes.provider("memory"), 1), folder, impatient, 1 << 20);
-    RaftServerConfigKeys.Rpc.setTimeoutMin(properties, TimeDuration.valueOf(1, TimeUnit.HOURS));
+    RaftServerConfigKeys.Rpc.setTimeoutMin(properties, electionTimeout);
     RaftServerConfigKeys.Rpc.setTimeoutMax(properties, TimeDuration.valueOf(2, TimeUnit.HOURS));
     server =
         RaftServer.newBuilder()

@@ -3,6 +3,7 @@ package io.metastore.raft.ratis;
 import static io.metastore.raft.ratis.LoneFollower.candidacy;
 import static io.metastore.raft.ratis.LoneFollower.entries;
 import static io.metastore.raft.ratis.LoneFollower.entry;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,6 +19,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,6 +102,19 @@ class VotesTest {
       var unused = Nodes.get(member.append(entries(2, 1, entry(1, 0))));
       assertFalse(granted(member, withLog(3, 1, 0).setPreVote(true)));
       assertFalse(granted(member, withLog(4, 1, 5).setPreVote(true)));
+    }
+  }
+
+  @Test
+  void aGrantedPreVoteDoesNotCountAsAMessageOfTheLeader() throws Exception {
+    try (LoneFollower member = new LoneFollower(temp, TimeDuration.ONE_SECOND)) {
+      var unused = Nodes.get(member.append(entries(2, 1, entry(1, 0))));
+      RequestVoteRequestProto.Builder first = withLog(3, 1, 0).setPreVote(true);
+      Await.until("the leader is silent", () -> assertDoesNotThrow(() -> granted(member, first)));
+
+      assertTrue(granted(member, withLog(4, 1, 5).setPreVote(true)));
+      assertTrue(granted(member, first));
+      assertEquals(RatisIds.peer(2), member.division().getInfo().getLeaderId());
     }
   }
 

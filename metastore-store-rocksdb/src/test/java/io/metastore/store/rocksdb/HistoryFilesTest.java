@@ -13,6 +13,7 @@ import io.metastore.testkit.Await;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,7 +57,7 @@ final class HistoryFilesTest {
   }
 
   private static long figure(StorageEngine engine, String name) {
-    return engine.statistics().get(name);
+    return Objects.requireNonNull(engine.statistics().get(name), name);
   }
 
   @ParameterizedTest

@@ -17,7 +17,7 @@ public record Consensus(Log log, Barrier readBarrier, Supplier<ConsensusStatus> 
   /** Port for writes. */
   public interface Log {
     /**
-     * Appends a command to the log.
+     * Appends a command to the log. Commands that are in flight together are applied in any order.
      *
      * @param timeout longest time to wait for the outcome
      * @return the outcome, as soon as the command is applied here and visible to readers here.

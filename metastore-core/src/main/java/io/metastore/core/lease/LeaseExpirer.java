@@ -80,6 +80,9 @@ public final class LeaseExpirer implements LeaseListener {
   private volatile boolean timesReplaced;
   // Written by the thread that calls hold().
   private volatile boolean held;
+  // Written by the checking thread. Completes when all checkpoints so far have their outcome.
+  private volatile CompletableFuture<Void> checkpointsAnswered =
+      CompletableFuture.completedFuture(null);
 
   /**
    * Creates an expirer that is not running yet.
@@ -320,29 +323,39 @@ public final class LeaseExpirer implements LeaseListener {
   }
 
   private void checkpoint(Leadership leadership) {
+    CompletableFuture<Void> answered = new CompletableFuture<>();
+    // Before the leases are marked, because a renewal may find the mark at once.
+    checkpointsAnswered = CompletableFuture.allOf(checkpointsAnswered, answered);
     List<LeaseDeadlines.Remaining> remaining =
         leadership.deadlines().takeCheckpoints(clock.now(), CHECKPOINTS_PER_PROPOSAL_MAX);
-    if (!remaining.isEmpty()) {
+    if (remaining.isEmpty()) {
+      answered.complete(null);
+    } else {
       LeaseCheckpointRequest.Builder request = LeaseCheckpointRequest.newBuilder();
       remaining.forEach(
           lease ->
               request.addCheckpoints(
                   LeaseCheckpoint.newBuilder().setID(lease.id()).setRemainingTTL(lease.seconds())));
       // If this checkpoint is lost, the next one replaces it.
-      var unused = consensus.log().propose(checkpoint(leadership, request), PROPOSE_TIMEOUT);
+      var unused =
+          consensus
+              .log()
+              .propose(checkpoint(leadership, request), PROPOSE_TIMEOUT)
+              .whenComplete((reply, failure) -> answered.complete(null));
     }
   }
 
-  /** Removes the remaining TTL of a lease from the log, before the lease is renewed. */
+  /**
+   * Removes the remaining TTL of a lease from the log, before the lease is renewed. It waits for
+   * the checkpoints in flight, which it could otherwise overtake (ADR 13).
+   */
   CompletableFuture<Reply> uncheckpoint(Leadership leadership, long id, Duration timeout) {
-    return consensus
-        .log()
-        .propose(
-            checkpoint(
-                leadership,
-                LeaseCheckpointRequest.newBuilder()
-                    .addCheckpoints(LeaseCheckpoint.newBuilder().setID(id))),
-            timeout);
+    Proposal removal =
+        checkpoint(
+            leadership,
+            LeaseCheckpointRequest.newBuilder()
+                .addCheckpoints(LeaseCheckpoint.newBuilder().setID(id)));
+    return checkpointsAnswered.thenCompose(answered -> consensus.log().propose(removal, timeout));
   }
 
   private static Proposal checkpoint(

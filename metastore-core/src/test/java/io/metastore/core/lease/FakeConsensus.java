@@ -87,6 +87,11 @@ final class FakeConsensus implements LocalProposals {
     holding = true;
   }
 
+  /** Lets further proposals overtake those that are held back. */
+  void letOvertake() {
+    holding = false;
+  }
+
   /** Applies the proposals that were held back, each in an entry of the current term. */
   void release() {
     holding = false;

@@ -262,6 +262,21 @@ final class LeaseExpirerTest {
   }
 
   @Test
+  void renewalDoesNotOvertakeACheckpointThatIsRetried() throws Exception {
+    startWithCheckpoints();
+    rig.grant(1, 60);
+    rig.consensus.hold();
+    rig.pass(Duration.ofSeconds(45));
+    rig.consensus.letOvertake();
+    CompletableFuture<LeaseKeepAliveResponse> renewal = rig.startKeepAlive(1);
+    rig.consensus.release();
+    assertEquals(60, LeaseRig.soon(renewal).getTTL());
+    rig.consensus.lead();
+    rig.check();
+    assertEquals(61, rig.timeToLive(1).getTTL());
+  }
+
+  @Test
   void leaseIsRenewedBetweenAPauseAndTheNextCheck() throws Exception {
     rig.grant(1, 5);
     rig.clock.move(Duration.ofMinutes(10));

@@ -17,6 +17,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.Candidacy;
 import org.apache.ratis.server.raftlog.segmented.LogWorkers;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
@@ -136,7 +137,7 @@ final class PeerRequests {
           if (!division.getRaftConf().getPreviousPeers().isEmpty()) {
             throw new ServerNotReadyException("the members change");
           }
-          return division.getRaftServer().startLeaderElection(request).toByteArray();
+          return Candidacy.takeOver(division, request).toByteArray();
         });
   }
 

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -61,6 +62,7 @@ final class LoneFollower implements AutoCloseable {
   static final long SELF = 1;
   private static final long CLUSTER = 1;
   private static final RaftGroupId GROUP = RatisIds.group(CLUSTER);
+  private static final TimeDuration NEVER = TimeDuration.valueOf(2, TimeUnit.HOURS);
 
   /** Each write to the log ends with this future. */
   volatile CompletableFuture<Void> flushed = CompletableFuture.completedFuture(null);
@@ -83,6 +85,10 @@ final class LoneFollower implements AutoCloseable {
   final CompletableFuture<Void> campaigns = new CompletableFuture<>();
 
   final CompletableFuture<Void> electionGoesOn = new CompletableFuture<>();
+
+  /** Number of rounds of pre-votes and votes that have begun with an empty log. */
+  final AtomicInteger rounds = new AtomicInteger();
+
   final List<Long> failures = new CopyOnWriteArrayList<>();
   final Set<Long> removed = ConcurrentHashMap.newKeySet();
 
@@ -123,6 +129,7 @@ final class LoneFollower implements AutoCloseable {
     @Override
     public @Nullable SnapshotInfo getLatestSnapshot() {
       if (Thread.currentThread().getName().matches(".*LeaderElection\\d+")) {
+        rounds.incrementAndGet();
         campaigns.complete(null);
         electionGoesOn.join();
       }
@@ -149,13 +156,18 @@ final class LoneFollower implements AutoCloseable {
   /** Starts the member with a peer port. */
   LoneFollower(Path folder, boolean impatient, boolean admitted, List<SocketAddress> listen)
       throws Exception {
-    this(folder, impatient, admitted, listen, TimeDuration.valueOf(1, TimeUnit.HOURS));
+    this(folder, impatient, admitted, listen, TimeDuration.valueOf(1, TimeUnit.HOURS), NEVER);
   }
 
   /** Starts a member that votes after a short silence of its leader, and does not stand. */
   LoneFollower(Path folder, TimeDuration electionTimeout) throws Exception {
-    this(folder, false, true, List.of(), electionTimeout);
+    this(folder, false, true, List.of(), electionTimeout, NEVER);
     electable = false;
+  }
+
+  /** Starts a member whose election timeouts, and rounds of votes, are within a range. */
+  LoneFollower(Path folder, TimeDuration timeoutMin, TimeDuration timeoutMax) throws Exception {
+    this(folder, false, true, List.of(), timeoutMin, timeoutMax);
   }
 
   private LoneFollower(
@@ -163,7 +175,8 @@ final class LoneFollower implements AutoCloseable {
       boolean impatient,
       boolean admitted,
       List<SocketAddress> listen,
-      TimeDuration electionTimeout)
+      TimeDuration electionTimeout,
+      TimeDuration timeoutMax)
       throws Exception {
     this.listen = listen;
     RatisThreads.leaveProcessAlone();
@@ -172,7 +185,7 @@ final class LoneFollower implements AutoCloseable {
         RatisSettings.of(
             Nodes.options(folder, Nodes.provider("memory"), 1), folder, impatient, 1 << 20);
     RaftServerConfigKeys.Rpc.setTimeoutMin(properties, electionTimeout);
-    RaftServerConfigKeys.Rpc.setTimeoutMax(properties, TimeDuration.valueOf(2, TimeUnit.HOURS));
+    RaftServerConfigKeys.Rpc.setTimeoutMax(properties, timeoutMax);
     server =
         RaftServer.newBuilder()
             .setServerId(RatisIds.peer(SELF))

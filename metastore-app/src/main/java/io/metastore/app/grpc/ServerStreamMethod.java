@@ -207,6 +207,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
         end(Statuses.of(failure, method.name()));
         return;
       }
+      boolean isLast = last.test(message);
       lock.lock();
       try {
         if (ended) {
@@ -218,11 +219,12 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
         }
         method.counters().sent(message.getSerializedSize());
         call.sendMessage(message);
-        reading = false;
+        // Another thread may pump before the call has ended, and must not read past the end.
+        reading = isLast;
       } finally {
         lock.unlock();
       }
-      if (last.test(message)) {
+      if (isLast) {
         end(Status.OK);
       }
     }

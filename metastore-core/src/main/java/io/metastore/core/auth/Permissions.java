@@ -191,9 +191,8 @@ public final class Permissions {
   }
 
   private static void checkKeys(KeySet granted, long id, StorageView view) {
-    for (byte[] key : LeaseTable.keys(view, id)) {
-      require(granted, ByteString.copyFrom(key), ByteString.EMPTY);
-    }
+    LeaseTable.forEachKey(
+        view, id, key -> require(granted, ByteString.copyFrom(key), ByteString.EMPTY));
   }
 
   /**

@@ -52,7 +52,7 @@ public final class HistoryWriter {
 
   /** Removes a lease if it exists and has no keys. */
   public void endLease(long id) {
-    if (LeaseTable.find(view, id).isPresent() && LeaseTable.keys(view, id, 1).isEmpty()) {
+    if (LeaseTable.find(view, id).isPresent() && !LeaseTable.hasKeys(view, id)) {
       leases.revoke(id);
     }
   }

@@ -48,7 +48,7 @@ public final class KeyCommands {
     writer.put(key, previous.orElse(null), value, lease);
 
     PutResponse.Builder response = PutResponse.newBuilder().setHeader(header(writer));
-    if (request.getPrevKv()) {
+    if (request.getPrevKv() && writer.isReplyExpected()) {
       previous.ifPresent(old -> response.setPrevKv(old.toKeyValue(request.getKey())));
     }
     return response;
@@ -71,7 +71,11 @@ public final class KeyCommands {
     long count =
         KeyRanges.isSingle(request.getRangeEnd())
             ? deleteOne(writer, request.getKey().toByteArray())
-            : RangeDelete.run(writer, KeyRanges.of(request.getKey(), request.getRangeEnd()));
+            : PiecewiseScan.forEach(
+                writer.view(),
+                Keyspace.CURRENT,
+                KeyRanges.of(request.getKey(), request.getRangeEnd()),
+                (key, record) -> writer.delete(key, KeyRecord.decode(record)));
     return DeleteRangeResponse.newBuilder().setHeader(header(writer)).setDeleted(count);
   }
 

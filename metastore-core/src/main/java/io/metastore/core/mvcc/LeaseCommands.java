@@ -9,7 +9,6 @@ import io.metastore.core.message.LeaseGrantResponse;
 import io.metastore.core.message.LeaseRevokeRequest;
 import io.metastore.core.message.LeaseRevokeResponse;
 import io.metastore.core.message.ResponseHeader;
-import java.util.List;
 
 /**
  * Commands on leases, with their responses (behaviours 57 and 61 of the contract; etcd {@code
@@ -48,18 +47,13 @@ public final class LeaseCommands {
     if (LeaseTable.find(writer.view(), id).isEmpty()) {
       throw MetastoreException.of(ErrorCode.LEASE_NOT_FOUND);
     }
-    List<byte[]> keys;
-    do {
-      // In pieces, because there may be more keys than fit in memory. Each piece takes the first of
-      // the remaining keys.
-      keys = LeaseTable.keys(writer.view(), id, writer.pieceKeysMax());
-      keys.forEach(
-          key -> {
-            writer.countDelete();
-            writer.delete(key, attached(writer, key, id));
-          });
-      writer.spillIfLarge();
-    } while (keys.size() == writer.pieceKeysMax());
+    LeaseTable.forEachKey(
+        writer.view(),
+        id,
+        key -> {
+          writer.countDelete();
+          writer.delete(key, attached(writer, key, id));
+        });
     writer.leases().revoke(id);
     return LeaseRevokeResponse.newBuilder().setHeader(header(writer));
   }

@@ -54,19 +54,29 @@ public final class LeaseTable {
 
   /** Returns the keys that are attached to a lease, sorted. */
   public static List<byte[]> keys(StorageView view, long id) {
-    return keys(view, id, Integer.MAX_VALUE);
+    List<byte[]> keys = new ArrayList<>();
+    forEachKey(view, id, keys::add);
+    return keys;
   }
 
-  /** Returns the first of the keys that are attached to a lease, sorted. */
-  static List<byte[]> keys(StorageView view, long id, int keysMax) {
-    List<byte[]> keys = new ArrayList<>();
-    KeyRange attached = KeyRange.prefix(key(ATTACHED, id, NOTHING));
-    try (Cursor cursor = view.scan(Keyspace.LEASE, attached, ScanDirection.FORWARD)) {
-      while (keys.size() < keysMax && cursor.next()) {
-        keys.add(Arrays.copyOfRange(cursor.key(), KEY_OFFSET, cursor.key().length));
-      }
+  /** Passes the keys of a lease to a visitor, in their order. The visitor may delete its key. */
+  public static void forEachKey(StorageView view, long id, Consumer<byte[]> visitor) {
+    PiecewiseScan.forEach(
+        view,
+        Keyspace.LEASE,
+        attachments(id),
+        (row, nothing) -> visitor.accept(Arrays.copyOfRange(row, KEY_OFFSET, row.length)));
+  }
+
+  /** Returns true if any key is attached to a lease. */
+  static boolean hasKeys(StorageView view, long id) {
+    try (Cursor cursor = view.scan(Keyspace.LEASE, attachments(id), ScanDirection.FORWARD)) {
+      return cursor.next();
     }
-    return keys;
+  }
+
+  private static KeyRange attachments(long id) {
+    return KeyRange.prefix(key(ATTACHED, id, NOTHING));
   }
 
   /** Returns the key of the record that attaches a user key to a lease. */

@@ -224,17 +224,12 @@ public final class MvccWriter implements ReadState {
    * drain does not grow with a command. Readers see them only when the drain is published. If it
    * never is, {@link SpillRecovery} takes them back.
    *
-   * <p>Call this between two changes, and with no cursor open.
+   * <p>Every change ends with this, so no cursor may be open during a change.
    */
   void spillIfLarge() {
     if (view.hasReached(limit) && !foreign) {
       view.spill(engine);
     }
-  }
-
-  /** Returns the number of keys to delete before the next call of {@link #spillIfLarge}. */
-  int pieceKeysMax() {
-    return limit.pieceKeysMax();
   }
 
   /** Frees the resources of the drain, whether or not it was finished. */
@@ -286,6 +281,7 @@ public final class MvccWriter implements ReadState {
     leases.move(key, previous == null ? 0 : previous.lease(), lease);
     view.addLogEntry(LogEntry.put(modRevision, key, previous));
     addChange(new Change(key, modRevision, record, previous));
+    spillIfLarge();
   }
 
   /**
@@ -305,6 +301,7 @@ public final class MvccWriter implements ReadState {
       addChange(new Change(key, modRevision, null, beforeRevision(key, previous)));
     }
     keys--;
+    spillIfLarge();
   }
 
   /**

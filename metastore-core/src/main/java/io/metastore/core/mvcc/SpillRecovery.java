@@ -7,7 +7,6 @@ import io.metastore.api.storage.ScanDirection;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -26,9 +25,8 @@ import java.util.Optional;
  *       restored one.
  * </ol>
  *
- * <p>Each step is one batch, which also removes the LOG pages that it has processed. A crash
- * between two steps loses nothing. If two steps process the same key, the result is the same after
- * each.
+ * <p>Each step is one batch, which also removes the LOG pages that it has finished. A crash between
+ * two steps loses nothing. If two steps process the same key, the result is the same after each.
  *
  * <pre>
  *   state       revision 4
@@ -68,21 +66,25 @@ public final class SpillRecovery {
   }
 
   /**
-   * Processes some pages of LOG. Returns the revision at which the next step continues; empty if
-   * there are no more pages.
+   * Processes some entries of LOG. Returns the revision at which the next step continues; empty if
+   * there are no more entries.
    */
   private Optional<Revision> recoverFrom(Revision from) {
     KeyRange ahead = KeyRange.from(from.encoded());
     try (Cursor pages = view.scan(Keyspace.LOG, ahead, ScanDirection.FORWARD)) {
       int entries = 0;
       while (pages.next()) {
-        List<LogEntry> page = LogPage.decode(pages.value());
-        if (entries >= STEP_ENTRIES_MAX || batch.bytes() > STEP_BYTES_MAX) {
-          return Optional.of(page.getFirst().revision());
+        for (LogEntry entry : LogPage.decode(pages.value())) {
+          // A step may end within a page, whose short keys can have large values.
+          if (entries >= STEP_ENTRIES_MAX || batch.bytes() > STEP_BYTES_MAX) {
+            return Optional.of(entry.revision());
+          }
+          if (entry.revision().compareTo(from) >= 0) {
+            recover(entry.key());
+            entries++;
+          }
         }
-        page.forEach(entry -> recover(entry.key()));
         batch.delete(Keyspace.LOG, pages.key());
-        entries += page.size();
       }
     }
     return Optional.empty();

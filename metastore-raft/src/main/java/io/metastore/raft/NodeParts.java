@@ -38,7 +38,6 @@ import io.metastore.raft.directory.NodeStorage;
 import io.metastore.raft.disk.MemberDisks;
 import io.metastore.raft.divergence.TableHashes;
 import io.metastore.raft.divergence.WholeHashes;
-import io.metastore.raft.log.Batcher;
 import io.metastore.raft.log.Proposer;
 import io.metastore.raft.log.ReadBarrier;
 import io.metastore.raft.membership.Membership;
@@ -151,7 +150,6 @@ final class NodeParts {
             options,
             directory,
             isAlone(),
-            Batcher.BYTES_MAX + options.tuning().limits().requestBytesMax(),
             localPeer,
             disks.log(),
             () -> disks.work() && !views.isDistrusted());

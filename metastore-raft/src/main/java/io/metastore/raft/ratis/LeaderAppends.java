@@ -2,6 +2,7 @@ package io.metastore.raft.ratis;
 
 import io.metastore.raft.log.RaftLog.RetryableException;
 import io.metastore.raft.ratis.GroupAppender.Appended;
+import io.metastore.raft.transport.Frame;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /** Groups on their way into Ratis' log at the leader, until they are applied. Thread-safe. */
 final class LeaderAppends {
+  /** Largest group that a frame can bring to the followers, with room for its request. */
+  private static final int GROUP_BYTES_MAX = Frame.BODY_BYTES_MAX - (64 << 10);
+
   private final RatisServer ratis;
   // Members that apply entries in Ratis' own way need a client and a call that no other entry has.
   private final ByteString client = ClientId.randomId().toByteString();
@@ -29,8 +33,7 @@ final class LeaderAppends {
 
   /** Appends a group of entries to the log of this member. */
   Appended append(byte[] group) {
-    if (group.length > ratis.groupBytesMax()) {
-      // Of a member that accepts larger requests. The log would fail.
+    if (group.length > GROUP_BYTES_MAX) {
       return Appended.refused(
           new IOException("an entry of " + group.length + " bytes is too large"));
     }

@@ -40,7 +40,6 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.impl.PauseMonitors;
 import org.apache.ratis.server.impl.UnfinishedChange;
 import org.apache.ratis.server.raftlog.segmented.LogWorkers;
@@ -64,7 +63,6 @@ public final class RatisServer implements AutoCloseable {
   private final DataDirectory.Identity identity;
   private final Path logDirectory;
   private final RaftProperties properties;
-  private final long groupBytesMax;
   private final RaftPeerId peerId;
   private final RaftGroupId groupId;
   private final LocalPeer localPeer;
@@ -80,7 +78,6 @@ public final class RatisServer implements AutoCloseable {
    * Creates a server without starting it.
    *
    * @param alone true for the only member of a cluster, which becomes the leader without a delay
-   * @param entryBytesMax size of the largest entry, in bytes
    * @param localPeer this member's end of connections to others
    * @param logDisk watches the writes to the log
    * @param electable false while this member must not lead
@@ -89,15 +86,13 @@ public final class RatisServer implements AutoCloseable {
       NodeOptions options,
       DataDirectory directory,
       boolean alone,
-      long entryBytesMax,
       LocalPeer localPeer,
       WatchedDisk logDisk,
       BooleanSupplier electable) {
     this.options = options;
     this.identity = directory.identity();
     this.logDirectory = directory.log();
-    this.properties = RatisSettings.of(options, directory.log(), alone, entryBytesMax);
-    this.groupBytesMax = RaftServerConfigKeys.Log.Appender.bufferByteLimit(properties).getSize();
+    this.properties = RatisSettings.of(options, directory.log(), alone);
     this.peerId = RatisIds.peer(identity.memberId());
     this.groupId = RatisIds.group(identity.clusterId());
     this.localPeer = localPeer;
@@ -244,11 +239,6 @@ public final class RatisServer implements AutoCloseable {
             peers().handshake().answered(member, answer);
           }
         });
-  }
-
-  /** Returns the size of the largest group of entries that the log can take. */
-  long groupBytesMax() {
-    return groupBytesMax;
   }
 
   /** Returns the index up to which the store has the log. */

@@ -2,6 +2,7 @@ package io.metastore.raft.ratis;
 
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryShare;
+import io.metastore.raft.log.Window;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.ratis.file.LogFiles;
 import java.io.File;
@@ -16,10 +17,11 @@ import org.apache.ratis.util.TimeDuration;
 
 /** Ratis' settings, with a reason for each value that is not the default. */
 final class RatisSettings {
-  /** Maximum size of an entry without its proposals. */
-  private static final int ENTRY_OVERHEAD_BYTES = 64 << 10;
-
-  private static final long BUFFER_BYTES_MIN = 4L << 20;
+  /**
+   * Ratis demands a write buffer of its limit for entries plus 8 bytes. Our {@code
+   * BufferedWriteChannel} does not need that, and this value passes the check: the sum overflows.
+   */
+  private static final SizeInBytes ANY_SIZE = SizeInBytes.valueOf(Integer.MAX_VALUE);
 
   private static final Duration FIRST_ELECTION_ALONE = Duration.ofMillis(10);
 
@@ -31,12 +33,10 @@ final class RatisSettings {
    * Returns the settings of a node.
    *
    * @param alone true for the only member of a cluster, which becomes the leader without a delay
-   * @param entryBytesMax size of the largest entry, in bytes
    */
-  static RaftProperties of(
-      NodeOptions options, Path logDirectory, boolean alone, long entryBytesMax) {
+  static RaftProperties of(NodeOptions options, Path logDirectory, boolean alone) {
     RaftProperties properties = new RaftProperties();
-    storage(properties, logDirectory, entryBytesMax + ENTRY_OVERHEAD_BYTES);
+    storage(properties, logDirectory);
     segments(properties, new MemoryBudget(options.tuning().memoryBytes()));
     // If enabled, an entry counts as written before it is on the disk.
     RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, !options.member().log().synced());
@@ -47,7 +47,7 @@ final class RatisSettings {
     return properties;
   }
 
-  private static void storage(RaftProperties properties, Path directory, long entryBytesMax) {
+  private static void storage(RaftProperties properties, Path directory) {
     RaftServerConfigKeys.setStorageDir(properties, List.of(directory.toFile()));
     RaftServerConfigKeys.setRemovedGroupsDir(properties, new File(directory.toFile(), "removed"));
 
@@ -61,12 +61,11 @@ final class RatisSettings {
     // because
     // each term begins a segment, and the first write after an election waits for its first step.
     RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("256KB"));
-    // The largest entry must fit into both buffers. Ratis requires a slightly larger write buffer.
-    long bufferBytes = Math.max(entryBytesMax, BUFFER_BYTES_MIN);
-    RaftServerConfigKeys.Log.Appender.setBufferByteLimit(
-        properties, SizeInBytes.valueOf(bufferBytes));
-    RaftServerConfigKeys.Log.setWriteBufferSize(
-        properties, SizeInBytes.valueOf(bufferBytes + ENTRY_OVERHEAD_BYTES));
+    // An entry may come from a member, or an earlier run, that accepts larger requests. Ratis fails
+    // on one that exceeds either limit. The windows of the write path bound the log's queue.
+    RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, ANY_SIZE);
+    RaftServerConfigKeys.Log.setQueueByteLimit(properties, ANY_SIZE);
+    RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(Window.BYTES_MAX));
     // The log is purged by whole segments, even if they have few entries.
     RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
   }

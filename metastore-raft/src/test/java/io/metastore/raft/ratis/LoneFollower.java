@@ -182,8 +182,7 @@ final class LoneFollower implements AutoCloseable {
     RatisThreads.leaveProcessAlone();
     LogWorkers.watch();
     RaftProperties properties =
-        RatisSettings.of(
-            Nodes.options(folder, Nodes.provider("memory"), 1), folder, impatient, 1 << 20);
+        RatisSettings.of(Nodes.options(folder, Nodes.provider("memory"), 1), folder, impatient);
     RaftServerConfigKeys.Rpc.setTimeoutMin(properties, electionTimeout);
     RaftServerConfigKeys.Rpc.setTimeoutMax(properties, timeoutMax);
     server =

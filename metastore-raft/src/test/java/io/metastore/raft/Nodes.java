@@ -93,6 +93,27 @@ public final class Nodes {
     return with(options, options.member(), maintenance);
   }
 
+  /** Returns the same options with another limit for the size of requests. */
+  static NodeOptions withRequestsUpTo(NodeOptions options, int bytes) {
+    TuningOptions tuning = options.tuning();
+    TuningOptions.Limits limits = tuning.limits();
+    return new NodeOptions(
+        options.member(),
+        options.engine(),
+        options.cluster(),
+        new TuningOptions(
+            tuning.heartbeatInterval(),
+            tuning.electionTimeout(),
+            tuning.watchProgressInterval(),
+            tuning.leaseCheckpoints(),
+            tuning.tokenTtl(),
+            new TuningOptions.Limits(limits.proposalQueueMax(), bytes, limits.txnOpsMax()),
+            tuning.memoryBytes()),
+        options.maintenance(),
+        options.serverVersion(),
+        options.metrics());
+  }
+
   static NodeOptions with(
       NodeOptions options, MemberOptions member, MaintenanceOptions maintenance) {
     return new NodeOptions(

@@ -166,6 +166,11 @@ public final class TestCluster implements AutoCloseable {
     return start(options(name, provider, founding()));
   }
 
+  /** Starts a member with another limit for the requests of its clients. */
+  Node startWithRequestsUpTo(String name, int bytes) throws Exception {
+    return start(Nodes.withRequestsUpTo(options(name, Nodes.provider(engine), founding()), bytes));
+  }
+
   /** Starts a founder with the options that it had when the cluster had only some members. */
   Node startAsFounderOf(String name, Set<String> founders) throws Exception {
     return start(

@@ -12,10 +12,12 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Test of a delete, and of a revoke, whose keys and their history do not fit in a process's heap.
- * For a larger run: {@code -Dmetastore.large.keys=1000000 -Dmetastore.large.heap=64m}.
+ * Tests of commands whose keys and their history do not fit in a process's heap. For a larger run:
+ * {@code -Dmetastore.large.keys=1000000 -Dmetastore.large.heap=64m}.
  */
 @Tag("long")
 final class LargeDeleteTest {
@@ -28,6 +30,23 @@ final class LargeDeleteTest {
   @Test
   @DisplayName("61: a delete and a revoke may cover more than fits in memory")
   void moreThanFitsInMemoryIsDeleted() throws Exception {
+    assertLeaves(0, LargeDelete.class, KEYS);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "REVOKE_VALUES, 0",
+    "REVOKE_KEYS, 0",
+    "DELETE_KEYS, 0",
+    "DRAIN_OF_PUTS, 100",
+    "TXN_OF_PUTS, 100",
+    "TXN_OF_DELETES, 0"
+  })
+  void fewRecordsMayBeLargerThanTheHeap(LargeRecords.Shape shape, int left) throws Exception {
+    assertLeaves(left, LargeRecords.class, shape.name());
+  }
+
+  private void assertLeaves(int keys, Class<?> main, String argument) throws Exception {
     Process process =
         new ProcessBuilder(
                 ShortJvm.command(
@@ -39,15 +58,15 @@ final class LargeDeleteTest {
                     "-Djava.io.tmpdir=" + temp,
                     "-cp",
                     classPath(),
-                    LargeDelete.class.getName(),
+                    main.getName(),
                     directory.toString(),
-                    KEYS))
+                    argument))
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     try {
       String said =
           new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-      assertEquals(LargeDelete.LEFT + 0, said.lines().reduce("", (first, last) -> last));
+      assertEquals(LargeDelete.LEFT + keys, said.lines().reduce("", (first, last) -> last));
       assertEquals(0, process.waitFor());
     } finally {
       process.destroyForcibly();

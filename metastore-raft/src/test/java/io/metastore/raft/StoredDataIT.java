@@ -48,6 +48,7 @@ final class StoredDataIT {
   void theFixturesAreFound() throws IOException {
     assertTrue(fixtures().contains(new Fixture("format-1", "memory")));
     assertTrue(fixtures().contains(new Fixture("format-2", "rocksdb")));
+    assertTrue(fixtures().contains(new Fixture("format-3", "rocksdb")));
   }
 
   @ParameterizedTest

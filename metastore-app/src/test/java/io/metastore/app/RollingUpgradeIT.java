@@ -19,19 +19,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Upgrade of a cluster of the previous release to this build, by the script of docs/upgrading.md,
- * under load and with authentication. {@code .ci/previous-release} builds that release; {@code
- * -Dmetastore.it.previous-release=<folder>} names a distribution of it instead.
+ * Upgrade of a cluster of an earlier release to this build, by the script of docs/upgrading.md,
+ * under load and with authentication. {@code .ci/previous-release} builds the releases.
  */
 @Order(0)
 final class RollingUpgradeIT {
-  private static final Path PREVIOUS =
-      Path.of(System.getProperty("metastore.it.previous-release", "../target/previous-release"))
-          .toAbsolutePath();
+  private static final Path RELEASES = Path.of("../target/releases").toAbsolutePath();
   private static final Path SCRIPT = Path.of("../examples/upgrade/upgrade.sh").toAbsolutePath();
   private static final String LOGIN =
       "--user=" + FailoverClient.USER + ":" + FailoverClient.PASSWORD;
@@ -47,19 +45,21 @@ final class RollingUpgradeIT {
 
   @TempDir private Path temp;
 
-  @Test
-  void clusterRollsForwardAndBackUntilItIsFinalized() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"21c394a7, 3", "d9ef5580, 2"})
+  void clusterRollsForwardAndBackUntilItIsFinalized(String release, int version) throws Exception {
+    Path previous = RELEASES.resolve(release);
     assumeTrue(
-        Files.isExecutable(PREVIOUS.resolve("bin/metastore")),
+        Files.isExecutable(previous.resolve("bin/metastore")),
         () ->
-            PREVIOUS.normalize()
+            previous.normalize()
                 + " is missing; .ci/previous-release builds it if the repository has its history");
     Installed.require(Path.of("/usr/bin/curl"), "curl");
     try (MixedCluster cluster = new MixedCluster(temp)) {
       try {
-        found(cluster);
+        found(cluster, previous);
         try (UpgradeLoad load = new UpgradeLoad(cluster.ports(), cluster.root())) {
-          new Upgrade(cluster, load).run();
+          new Upgrade(cluster, load, previous, version).run();
         }
       } catch (Exception | AssertionError e) {
         System.out.println(cluster.logs());
@@ -68,9 +68,9 @@ final class RollingUpgradeIT {
     }
   }
 
-  private static void found(MixedCluster cluster) throws IOException {
+  private static void found(MixedCluster cluster, Path previous) throws IOException {
     for (int i = 0; i < MixedCluster.MEMBERS; i++) {
-      cluster.launch(i, PREVIOUS);
+      cluster.launch(i, previous);
     }
     for (int i = 0; i < MixedCluster.MEMBERS; i++) {
       cluster.awaitReady(i);
@@ -83,11 +83,16 @@ final class RollingUpgradeIT {
   private final class Upgrade {
     private final MixedCluster cluster;
     private final UpgradeLoad load;
+    private final Path previous;
+    private final int previousVersion;
     private final Path current;
     private final List<String> urls;
     private final long startNanos = System.nanoTime();
 
-    Upgrade(MixedCluster cluster, UpgradeLoad load) throws IOException {
+    Upgrade(MixedCluster cluster, UpgradeLoad load, Path previous, int previousVersion)
+        throws IOException {
+      this.previous = previous;
+      this.previousVersion = previousVersion;
       this.cluster = cluster;
       this.load = load;
       this.current = Command.home();
@@ -99,12 +104,19 @@ final class RollingUpgradeIT {
       assertEquals(0, backup.exitCode(), backup::toString);
       newMemberWithoutDataRejoinsOldOnes();
       oldMemberJoinsNewOnes();
+      boolean raisesVersion = previousVersion < ClusterVersion.NEWEST.number();
+      if (raisesVersion) {
+        oldMemberPreventsFinalizing();
+      }
       // One directory was made by this build, and one by the previous release.
-      roll(PREVIOUS, 0, 1);
+      roll(previous, 0, 1);
       check("all members are taken back");
       roll(current, 0, 1, 2);
       check("all members are upgraded");
       finalizeUpgrade();
+      if (raisesVersion) {
+        oldReleaseRefusesTheDirectory();
+      }
       load.finish(cluster.root());
       assertFalse(cluster.logs().contains("differs"), "members have found a difference");
     }
@@ -124,12 +136,15 @@ final class RollingUpgradeIT {
       roll(current, 1);
       check("two members are new");
       cluster.replace(2);
-      cluster.launch(2, PREVIOUS);
+      cluster.launch(2, previous);
       cluster.awaitReady(2);
       assertTrue(cluster.hasSnapshot(2));
       check("an old member has the snapshot of a new leader");
       cluster.lead(2);
       check("an old member leads two new ones");
+    }
+
+    private void oldMemberPreventsFinalizing() throws Exception {
       Command refused = finalizeByScript();
       assertEquals(1, refused.exitCode(), refused::toString);
       assertTrue(
@@ -138,15 +153,18 @@ final class RollingUpgradeIT {
     }
 
     private void finalizeUpgrade() throws Exception {
-      assertEquals(ClusterVersion.OLDEST.number(), cluster.metric(0, VERSION));
+      assertEquals(previousVersion, cluster.metric(0, VERSION));
       Command finalized = finalizeByScript();
       assertEquals(0, finalized.exitCode(), finalized::toString);
       check("the upgrade is finalized");
       for (int i = 0; i < MixedCluster.MEMBERS; i++) {
         assertEquals(ClusterVersion.NEWEST.number(), cluster.metric(i, VERSION));
       }
+    }
+
+    private void oldReleaseRefusesTheDirectory() throws Exception {
       cluster.stop(1);
-      ServerProcess old = cluster.launch(1, PREVIOUS);
+      ServerProcess old = cluster.launch(1, previous);
       assertEquals(EXIT_NOT_STARTED, old.exitCode());
       assertTrue(old.errors().contains("this release reads format 2"), old.errors());
       cluster.launch(1, current);

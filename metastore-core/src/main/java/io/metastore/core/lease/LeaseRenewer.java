@@ -22,6 +22,9 @@ import java.util.function.Function;
  * <p>Every call passes the read barrier first. So a lease whose grant was acknowledged is known
  * here, and a leader that was deposed without noticing renews nothing.
  *
+ * <p>All calls may be repeated. So a forwarded call goes to a new leader as soon as this member
+ * knows one, whether or not the old leader has answered.
+ *
  * <p>Thread-safe; no method blocks. Futures fail with a {@link MetastoreException}.
  */
 public final class LeaseRenewer {
@@ -32,6 +35,9 @@ public final class LeaseRenewer {
   private final LeasePeers peers;
   private final ScopeTimer timer;
   private final NodeMetrics metrics;
+
+  // If two threads replace it at once, each has a tick of its own, which is harmless.
+  private volatile CompletableFuture<Void> tick = CompletableFuture.completedFuture(null);
 
   /** Creates a renewer that uses the deadlines of a member's expirer. */
   public LeaseRenewer(
@@ -96,84 +102,115 @@ public final class LeaseRenewer {
       Deadline deadline,
       Function<Leadership, CompletableFuture<R>> here,
       Function<Long, CompletableFuture<R>> there) {
-    // Obtained before the checks below, so that a change between them and the wait is not missed.
-    CompletableFuture<Void> change = expirer.nextChange();
-    ConsensusStatus status = consensus.status();
-    if (status.hasLeader() && !status.isLeader()) {
-      return retryIfLeaderChanged(there.apply(status.leaderId()), change, deadline, here, there);
-    }
-    Leadership leading = expirer.currentLeadership();
-    if (leading == null) {
-      return retryLater(change, deadline, here, there);
-    }
-    return retryIfLeaderChanged(
-        consensus
-            .readBarrier()
-            .await()
-            .thenCompose(
-                passed ->
-                    isCurrent(leading)
-                        ? here.apply(leading)
-                        // The leadership has ended. Wait until the expirer has noticed that too.
-                        : awaitEnd(leading, change, deadline)
-                            .thenCompose(ended -> atLeader(deadline, here, there))),
-        change,
-        deadline,
-        here,
-        there);
+    Call<R> call = new Call<>(deadline, here, there);
+    call.attempt();
+    return call.result;
   }
 
-  /** Retries if the called member does not lead any more, or does not answer. */
-  private <R> CompletableFuture<R> retryIfLeaderChanged(
-      CompletableFuture<R> asked,
-      CompletableFuture<Void> change,
-      Deadline deadline,
-      Function<Leadership, CompletableFuture<R>> here,
-      Function<Long, CompletableFuture<R>> there) {
-    return asked.exceptionallyCompose(
-        failure -> {
-          Throwable cause = Failures.cause(failure);
-          return cause instanceof MetastoreException refused
-                  && refused.code() == ErrorCode.LEADER_CHANGED
-              ? retryLater(change, deadline, here, there)
-              : CompletableFuture.failedFuture(cause);
-        });
+  /** Call that is repeated until a leader answers. It keeps nothing of its earlier attempts. */
+  private final class Call<R> {
+    private final CompletableFuture<R> result = new CompletableFuture<>();
+    private final Deadline deadline;
+    private final Function<Leadership, CompletableFuture<R>> here;
+    private final Function<Long, CompletableFuture<R>> there;
+
+    Call(
+        Deadline deadline,
+        Function<Leadership, CompletableFuture<R>> here,
+        Function<Long, CompletableFuture<R>> there) {
+      this.deadline = deadline;
+      this.here = here;
+      this.there = there;
+    }
+
+    void attempt() {
+      ConsensusStatus status = consensus.status();
+      Leadership leading = expirer.currentLeadership();
+      if (status.hasLeader() && !status.isLeader()) {
+        CompletableFuture<R> answer = there.apply(status.leaderId()).copy();
+        awaitAnswer(answer);
+        abandonIfReplaced(status.leaderId(), answer);
+      } else if (leading == null) {
+        retry();
+      } else {
+        awaitAnswer(consensus.readBarrier().await().thenCompose(passed -> answerHere(leading)));
+      }
+    }
+
+    private CompletableFuture<R> answerHere(Leadership leading) {
+      if (isCurrent(leading)) {
+        return here.apply(leading);
+      }
+      expirer.wake();
+      return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.LEADER_CHANGED));
+    }
+
+    private void awaitAnswer(CompletableFuture<R> answer) {
+      failWith(
+          answer
+              .thenAccept(result::complete)
+              .exceptionallyCompose(
+                  failure -> {
+                    if (Failures.cause(failure) instanceof MetastoreException refused
+                        && refused.code() == ErrorCode.LEADER_CHANGED) {
+                      retry();
+                      return CompletableFuture.completedFuture(null);
+                    }
+                    return CompletableFuture.failedFuture(failure);
+                  }));
+    }
+
+    private void abandonIfReplaced(long leader, CompletableFuture<R> answer) {
+      if (answer.isDone()) {
+        return;
+      }
+      ConsensusStatus status = consensus.status();
+      if (status.hasLeader() && status.leaderId() != leader) {
+        answer.completeExceptionally(MetastoreException.of(ErrorCode.LEADER_CHANGED));
+      } else {
+        failWith(nextTick().thenRun(() -> abandonIfReplaced(leader, answer)));
+      }
+    }
+
+    private void retry() {
+      if (deadline.left().isZero()) {
+        result.completeExceptionally(
+            MetastoreException.of(
+                consensus.status().hasLeader() ? ErrorCode.TIMEOUT : ErrorCode.NO_LEADER));
+      } else {
+        failWith(nextTick().thenRun(this::attempt));
+      }
+    }
+
+    /** Makes the failure of a step the failure of the call. */
+    private void failWith(CompletableFuture<Void> step) {
+      var unused =
+          step.exceptionally(
+              failure -> {
+                result.completeExceptionally(Failures.cause(failure));
+                return null;
+              });
+    }
   }
 
   /**
-   * Retries after the next change of this member's leadership, or after a pause, because another
-   * member may have been elected.
+   * Returns a future that completes at the next change of this member's leadership, or after a
+   * pause, because another member may have been elected. All waiting calls share it.
    */
-  private <R> CompletableFuture<R> retryLater(
-      CompletableFuture<Void> change,
-      Deadline deadline,
-      Function<Leadership, CompletableFuture<R>> here,
-      Function<Long, CompletableFuture<R>> there) {
-    if (deadline.left().isZero()) {
-      return CompletableFuture.failedFuture(
-          MetastoreException.of(
-              consensus.status().hasLeader() ? ErrorCode.TIMEOUT : ErrorCode.NO_LEADER));
+  private CompletableFuture<Void> nextTick() {
+    CompletableFuture<Void> current = tick;
+    if (!current.isDone()) {
+      return current;
     }
-    Duration pause =
-        RETRY_INTERVAL.compareTo(deadline.left()) < 0 ? RETRY_INTERVAL : deadline.left();
-    CompletableFuture<Void> paused = timer.delay(pause);
-    var unused = change.thenRun(() -> paused.complete(null));
-    return paused.thenCompose(looked -> atLeader(deadline, here, there));
+    CompletableFuture<Void> next = timer.delay(RETRY_INTERVAL);
+    var unused = expirer.nextChange().thenRun(() -> next.complete(null));
+    tick = next;
+    return next;
   }
 
   private boolean isCurrent(Leadership leadership) {
     ConsensusStatus status = consensus.status();
     return status.isLeader() && status.term() == leadership.term();
-  }
-
-  private CompletableFuture<Void> awaitEnd(
-      Leadership leadership, CompletableFuture<Void> change, Deadline deadline) {
-    boolean noticed = !leadership.equals(expirer.currentLeadership());
-    if (noticed) {
-      return CompletableFuture.completedFuture(null);
-    }
-    expirer.wake();
-    return await(change, deadline);
   }
 
   private CompletableFuture<Void> await(CompletableFuture<Void> event, Deadline deadline) {

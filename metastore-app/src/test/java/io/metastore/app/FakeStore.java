@@ -108,6 +108,13 @@ public final class FakeStore implements MetadataStore {
     }
   }
 
+  /** Like {@link #release}, with the latest call answered first. */
+  public void releaseInReverse() {
+    holding = false;
+    List.copyOf(held).reversed().forEach(Runnable::run);
+    release();
+  }
+
   /** Returns the timeout of the latest call. */
   public Duration lastTimeout() {
     return lastTimeout;

@@ -18,6 +18,7 @@ import io.metastore.core.reply.OpenResponse;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,9 @@ final class GatewayCall<Q extends Message, R extends Message> extends ServerCall
   private final HttpExchange exchange;
   private final boolean webSocket;
   private final AtomicBoolean closed = new AtomicBoolean();
+
+  // The event loop closes the call at a malformed request, while the service may send a message.
+  private final ReentrantLock sending = new ReentrantLock();
   // Written by the thread that sends the first message.
   private volatile @Nullable HttpStream stream;
   private volatile boolean cancelled;
@@ -106,7 +110,12 @@ final class GatewayCall<Q extends Message, R extends Message> extends ServerCall
     } catch (JsonRequests.MalformedException e) {
       refused = true;
       halfClosed = true;
-      close(Status.INVALID_ARGUMENT.withDescription(e.getMessage()), new Metadata());
+      sending.lock();
+      try {
+        close(Status.INVALID_ARGUMENT.withDescription(e.getMessage()), new Metadata());
+      } finally {
+        sending.unlock();
+      }
     }
   }
 
@@ -166,7 +175,15 @@ final class GatewayCall<Q extends Message, R extends Message> extends ServerCall
       response = message;
       return;
     }
-    begin().write(JsonWriter.result(message));
+    byte[] line = JsonWriter.result(message);
+    sending.lock();
+    try {
+      if (!closed.get()) {
+        begin().write(line);
+      }
+    } finally {
+      sending.unlock();
+    }
   }
 
   private void sendLarge(OpenResponse<?> large, Backpressure client) throws IOException {

@@ -8,22 +8,37 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bidirectional method that answers each request with one response, in order. It requests the next
- * message after it has sent the last response and the client is ready to receive, so that a stream
- * needs no thread and no queue. A failure ends the stream.
+ * Bidirectional method that answers each request with one response, in order. Requests are
+ * pipelined: a stream reads the next one while earlier ones are executed, so that they share round
+ * trips. At a limit, or if its client is not ready to receive, the stream stops reading. A failure
+ * ends the stream after the responses before it.
  */
 final class BidiMethod<Q extends MessageLite, R extends MessageLite>
     implements ServerCallHandler<Q, R> {
+  /** Largest number of unanswered requests of one stream. */
+  private static final int STREAM_PENDING_MAX = 512;
+
+  /** Number of unanswered requests of all streams from which on each takes one at a time. */
+  private static final int PENDING_MAX = 4096;
+
+  /** A stream does not read past a larger request, so that the numbers above limit the memory. */
+  private static final int PIPELINED_BYTES_MAX = 64;
+
   private final ServedMethod method;
   private final UnaryMethod.Action<Q, R> action;
   private final LeaderMonitor leaders;
   private final Set<Call> open = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger allPending = new AtomicInteger();
   private volatile boolean stopping;
 
   /**
@@ -70,10 +85,12 @@ final class BidiMethod<Q extends MessageLite, R extends MessageLite>
     private final @Nullable Deadline deadline;
     private final ReentrantLock lock = new ReentrantLock();
     // Guarded by lock, as are all below and the use of call.
-    private boolean answering;
+    private final Queue<CompletableFuture<R>> pending = new ArrayDeque<>();
+    private boolean requested = true;
+    private boolean lastWasLarge;
     private boolean headersSent;
-    private boolean halfClosed;
-    private boolean requestWhenReady;
+    // Status that follows the pending responses; null while more requests may come.
+    private @Nullable Status ending;
     private boolean ended;
 
     Call(ServerCall<Q, R> call, Metadata headers, @Nullable Deadline deadline) {
@@ -86,74 +103,90 @@ final class BidiMethod<Q extends MessageLite, R extends MessageLite>
     public void onMessage(Q message) {
       Status refusal = method.receive(message);
       if (refusal != null) {
-        end(refusal);
+        endAfterPending(refusal);
         return;
       }
+      CompletableFuture<R> response =
+          action.execute(method, method.admit(deadline), message, call, headers, deadline);
       lock.lock();
       try {
-        answering = true;
+        requested = false;
+        lastWasLarge = message.getSerializedSize() > PIPELINED_BYTES_MAX;
+        pending.add(response);
+        allPending.incrementAndGet();
       } finally {
         lock.unlock();
       }
-      var unused =
-          action
-              .execute(method, method.admit(deadline), message, call, headers, deadline)
-              .whenComplete(this::answer);
+      var unused = response.whenComplete((done, failure) -> advance());
+      advance();
+    }
+
+    /** Sends the responses whose turn it is. Then ends the stream or reads on, if it may. */
+    private void advance() {
+      lock.lock();
+      try {
+        // Also after the end of the stream: requests count for as long as they are executed.
+        while (!pending.isEmpty() && pending.element().isDone()) {
+          allPending.decrementAndGet();
+          var unused = pending.remove().whenComplete(this::answer);
+        }
+        if (ended || call.isCancelled()) {
+          return;
+        }
+        if (ending != null && pending.isEmpty()) {
+          end(ending);
+        } else if (ending == null && !requested && hasRoom() && call.isReady()) {
+          requested = true;
+          call.request(1);
+        }
+      } finally {
+        lock.unlock();
+      }
+    }
+
+    private boolean hasRoom() {
+      return pending.isEmpty()
+          || (!lastWasLarge
+              && pending.size() < STREAM_PENDING_MAX
+              && allPending.get() < PENDING_MAX);
     }
 
     private void answer(@Nullable R response, @Nullable Throwable failure) {
-      lock.lock();
-      try {
-        answering = false;
-        if (ended || call.isCancelled()) {
-          return; // onCancel counts a cancelled stream
-        }
-        if (response == null) {
-          end(Statuses.of(failure, method.name()));
-          return;
-        }
-        if (!headersSent) {
-          headersSent = true;
-          call.sendHeaders(new Metadata());
-        }
-        method.counters().sent(response.getSerializedSize());
-        call.sendMessage(response);
-        if (halfClosed) {
-          end(Status.OK);
-        } else if (call.isReady()) {
-          call.request(1);
-        } else {
-          requestWhenReady = true;
-        }
-      } finally {
-        lock.unlock();
+      if (ended || call.isCancelled()) {
+        return; // onCancel counts a cancelled stream
       }
+      if (response == null) {
+        end(Statuses.of(failure, method.name()));
+        return;
+      }
+      if (!headersSent) {
+        headersSent = true;
+        call.sendHeaders(new Metadata());
+      }
+      method.counters().sent(response.getSerializedSize());
+      call.sendMessage(response);
     }
 
     @Override
     public void onReady() {
-      lock.lock();
-      try {
-        if (requestWhenReady && !ended) {
-          requestWhenReady = false;
-          call.request(1);
-        }
-      } finally {
-        lock.unlock();
-      }
+      advance();
     }
 
     @Override
     public void onHalfClose() {
+      endAfterPending(Status.OK);
+    }
+
+    private void endAfterPending(Status status) {
       lock.lock();
       try {
-        halfClosed = true;
-        if (!answering) {
-          end(Status.OK);
+        if (ending == null) {
+          ending = status;
         }
       } finally {
         lock.unlock();
       }
+      advance();
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -13,12 +14,14 @@ import io.grpc.stub.StreamObserver;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.app.TestServer;
 import io.metastore.app.grpc.stub.LeaseGrpc;
+import io.metastore.app.grpc.stub.MaintenanceGrpc;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.LeaseKeepAliveRequest;
 import io.metastore.core.message.LeaseKeepAliveResponse;
 import io.metastore.core.message.LeaseLeasesRequest;
 import io.metastore.core.message.LeaseRevokeRequest;
 import io.metastore.core.message.LeaseTimeToLiveRequest;
+import io.metastore.core.message.StatusRequest;
 import io.metastore.testkit.Await;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,11 +31,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests of the lease service over real gRPC. The fake store answers with the id as the TTL. */
 final class LeaseServiceTest {
@@ -169,11 +176,60 @@ final class LeaseServiceTest {
     slow.send(2);
     KeepAlives other = new KeepAlives();
     other.send(5);
-    Await.until("two calls are held", () -> server.node().store().held() == 2);
+    Await.until("three calls are held", () -> server.node().store().held() == 3);
     server.node().store().release();
     assertEquals(5, other.nextTtl());
     assertEquals(1, slow.nextTtl());
     assertEquals(2, slow.nextTtl());
+  }
+
+  /** Returns the number of held calls, after the server has had time to read more than some. */
+  private int heldAtLeast(int count, ManagedChannel channel) {
+    Await.until(count + " calls are held", () -> server.node().store().held() >= count);
+    var unused =
+        MaintenanceGrpc.newBlockingStub(channel).status(StatusRequest.getDefaultInstance());
+    return server.node().store().held();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 512, 512", "12, 4096, 4120"})
+  void keepAlivesArePipelinedWithinLimitsAndAnsweredInOrder(int count, int heldMin, int heldMax)
+      throws Exception {
+    int requests = 600;
+    ManagedChannel channel = server.channel();
+    server.node().store().hold();
+    List<KeepAlives> streams =
+        Stream.generate(() -> new KeepAlives(LeaseGrpc.newStub(channel))).limit(count).toList();
+    for (KeepAlives stream : streams) {
+      LongStream.rangeClosed(1, requests).forEach(stream::send);
+      stream.requests.onCompleted();
+    }
+    int held = heldAtLeast(heldMin, channel);
+    assertTrue(held <= heldMax, held + " calls are held");
+
+    server.node().store().releaseInReverse();
+    for (KeepAlives stream : streams) {
+      stream.end.get(60, TimeUnit.SECONDS);
+      assertEquals(
+          LongStream.rangeClosed(1, requests).boxed().toList(),
+          stream.answers.stream().map(LeaseKeepAliveResponse::getID).toList());
+    }
+  }
+
+  @Test
+  void failureWaitsForTheAnswersBeforeIt() throws Exception {
+    ManagedChannel channel = server.channel();
+    KeepAlives stream = new KeepAlives(LeaseGrpc.newStub(channel));
+    server.node().store().hold();
+    stream.send(1);
+    assertEquals(1, heldAtLeast(1, channel));
+    server.node().store().failWith(ErrorCode.TIMEOUT);
+    stream.send(2);
+    assertEquals(1, heldAtLeast(1, channel));
+
+    server.node().store().release();
+    assertEquals(1, stream.nextTtl());
+    assertThrows(ExecutionException.class, () -> stream.end.get(60, TimeUnit.SECONDS));
   }
 
   @Test

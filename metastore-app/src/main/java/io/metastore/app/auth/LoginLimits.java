@@ -16,6 +16,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +30,9 @@ import org.slf4j.LoggerFactory;
  * are refused without a look at the password. Wrong passwords from elsewhere must not lock a user
  * out: once a user has logged in from an address, the pair of both has a limit of its own, and the
  * other two do not count for it.
+ *
+ * <p>Only failures count, not logins that wait. Guesses that are sent at once gain nothing by that:
+ * the limit is checked again before each password is, and before its result is told.
  *
  * <p>Thread-safe; nothing blocks.
  */
@@ -44,6 +49,9 @@ public final class LoginLimits {
   private final long failureNanos;
   private final LongSupplier nanoTime;
   private final LoginMetrics metrics;
+
+  // Makes one step of the last check of a login and its count.
+  private final ReentrantLock counting = new ReentrantLock();
   // Each failure moves the time of its user, address or pair ahead by the same share of the window.
   // A time that lies a whole window ahead is at the limit; one in the past means no failures.
   private final LoadingCache<String, AtomicLong> failures;
@@ -69,30 +77,58 @@ public final class LoginLimits {
             .build(CacheLoader.from(() -> new AtomicLong(nanoTime.getAsLong())));
   }
 
-  /** Login under way. It counts as failed until another end is reported. */
+  /** Login under way. */
   public final class Login {
+    private final String user;
+    private final String address;
     private final String pair;
-    private final List<String> counted;
 
-    private Login(String pair, List<String> counted) {
-      this.pair = pair;
-      this.counted = counted;
+    private Login(String name, InetAddress client) {
+      user = "user " + name;
+      address = "address " + network(client);
+      pair = user + " at " + address;
     }
 
-    /** Reports a right password. */
-    public void succeeded() {
-      knownPairs.put(pair, true);
-      abandoned();
+    /**
+     * Runs a check of the name and password on this thread, and counts a failure.
+     *
+     * @return the result of the check
+     * @throws MetastoreException with {@code REQUEST_TOO_MANY_REQUESTS} after too many failures
+     */
+    public boolean verify(BooleanSupplier check) {
+      requireBelowLimit();
+      boolean right = check.getAsBoolean();
+      counting.lock();
+      try {
+        requireBelowLimit();
+        if (right) {
+          knownPairs.put(pair, true);
+        } else {
+          metrics.failed();
+          long now = nanoTime.getAsLong();
+          for (String key : counted()) {
+            failures
+                .getUnchecked(key)
+                .updateAndGet(time -> Math.max(time - now, 0) + now + failureNanos);
+          }
+        }
+        return right;
+      } finally {
+        counting.unlock();
+      }
     }
 
-    /** Reports a wrong name or password. */
-    public void failed() {
-      metrics.failed();
+    private List<String> counted() {
+      return knownPairs.getIfPresent(pair) == null ? List.of(user, address) : List.of(pair);
     }
 
-    /** Reports an end that says nothing about the password. */
-    public void abandoned() {
-      counted.forEach(key -> failures.getUnchecked(key).addAndGet(-failureNanos));
+    private void requireBelowLimit() {
+      for (String key : counted()) {
+        if (failures.getUnchecked(key).get() - nanoTime.getAsLong()
+            > WINDOW.toNanos() - failureNanos) {
+          throw refusal(key);
+        }
+      }
     }
   }
 
@@ -103,20 +139,9 @@ public final class LoginLimits {
    * @throws MetastoreException with {@code REQUEST_TOO_MANY_REQUESTS} after too many failures
    */
   public Login begin(String user, InetAddress client) {
-    String address = "address " + network(client);
-    String pair = "user " + user + " at " + address;
-    List<String> counted =
-        knownPairs.getIfPresent(pair) == null ? List.of("user " + user, address) : List.of(pair);
-    long now = nanoTime.getAsLong();
-    for (String key : counted) {
-      if (failures.getUnchecked(key).get() - now > WINDOW.toNanos() - failureNanos) {
-        throw refusal(key);
-      }
-    }
-    for (String key : counted) {
-      failures.getUnchecked(key).updateAndGet(time -> Math.max(time - now, 0) + now + failureNanos);
-    }
-    return new Login(pair, counted);
+    Login login = new Login(user, client);
+    login.requireBelowLimit();
+    return login;
   }
 
   private static String network(InetAddress client) {

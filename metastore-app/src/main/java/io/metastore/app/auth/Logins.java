@@ -12,6 +12,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,44 +31,49 @@ public record Logins(AuthStore auth, Tokens tokens, Passwords passwords, LoginLi
    * Checks a password and issues a token.
    *
    * @param client address from which the request comes
+   * @param requireWanted throws if a token would be of no use any more. It is called when it is the
+   *     password's turn, and before the response
    * @throws MetastoreException if there were too many failed logins
    */
   public CompletableFuture<AuthenticateResponse> login(
-      AuthenticateRequest request, InetAddress client, Duration timeout) {
+      AuthenticateRequest request, InetAddress client, Runnable requireWanted, Duration timeout) {
     LoginLimits.Login login = limits.begin(request.getName(), client);
-    return login(request, timeout, 1)
-        .whenComplete(
-            (response, failure) -> {
-              if (response != null) {
-                login.succeeded();
-              } else if (codeOf(failure) == ErrorCode.AUTH_FAILED) {
-                login.failed();
-              } else {
-                login.abandoned();
-              }
+    Predicate<byte[]> matches =
+        hash -> {
+          requireWanted.run();
+          return login.verify(() -> Passwords.matchesNow(request.getPassword(), hash));
+        };
+    return login(request.getName(), matches, timeout, 1)
+        .thenApply(
+            response -> {
+              requireWanted.run();
+              return response;
             });
   }
 
   /** Checks a password, again if users or roles changed before the token was issued. */
   private CompletableFuture<AuthenticateResponse> login(
-      AuthenticateRequest request, Duration timeout, int attempt) {
+      String name, Predicate<byte[]> matches, Duration timeout, int attempt) {
     return auth.currentState()
         .thenCompose(
             state ->
-                passwords
-                    .matches(request.getPassword(), hashOf(state, request.getName()))
+                check(matches, hashOf(state, name))
                     .thenCompose(
                         right -> {
                           if (!right) {
                             throw MetastoreException.of(ErrorCode.AUTH_FAILED);
                           }
-                          return tokens.issueToken(request.getName(), state.revision(), timeout);
+                          return tokens.issueToken(name, state.revision(), timeout);
                         }))
         .exceptionallyCompose(
             failure ->
                 attempt < ATTEMPTS_MAX && codeOf(failure) == ErrorCode.AUTH_OLD_REVISION
-                    ? login(request, timeout, attempt + 1)
+                    ? login(name, matches, timeout, attempt + 1)
                     : CompletableFuture.failedFuture(failure));
+  }
+
+  private CompletableFuture<Boolean> check(Predicate<byte[]> matches, byte[] hash) {
+    return passwords.run(() -> matches.test(hash));
   }
 
   private static ErrorCode codeOf(@Nullable Throwable failure) {
@@ -79,7 +85,8 @@ public record Logins(AuthStore auth, Tokens tokens, Passwords passwords, LoginLi
     if (!state.enabled()) {
       throw MetastoreException.of(ErrorCode.AUTH_NOT_ENABLED);
     }
-    User user = state.user(name).orElseThrow(() -> MetastoreException.of(ErrorCode.AUTH_FAILED));
+    // An unknown user has an empty hash, which matches no password.
+    User user = state.user(name).orElse(User.getDefaultInstance());
     if (user.getOptions().getNoPassword()) {
       throw MetastoreException.of(ErrorCode.NO_PASSWORD_USER);
     }

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * takes tens of milliseconds of processor time by design. Therefore at most half of the processors
  * execute them, and the number of waiting operations is limited.
  *
- * <p>Thread-safe. No method blocks.
+ * <p>Thread-safe. No public method blocks.
  */
 public final class Passwords implements AutoCloseable {
   /** Limit of bcrypt, which would ignore further bytes. */
@@ -65,15 +65,17 @@ public final class Passwords implements AutoCloseable {
 
   /** Checks a password against a hash. The result is false if the hash is not a bcrypt hash. */
   public CompletableFuture<Boolean> matches(String password, byte[] hash) {
-    byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
-    return run(
-        () ->
-            hash.length > 0
-                && BCrypt.verifyer(
-                        BCrypt.Version.VERSION_2A,
-                        LongPasswordStrategies.truncate(BCrypt.Version.VERSION_2A))
-                    .verify(bytes, hash)
-                    .verified);
+    return run(() -> matchesNow(password, hash));
+  }
+
+  /** Like {@link #matches}, for work that {@link #run} executes. */
+  static boolean matchesNow(String password, byte[] hash) {
+    return hash.length > 0
+        && BCrypt.verifyer(
+                BCrypt.Version.VERSION_2A,
+                LongPasswordStrategies.truncate(BCrypt.Version.VERSION_2A))
+            .verify(password.getBytes(StandardCharsets.UTF_8), hash)
+            .verified;
   }
 
   /**
@@ -87,7 +89,8 @@ public final class Passwords implements AutoCloseable {
     return matches("", WARM_UP);
   }
 
-  private <T> CompletableFuture<T> run(Supplier<T> work) {
+  /** Executes work with a password when it is its turn. */
+  <T> CompletableFuture<T> run(Supplier<T> work) {
     return ThreadPool.supply(work, threads);
   }
 

@@ -2,9 +2,12 @@ package io.metastore.app.grpc;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
+import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.app.auth.Logins;
 import io.metastore.app.auth.Passwords;
 import io.metastore.app.grpc.stub.AuthGrpc;
@@ -23,6 +26,9 @@ import io.metastore.core.message.AuthUserChangePasswordResponse;
 import io.metastore.core.message.AuthUserDeleteResponse;
 import io.metastore.core.message.AuthUserGrantRoleResponse;
 import io.metastore.core.message.AuthUserRevokeRoleResponse;
+import io.metastore.core.message.AuthenticateRequest;
+import io.metastore.core.message.AuthenticateResponse;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 
@@ -36,11 +42,33 @@ final class AuthService {
   private final Logins logins;
   private final AuthStore auth;
   private final Passwords passwords;
+  private volatile boolean stopping;
 
   AuthService(Logins logins) {
     this.logins = logins;
     this.auth = logins.auth();
     this.passwords = logins.passwords();
+  }
+
+  /**
+   * Refuses logins from now on, also those under way. A restart forgets their tokens, and etcd's
+   * client gives up a watch for which it has just fetched an invalid one.
+   */
+  void stop() {
+    stopping = true;
+  }
+
+  private CompletableFuture<AuthenticateResponse> login(
+      AuthenticateRequest request, Duration timeout) {
+    Context call = Context.current();
+    Runnable requireWanted =
+        () -> {
+          // The passwords of clients that have left must not delay their next attempts.
+          if (stopping || call.isCancelled()) {
+            throw MetastoreException.of(stopping ? ErrorCode.STOPPED : ErrorCode.CANCELED);
+          }
+        };
+    return logins.login(request, ClientAddress.current(), requireWanted, timeout);
   }
 
   /** Returns the service. */
@@ -52,7 +80,7 @@ final class AuthService {
     unauthenticated.add(
         service,
         AuthGrpc.getAuthenticateMethod(),
-        (caller, request, timeout) -> logins.login(request, ClientAddress.current(), timeout));
+        (caller, request, timeout) -> login(request, timeout));
     unauthenticated.add(
         service, AuthGrpc.getAuthStatusMethod(), (caller, request, timeout) -> auth.status());
     addQueries(service, methods);

@@ -57,6 +57,7 @@ public final class EtcdServices implements AutoCloseable {
   private final BidiMethod<LeaseKeepAliveRequest, LeaseKeepAliveResponse> keepAlive;
   private final ServerStreamMethod<SnapshotRequest, SnapshotResponse> snapshot;
   private final LockServices locks;
+  private final AuthService auth;
   private final HealthStatusManager health = new HealthStatusManager();
   private final CallMemoryLimit open;
   private final IncomingRequests incoming;
@@ -132,6 +133,7 @@ public final class EtcdServices implements AutoCloseable {
             SnapshotStream::isLast,
             leaders);
     locks = new LockServices(methods, leaders, timer);
+    auth = new AuthService(stores.logins());
   }
 
   /**
@@ -160,7 +162,7 @@ public final class EtcdServices implements AutoCloseable {
         List.of(
             lease(),
             cluster(),
-            new AuthService(stores.logins()).definition(methods),
+            auth.definition(methods),
             locks.lock(),
             new OverviewService(stores).definition(methods),
             mirror(),
@@ -176,9 +178,10 @@ public final class EtcdServices implements AutoCloseable {
     return all;
   }
 
-  /** Sets the health service to NOT_SERVING for good, and ends all streams. */
+  /** Sets the health service to NOT_SERVING for good, refuses logins, and ends all streams. */
   public void stopServing() {
     health.enterTerminalState();
+    auth.stop();
     watch.stop();
     keepAlive.stop();
     snapshot.stop();

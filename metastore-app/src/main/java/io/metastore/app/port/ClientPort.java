@@ -201,6 +201,12 @@ public final class ClientPort {
         .toList();
   }
 
+  /** Refuses new connections, and tells gRPC clients to start no more calls on the open ones. */
+  public void stopAccepting() {
+    servers.forEach(Server::shutdown);
+    httpSockets.forEach(socket -> socket.close().awaitUninterruptibly());
+  }
+
   /**
    * Refuses new connections and calls, and waits until the running calls have ended.
    *
@@ -208,8 +214,7 @@ public final class ClientPort {
    */
   public void drain(Duration max) {
     long deadline = System.nanoTime() + max.toNanos();
-    servers.forEach(Server::shutdown);
-    httpSockets.forEach(socket -> socket.close().awaitUninterruptibly());
+    stopAccepting();
     try {
       http.drain(max);
       for (Server server : servers) {

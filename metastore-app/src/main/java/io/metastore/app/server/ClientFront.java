@@ -291,6 +291,8 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
   @Override
   public void drain() {
     serving.set(false);
+    // Before the streams end, so that their clients do not open them here again.
+    ports.clients().stopAccepting();
     services.stopServing();
     ports.clients().drain(drain);
   }

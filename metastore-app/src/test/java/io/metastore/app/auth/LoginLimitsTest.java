@@ -1,7 +1,9 @@
 package io.metastore.app.auth;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
@@ -9,6 +11,7 @@ import io.metastore.app.metrics.LoginMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 final class LoginLimitsTest {
@@ -23,7 +26,7 @@ final class LoginLimitsTest {
   }
 
   private void fail(String user, String address) throws Exception {
-    limits.begin(user, address(address)).failed();
+    assertFalse(limits.begin(user, address(address)).verify(() -> false));
   }
 
   private void refused(String user, String address) {
@@ -56,14 +59,14 @@ final class LoginLimitsTest {
   @Test
   void rightPasswordsAndOtherFailuresDoNotCount() throws Exception {
     for (int i = 0; i < 2 * MAX; i++) {
-      limits.begin("root", address("10.0.0.1")).succeeded();
-      limits.begin("alice", address("10.0.0.1")).abandoned();
+      assertTrue(limits.begin("root", address("10.0.0.1")).verify(() -> true));
+      var unused = limits.begin("alice", address("10.0.0.1"));
     }
   }
 
   @Test
   void usersCannotBeLockedOutWhereTheyHaveLoggedIn() throws Exception {
-    limits.begin("root", address("10.0.0.1")).succeeded();
+    assertTrue(limits.begin("root", address("10.0.0.1")).verify(() -> true));
     for (int i = 0; i < MAX; i++) {
       fail("root", "10.0.0.2");
     }
@@ -75,18 +78,31 @@ final class LoginLimitsTest {
   }
 
   @Test
-  void loginsUnderWayCount() throws Exception {
-    for (int i = 0; i < MAX; i++) {
-      var unused = limits.begin("root", address("10.0.0.1"));
-    }
-    refused("root", "10.0.0.1");
+  void loginsUnderWayLearnNothingOnceOthersHaveReachedTheLimit() throws Exception {
+    InetAddress client = address("10.0.0.1");
+    LoginLimits.Login waiting = limits.begin("root", client);
+    LoginLimits.Login running = limits.begin("root", client);
+    BooleanSupplier overtaken =
+        () -> {
+          for (int i = 0; i < MAX; i++) {
+            assertFalse(limits.begin("root", client).verify(() -> false));
+          }
+          return true;
+        };
+    BooleanSupplier forbidden =
+        () -> {
+          throw new AssertionError("the password is checked");
+        };
+
+    assertThrows(MetastoreException.class, () -> running.verify(overtaken));
+    assertThrows(MetastoreException.class, () -> waiting.verify(forbidden));
   }
 
   @Test
   void zeroMeansNoLimit() throws Exception {
     LoginLimits none = new LoginLimits(0, () -> now, new LoginMetrics(new PrometheusRegistry()));
     for (int i = 0; i < 1000; i++) {
-      none.begin("root", address("10.0.0.1")).failed();
+      assertFalse(none.begin("root", address("10.0.0.1")).verify(() -> false));
     }
   }
 }

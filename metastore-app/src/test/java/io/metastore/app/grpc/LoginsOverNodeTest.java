@@ -1,0 +1,133 @@
+package io.metastore.app.grpc;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.netty.NettyChannelBuilder;
+import io.metastore.app.config.ServerConfig;
+import io.metastore.app.grpc.stub.AuthGrpc;
+import io.metastore.app.grpc.stub.WatchGrpc;
+import io.metastore.app.plugin.StorageEngines;
+import io.metastore.app.server.Server;
+import io.metastore.core.message.AuthEnableRequest;
+import io.metastore.core.message.AuthUserAddRequest;
+import io.metastore.core.message.AuthUserGrantRoleRequest;
+import io.metastore.core.message.AuthenticateRequest;
+import io.metastore.core.message.AuthenticateResponse;
+import io.metastore.raft.Node;
+import io.metastore.testkit.TestThread;
+import io.metastore.testkit.network.FreePorts;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests of logins that come at once, or while the server stops. */
+final class LoginsOverNodeTest {
+  private static final int LOGINS = 100;
+
+  private Server server;
+  private ManagedChannel channel;
+
+  /** Call that has started, and whose request is sent later. */
+  private final class Login extends ClientCall.Listener<AuthenticateResponse> {
+    private final CompletableFuture<Status> end = new CompletableFuture<>();
+    private final ClientCall<AuthenticateRequest, AuthenticateResponse> call =
+        channel.newCall(
+            AuthGrpc.getAuthenticateMethod(),
+            CallOptions.DEFAULT.withDeadlineAfter(2, TimeUnit.MINUTES));
+
+    Login() {
+      call.start(this, new Metadata());
+      call.request(1);
+    }
+
+    void send(String password) {
+      call.sendMessage(
+          AuthenticateRequest.newBuilder().setName("root").setPassword(password).build());
+      call.halfClose();
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+      end.complete(status);
+    }
+  }
+
+  @BeforeEach
+  void start(@TempDir Path directory) throws Exception {
+    int port = FreePorts.next();
+    ServerConfig config =
+        ServerConfig.of(
+            Map.of(
+                "listen-client-urls", List.of("http://127.0.0.1:" + port),
+                "listen-peer-urls", List.of("http://127.0.0.1:" + FreePorts.next()),
+                "data-dir", List.of(directory.resolve("data").toString()),
+                "storage", List.of("memory"),
+                "request-timeout", List.of("60000"),
+                "max-failed-logins", List.of("2"),
+                "bcrypt-cost", List.of("4")),
+            Map.of());
+    server =
+        Server.start(
+            config, StorageEngines.installed(config).named("memory", "storage"), Node::start);
+    assertTrue(server.node().awaitReady(Duration.ofMinutes(5)));
+    channel = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
+    AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(channel);
+    assertTrue(
+        auth.userAdd(AuthUserAddRequest.newBuilder().setName("root").setPassword("right").build())
+            .hasHeader());
+    assertTrue(
+        auth.userGrantRole(
+                AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build())
+            .hasHeader());
+    assertTrue(auth.authEnable(AuthEnableRequest.getDefaultInstance()).hasHeader());
+  }
+
+  @AfterEach
+  void stop() {
+    channel.shutdownNow();
+    server.close();
+  }
+
+  private long countAtOnce(String password, Status.Code outcome) {
+    List<Login> logins = Stream.generate(Login::new).limit(LOGINS).toList();
+    logins.forEach(login -> login.send(password));
+    return logins.stream().filter(login -> login.end.join().getCode() == outcome).count();
+  }
+
+  @Test
+  void rightPasswordsAtOnceAllSucceedAndGuessesStayLimited() {
+    assertEquals(LOGINS, countAtOnce("right", Status.Code.OK));
+    assertEquals(2, countAtOnce("wrong", Status.Code.INVALID_ARGUMENT));
+  }
+
+  @Test
+  void serverThatHasEndedItsWatchesIssuesNoToken() throws Exception {
+    Login login = new Login();
+    try (WatchClient watch = WatchClient.open(WatchGrpc.newStub(channel))) {
+      watch.send(WatchMethodTest.WATCH);
+      assertTrue(watch.next().getCreated());
+      Thread closing = TestThread.start(server::close);
+      assertEquals(Status.Code.UNAVAILABLE, watch.awaitStatus().getCode());
+
+      login.send("right");
+
+      assertFalse(login.end.join().isOk());
+      closing.join();
+    }
+  }
+}

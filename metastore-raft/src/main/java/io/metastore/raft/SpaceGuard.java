@@ -1,5 +1,6 @@
 package io.metastore.raft;
 
+import io.metastore.core.backup.DiskReserve;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.member.MemberTable;
 import io.metastore.core.message.AlarmMember;
@@ -11,6 +12,7 @@ import io.metastore.raft.disk.DiskSpace;
 import io.metastore.raft.disk.EarlyFlushes;
 import io.metastore.raft.disk.SpaceAlarm;
 import io.metastore.raft.disk.SpaceWarning;
+import io.metastore.raft.disk.WatchedDisk;
 import io.metastore.raft.log.Followers;
 import java.time.Duration;
 import java.util.List;
@@ -18,8 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 
 /**
- * Guard against a full disk (ADR 12). As free space shrinks, it warns, keeps the log short, and at
- * last has puts refused, so that there is still room for deletes and compaction.
+ * Guard against a full disk (ADR 12). As free space shrinks, it warns, ends backups, keeps the log
+ * short, and at last has puts refused, so that there is still room for deletes and compaction.
  *
  * <p>Runs as one task.
  */
@@ -45,14 +47,27 @@ final class SpaceGuard implements SpaceAlarm.Cluster {
   }
 
   private void run() throws InterruptedException {
+    try (DiskReserve store = DiskReserve.open(parts.disks.store().path());
+        DiskReserve log = DiskReserve.open(parts.disks.log().path())) {
+      watch(store, log);
+    }
+  }
+
+  /** Measures a disk after backups have given way to its reserve. */
+  private static DiskSpace measure(WatchedDisk disk, long storeBytes, DiskReserve reserve) {
+    reserve.keep(DiskSpace.of(disk, storeBytes).reserveBytes());
+    return DiskSpace.of(disk, storeBytes);
+  }
+
+  private void watch(DiskReserve store, DiskReserve log) throws InterruptedException {
     SpaceWarning warning = new SpaceWarning(name, System.nanoTime());
     SpaceAlarm alarm = new SpaceAlarm(name, this);
     EarlyFlushes flushes = new EarlyFlushes(LogRetention.FLUSHES_MAX, System.nanoTime());
     while (true) {
       List<DiskSpace> disks =
           List.of(
-              DiskSpace.of(parts.disks.store(), parts.engine.sizes().totalBytes()),
-              DiskSpace.of(parts.disks.log(), 0));
+              measure(parts.disks.store(), parts.engine.sizes().totalBytes(), store),
+              measure(parts.disks.log(), 0, log));
       long now = System.nanoTime();
       warning.update(disks, now);
       alarm.update(disks, now);

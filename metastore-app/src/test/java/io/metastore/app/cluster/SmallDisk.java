@@ -82,6 +82,18 @@ public final class SmallDisk implements AutoCloseable {
     }
   }
 
+  /** Takes the free space beyond a number of bytes. */
+  public void fillUpTo(long freeBytes) {
+    try (OutputStream filler =
+        Files.newOutputStream(directory().resolve("filler"), CREATE, APPEND)) {
+      while (directory().toFile().getUsableSpace() > freeBytes) {
+        filler.write(BLOCK);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** Frees the space again. */
   public void free() throws IOException {
     Files.delete(directory().resolve("filler"));

@@ -6,25 +6,32 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 
 /**
- * Guard of the free room on a disk that a backup may share with a member. The backup ends before
- * the disk is full, because a member stops then. Belongs to one thread at a time.
+ * Guard of the free room on a disk that a backup may share with a member. The backup ends a margin
+ * above the member's {@link DiskReserve}, so that it causes no alarm. One thread at a time takes
+ * room.
  */
 public final class DiskRoom {
-  /** Room that is left to others; on a small disk, a tenth of it. */
-  private static final long LEFT_BYTES = 1L << 30;
+  /** Room for the writes that go on during a backup; on a small disk, a tenth of it. */
+  private static final long MARGIN_BYTES = 1L << 30;
 
   private static final int PART_OF_SMALL_DISK = 10;
 
-  /** Bytes between two looks at the disk. */
-  private static final long LOOK_BYTES = 32L << 20;
+  /** All backups that run at once take only a small part of the margin between their looks. */
+  private static final int LOOKS_PER_MARGIN = 32;
 
   private final Path directory;
+  private final long device;
+  // 0 if the size of the disk is unknown, as for some mounted buckets.
+  private final long marginBytes;
   private long written;
   private long nextLook;
 
-  /** Creates a guard of the disk with a directory. */
+  /** Creates a guard of the disk with a directory, which exists. */
   public DiskRoom(Path directory) {
     this.directory = directory;
+    device = DiskReserve.deviceOf(directory);
+    // Not Files.getFileStore, which fails in some containers.
+    marginBytes = Math.min(MARGIN_BYTES, directory.toFile().getTotalSpace() / PART_OF_SMALL_DISK);
   }
 
   /**
@@ -34,21 +41,35 @@ public final class DiskRoom {
    */
   public void take(int bytes) throws IOException {
     written += bytes;
-    if (written > nextLook) {
-      nextLook = written + LOOK_BYTES;
-      // Not Files.getFileStore, which fails in some containers. The total is 0 if it is unknown,
-      // and for some mounted buckets.
-      long total = directory.toFile().getTotalSpace();
-      long room = directory.toFile().getUsableSpace();
-      if (total > 0 && room < bytes + Math.min(LEFT_BYTES, total / PART_OF_SMALL_DISK)) {
-        throw new IOException(
-            "no space left for a backup in "
-                + directory
-                + ": the last "
-                + room
-                + " bytes are for the members on this disk");
+    if (marginBytes > 0 && written > nextLook) {
+      nextLook = written + marginBytes / LOOKS_PER_MARGIN;
+      if (bytesAboveReserve() < bytes + marginBytes) {
+        throw new IOException(refusal());
       }
     }
+  }
+
+  /** Returns true if a member of this process uses the disk. */
+  public boolean isShared() {
+    return DiskReserve.bytesOn(device) > 0;
+  }
+
+  /** Returns true if the room is on a file system, and others have used up half of the margin. */
+  boolean isNeededOn(long fileSystem) {
+    return device == fileSystem && bytesAboveReserve() < marginBytes / 2;
+  }
+
+  private long bytesAboveReserve() {
+    return directory.toFile().getUsableSpace() - DiskReserve.bytesOn(device);
+  }
+
+  /** Returns the reason why a backup ends, in words. */
+  String refusal() {
+    return "no space left for a backup in "
+        + directory
+        + ": the last "
+        + (DiskReserve.bytesOn(device) + marginBytes)
+        + " bytes are for the members on this disk";
   }
 
   /** Returns a stream that takes the room for what is written to another one. */

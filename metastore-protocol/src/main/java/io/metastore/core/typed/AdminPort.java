@@ -24,6 +24,7 @@ import io.metastore.core.message.StatusResponse;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -65,6 +66,11 @@ public interface AdminPort {
 
   /** Writes a current snapshot to a stream, which stays open. */
   void writeSnapshot(OutputStream out, Duration timeout) throws IOException;
+
+  /** Returns a stream to a file in a folder that fails before it takes a local member's reserve. */
+  default OutputStream guard(OutputStream file, Path folder) {
+    return file;
+  }
 
   /** Changes users or roles. A password in the command is not hashed yet. May block. */
   CompletableFuture<?> change(AuthCommand command, Duration timeout);

@@ -261,7 +261,7 @@ record TypedAdministration(AdminCalls calls, List<URI> endpoints, TaskScope scop
       throw new NoSuchFileException(folder.toString(), null, "create the snapshot's folder first");
     }
     try (NewFile saved = NewFile.begin(file, false)) {
-      try (OutputStream out = new BufferedOutputStream(saved.write())) {
+      try (OutputStream out = new BufferedOutputStream(calls.port().guard(saved.write(), folder))) {
         calls.port().writeSnapshot(out, calls.timeout());
       }
       saved.complete();

@@ -6,6 +6,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.core.auth.Identity;
+import io.metastore.core.backup.DiskRoom;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.AlarmResponse;
@@ -36,6 +37,7 @@ import io.metastore.raft.Node;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -194,5 +196,11 @@ record NodeAdminPort(Supplier<Node> node) implements AdminPort {
       Thread.currentThread().interrupt();
       throw MetastoreException.of(ErrorCode.CANCELED);
     }
+  }
+
+  @Override
+  public OutputStream guard(OutputStream file, Path folder) {
+    DiskRoom room = new DiskRoom(folder);
+    return room.isShared() ? room.guard(file) : file;
   }
 }

@@ -10,6 +10,7 @@ import io.metastore.core.message.SnapshotResponse;
 import io.metastore.core.mvcc.PublishedView;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -78,8 +79,9 @@ final class RunningSnapshot implements SnapshotStream {
       requireOpen();
       read = read(file == null ? open() : file);
     } catch (IOException e) {
-      piece.completeExceptionally(
-          new StorageException("no snapshot can be sent: " + e.getMessage(), e));
+      String reason =
+          e instanceof ClosedChannelException ? "the member needs its disk space" : e.getMessage();
+      piece.completeExceptionally(new StorageException("no snapshot can be sent: " + reason, e));
       return;
     } catch (RuntimeException e) {
       piece.completeExceptionally(e);

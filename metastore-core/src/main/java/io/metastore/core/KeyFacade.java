@@ -4,12 +4,12 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.DeleteRangeRequest;
 import io.metastore.core.message.DeleteRangeResponse;
 import io.metastore.core.message.Proposal;
+import io.metastore.core.message.PutRequest;
+import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
-import io.metastore.core.mvcc.KeyRanges;
-import io.metastore.core.mvcc.range.RangeReader;
 import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.reply.OpenResponse;
 import io.metastore.core.reply.WriteCheck;
@@ -18,9 +18,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Ranges, deletes and transactions of {@link ReplicatedStore}. A request whose reply may list
- * records takes the {@link ListPath}. The others, such as a get or a compare-and-swap, do not pay
- * for that path.
+ * Requests of {@link ReplicatedStore} for keys. A request whose reply may have a record takes the
+ * {@link ListPath}, which limits the memory of all replies together.
  *
  * <p>Thread-safe; no method blocks.
  */
@@ -48,9 +47,7 @@ final class KeyFacade {
   }
 
   CompletableFuture<OpenResponse<RangeResponse>> openRange(RangeRequest request) {
-    if (RangeReader.isSingleKey(request)) {
-      return range(request).thenApply(OpenResponse::of);
-    }
+
     try {
       Requests.check(request);
     } catch (MetastoreException e) {
@@ -70,8 +67,21 @@ final class KeyFacade {
         : new SortedKeyStream(() -> lists.range(request));
   }
 
+  CompletableFuture<PutResponse> put(PutRequest request, Duration timeout) {
+    if (request.getPrevKv()) {
+      return lists.put(request, timeout).thenCompose(ListPath::whole);
+    }
+    return writes.put(request, timeout);
+  }
+
+  CompletableFuture<OpenResponse<PutResponse>> openPut(PutRequest request, Duration timeout) {
+    return request.getPrevKv()
+        ? lists.put(request, timeout)
+        : writes.put(request, timeout).thenApply(OpenResponse::of);
+  }
+
   CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request, Duration timeout) {
-    if (isList(request)) {
+    if (request.getPrevKv()) {
       return lists.delete(request, timeout, lists.inMemory()).thenCompose(ListPath::whole);
     }
     return writes.propose(
@@ -84,14 +94,14 @@ final class KeyFacade {
 
   CompletableFuture<OpenResponse<DeleteRangeResponse>> openDeleteRange(
       DeleteRangeRequest request, Duration timeout) {
-    return isList(request)
+    return request.getPrevKv()
         ? lists.delete(request, timeout, lists.inPieces())
         : deleteRange(request, timeout).thenApply(OpenResponse::of);
   }
 
   CompletableFuture<TxnResponse> txn(TxnRequest request, Duration timeout) {
     if (!Txns.isReadOnly(request)) {
-      return isList(request)
+      return returnsRecords(request)
           ? lists.write(request, timeout, lists.inMemory()).thenCompose(ListPath::whole)
           : propose(request, timeout);
     }
@@ -105,7 +115,7 @@ final class KeyFacade {
 
   CompletableFuture<OpenResponse<TxnResponse>> openTxn(TxnRequest request, Duration timeout) {
     if (!Txns.isReadOnly(request)) {
-      return isList(request)
+      return returnsRecords(request)
           ? lists.write(request, timeout, lists.inPieces())
           : propose(request, timeout).thenApply(OpenResponse::of);
     }
@@ -126,14 +136,8 @@ final class KeyFacade {
         response -> response.setHeader(writes.complete(response.getHeader())).build());
   }
 
-  /** Returns true if the reply to a delete may have more records than the reply to a put. */
-  private static boolean isList(DeleteRangeRequest request) {
-    return request.getPrevKv() && !KeyRanges.isSingle(request.getRangeEnd());
-  }
-
-  /** Returns true if the reply to a transaction may have more records than the reply to a put. */
-  private static boolean isList(TxnRequest request) {
-    return WriteCheck.of(request.getSuccessList()).recordsMax() > 1
-        || WriteCheck.of(request.getFailureList()).recordsMax() > 1;
+  private static boolean returnsRecords(TxnRequest request) {
+    return WriteCheck.of(request.getSuccessList()).recordsMax() > 0
+        || WriteCheck.of(request.getFailureList()).recordsMax() > 0;
   }
 }

@@ -2,6 +2,7 @@ package io.metastore.core;
 
 import io.metastore.core.message.RangeStreamResponse;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /**
  * Result of a range request, delivered in pieces. Each piece is read when it is requested, at the
@@ -20,6 +21,16 @@ public interface KeyStream {
    *     revision was compacted meanwhile
    */
   CompletableFuture<RangeStreamResponse> next();
+
+  /**
+   * Reads the next piece like {@link #next()}, for a caller that shares its memory with others.
+   *
+   * @param hasRoom may be asked on any thread, when the read has had its wait. If it returns false,
+   *     nothing is read, and the piece has no {@code range_response}
+   */
+  default CompletableFuture<RangeStreamResponse> next(BooleanSupplier hasRoom) {
+    return next();
+  }
 
   /**
    * Frees what a sorted stream holds until its last piece. Any thread may call this at any time. A

@@ -7,6 +7,8 @@ import io.metastore.api.error.UnknownOutcomeException;
 import io.metastore.core.message.DeleteRangeRequest;
 import io.metastore.core.message.DeleteRangeResponse;
 import io.metastore.core.message.Proposal;
+import io.metastore.core.message.PutRequest;
+import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.RequestOp;
@@ -26,7 +28,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * Path of requests whose replies may list any number of records (ADR 57).
+ * Path of requests whose replies may have records, in any number (ADR 57).
  *
  * <p>A write is refused for the size of its reply only before it is proposed, because every member
  * applies it afterwards. So the reply is measured on a current view first, unless the request
@@ -88,6 +90,16 @@ final class ListPath {
             reads
                 .txn(request, collector)
                 .thenCompose(outline -> collector.finish(outline, inPieces().sent())));
+  }
+
+  /** Checks and proposes a put that returns the record that it replaces. */
+  CompletableFuture<OpenResponse<PutResponse>> put(PutRequest request, Duration timeout) {
+    return collect(
+        (collector, result) ->
+            writes
+                .collectingWith(collector)
+                .put(request, timeout)
+                .thenCompose(outline -> finishExecuted(collector, outline, inPieces().sent())));
   }
 
   /** Checks and proposes a delete that returns its keys. */
@@ -169,7 +181,7 @@ final class ListPath {
     for (List<RequestOp> branch : List.of(txn.getSuccessList(), txn.getFailureList())) {
       WriteCheck check = WriteCheck.of(branch);
       // No record is larger than the request that has put it.
-      if (check.recordsMax() > limits.sent().bytesMax() / settings.requestBytesMax()
+      if (check.recordsMax() > Math.max(1, limits.sent().bytesMax() / settings.requestBytesMax())
           && !writes.isRefused(write.check())) {
         bound =
             bound.thenCompose(

@@ -75,6 +75,12 @@ public interface MetadataStore {
     return range(request, timeout).thenApply(OpenResponse::of);
   }
 
+  /** Writes a key like {@link #put}, with a response like that of {@link #openRange}. */
+  default CompletableFuture<OpenResponse<PutResponse>> openPut(
+      PutRequest request, Duration timeout) {
+    return put(request, timeout).thenApply(OpenResponse::of);
+  }
+
   /** Deletes keys like {@link #deleteRange}, with a response like that of {@link #openRange}. */
   default CompletableFuture<OpenResponse<DeleteRangeResponse>> openDeleteRange(
       DeleteRangeRequest request, Duration timeout) {

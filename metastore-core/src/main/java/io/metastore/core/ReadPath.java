@@ -30,6 +30,7 @@ import io.metastore.core.txn.Txns;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -134,13 +135,26 @@ final class ReadPath {
   /** Reads keys in their order, in pieces. The request must have been checked. */
   KeyStream rangeStream(RangeRequest request) {
     RangeChunks chunks = new RangeChunks(request);
-    return () ->
-        request.getSerializable() || chunks.started()
-            ? runOnScanThread(() -> next(request, chunks))
-            : consensus
-                .readBarrier()
-                .await()
-                .thenCompose(passed -> runOnScanThread(() -> next(request, chunks)));
+    CompletableFuture<Void> barrier =
+        request.getSerializable()
+            ? CompletableFuture.completedFuture(null)
+            : consensus.readBarrier().await();
+    return new KeyStream() {
+      @Override
+      public CompletableFuture<RangeStreamResponse> next() {
+        return next(() -> true);
+      }
+
+      @Override
+      public CompletableFuture<RangeStreamResponse> next(BooleanSupplier hasRoom) {
+        Supplier<RangeStreamResponse> read =
+            () ->
+                hasRoom.getAsBoolean()
+                    ? read(request, chunks)
+                    : RangeStreamResponse.getDefaultInstance();
+        return barrier.thenCompose(passed -> runOnScanThread(read));
+      }
+    };
   }
 
   /** Returns the raised alarms, with one for this member if only it knows that it needs one. */
@@ -221,7 +235,7 @@ final class ReadPath {
     }
   }
 
-  private RangeStreamResponse next(RangeRequest request, RangeChunks chunks) {
+  private RangeStreamResponse read(RangeRequest request, RangeChunks chunks) {
     // Each piece has its own view, so that a slow client does not keep old data on disk.
     try (PublishedView view = acquireForRead()) {
       if (caller.isChecked()) {

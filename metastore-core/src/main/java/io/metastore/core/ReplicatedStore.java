@@ -210,12 +210,13 @@ public final class ReplicatedStore implements MetadataStore {
 
   @Override
   public CompletableFuture<PutResponse> put(PutRequest request, Duration timeout) {
-    return writes.propose(
-        () -> Requests.check(request),
-        Proposal.newBuilder().setPut(request),
-        timeout,
-        PutResponse.Builder.class,
-        response -> response.setHeader(writes.complete(response.getHeader())).build());
+    return keys.put(request, timeout);
+  }
+
+  @Override
+  public CompletableFuture<OpenResponse<PutResponse>> openPut(
+      PutRequest request, Duration timeout) {
+    return keys.openPut(request, timeout);
   }
 
   @Override

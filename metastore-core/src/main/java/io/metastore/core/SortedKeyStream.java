@@ -6,6 +6,7 @@ import io.metastore.core.message.RangeStreamResponse;
 import io.metastore.core.reply.OpenResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,11 @@ final class SortedKeyStream implements KeyStream {
 
   @Override
   public CompletableFuture<RangeStreamResponse> next() {
+    return next(() -> true);
+  }
+
+  @Override
+  public CompletableFuture<RangeStreamResponse> next(BooleanSupplier hasRoom) {
     CompletableFuture<OpenResponse<RangeResponse>> response = opened;
     if (response == null) {
       response = opener.get();
@@ -35,14 +41,20 @@ final class SortedKeyStream implements KeyStream {
       close();
     }
     return response
-        .thenCompose(SortedKeyStream::piece)
+        .thenCompose(
+            open ->
+                hasRoom.getAsBoolean()
+                    ? piece(open)
+                        .thenApply(
+                            piece ->
+                                RangeStreamResponse.newBuilder().setRangeResponse(piece).build())
+                    : CompletableFuture.completedFuture(RangeStreamResponse.getDefaultInstance()))
         .whenComplete(
             (piece, failure) -> {
-              if (failure != null || piece.hasHeader()) {
+              if (failure != null || piece.getRangeResponse().hasHeader()) {
                 close();
               }
-            })
-        .thenApply(piece -> RangeStreamResponse.newBuilder().setRangeResponse(piece).build());
+            });
   }
 
   /** Returns the next piece. The records of a sorted range are all in memory, or none of them. */

@@ -9,6 +9,8 @@ import io.metastore.core.consensus.Reply;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.Proposal;
+import io.metastore.core.message.PutRequest;
+import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.range.RangeCollector;
@@ -115,6 +117,16 @@ final class WritePath {
                   case Reply.Done done -> complete.apply(responseType.cast(done.response()));
                   case Reply.Refused refused -> throw refusal(refused.code());
                 });
+  }
+
+  /** Checks and proposes a put. */
+  CompletableFuture<PutResponse> put(PutRequest request, Duration timeout) {
+    return propose(
+        () -> Requests.check(request),
+        Proposal.newBuilder().setPut(request),
+        timeout,
+        PutResponse.Builder.class,
+        response -> response.setHeader(complete(response.getHeader())).build());
   }
 
   private static MetastoreException refusal(ErrorCode code) {

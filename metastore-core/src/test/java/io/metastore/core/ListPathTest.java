@@ -16,6 +16,7 @@ import io.metastore.core.message.DeleteRangeRequest;
 import io.metastore.core.message.DeleteRangeResponse;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.Proposal;
+import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeRequest.SortOrder;
 import io.metastore.core.message.RangeRequest.SortTarget;
@@ -29,6 +30,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -234,6 +236,83 @@ final class ListPathTest {
     assertTrue(cancelled.cancel(false));
     assertFalse(third.isDone());
     assertEquals(encoding(first).size(), encoding(done(third)).size());
+  }
+
+  @Test
+  void aSingleRecordWithoutMemoryWaitsForItsTurn() throws IOException {
+    fill();
+    OpenResponse<RangeResponse> first = done(store.openRange(ALL, TIMEOUT));
+    var get = passBarriers(store.openRange(Texts.range(key(1)).build(), TIMEOUT));
+    var put = store.openPut(StoreRig.put(key(1), "new").setPrevKv(true).build(), TIMEOUT);
+    assertFalse(get.isDone() || put.isDone());
+    first.close();
+    KeyValue before = RangeResponse.parseFrom(encoding(done(get))).getKvs(0);
+    assertEquals(VALUE_BYTES, before.getValue().size());
+    assertEquals(before, PutResponse.parseFrom(encoding(done(put))).getPrevKv());
+  }
+
+  @Test
+  void aListWithAVeryLargeRecordWaitsForALargerTurn() throws IOException {
+    limit(0, 2, 64 * MIB);
+    put("a", VALUE_BYTES);
+    OpenResponse<RangeResponse> first = done(store.openRange(ALL, TIMEOUT));
+    put("b", 5 * MIB);
+    var second = store.openRange(ALL, TIMEOUT);
+    assertFalse(second.isDone());
+    first.close();
+    assertEquals(2, RangeResponse.parseFrom(encoding(done(second))).getKvsCount());
+  }
+
+  @Test
+  void manyGetsShareTheTasksThatMeasureThem() throws IOException {
+    List<Runnable> tasks = new ArrayList<>();
+    replies =
+        new LargeReplies(
+            task -> {
+              tasks.add(task);
+              task.run();
+            },
+            new LargeReplies.Limits(0, TURN_BYTES, SORT_BYTES, 64 * MIB));
+    put("a", 200);
+    RequestOp get = RequestOp.newBuilder().setRequestRange(Texts.range("a")).build();
+    TxnRequest txn = TxnRequest.newBuilder().addAllSuccess(Collections.nCopies(128, get)).build();
+    var open = done(rig.withLargeRequests(replies, 64 * MIB).openTxn(txn, TIMEOUT));
+    assertEquals(2, tasks.size());
+    assertEncodes(done(store.txn(txn, TIMEOUT)), open, true, "the replies differ");
+  }
+
+  @Test
+  void aSlowReaderHoldsNoCursor() throws IOException {
+    fill();
+    fill();
+    Random random = new Random(Long.getLong("seed", 1));
+    for (int round = 0; round < 60; round++) {
+      RangeRequest range = randomRange(random).setRevision(random.nextInt(2) * 90L).build();
+      RangeResponse expected = done(store.range(range, TIMEOUT));
+      List<KeyValue> read = new ArrayList<>();
+      try (OpenResponse<RangeResponse> open = done(store.openRange(range, TIMEOUT))) {
+        for (KeyValue kv : open.outline().getKvsList()) {
+          open.forEach(
+              kv,
+              record -> {
+                read.add(record);
+                tick(1);
+                assertEquals(0, rig.engine.openCursors());
+              });
+        }
+      }
+      assertTrue(expected.getKvsList().equals(read), range::toString);
+    }
+  }
+
+  @Test
+  void aStreamWithoutRoomReadsNothingAndGoesOnLater() {
+    put("a", 1);
+    for (SortTarget target : List.of(SortTarget.KEY, SortTarget.MOD)) {
+      KeyStream stream = store.rangeStream(ALL.toBuilder().setSortTarget(target).build());
+      assertFalse(done(stream.next(() -> false)).hasRangeResponse());
+      assertEquals(1, done(stream.next(() -> true)).getRangeResponse().getKvsCount());
+    }
   }
 
   private void tick(int times) {

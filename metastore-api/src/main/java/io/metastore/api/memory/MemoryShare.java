@@ -10,6 +10,11 @@ public enum MemoryShare {
   WATCHES(Area.HEAP, 4),
   /** Open gRPC calls and their headers. */
   CALLS(Area.HEAP, 4),
+
+  /**
+   * Requests of open calls, which include the proposals, and what streams hold between responses.
+   */
+  MESSAGES(Area.HEAP, 4),
   /** Cache of the most recently written records. */
   RECORD_CACHE(Area.HEAP, 16, 64L << 20, 1),
   /** Cache of the Raft log: the segment that is being written, and the one before it. */

@@ -77,11 +77,7 @@ public final class JsonWriter {
       if (field.getKey().isRepeated()) {
         json.writeStartArray();
         for (Object item : (List<?>) field.getValue()) {
-          if (open != null && item instanceof KeyValue kv) {
-            open.forEach(kv, record -> write(json, record, null));
-          } else {
-            write(json, field.getKey(), item, open);
-          }
+          write(json, field.getKey(), item, open);
         }
         json.writeEndArray();
       } else {
@@ -110,7 +106,13 @@ public final class JsonWriter {
           json.writeString(constant.getName());
         }
       }
-      case MESSAGE -> write(json, (Message) value, open);
+      case MESSAGE -> {
+        if (open != null && value instanceof KeyValue kv) {
+          open.forEach(kv, record -> write(json, record, null));
+        } else {
+          write(json, (Message) value, open);
+        }
+      }
       default -> throw new IllegalStateException("no JSON form for " + field.getFullName());
     }
   }

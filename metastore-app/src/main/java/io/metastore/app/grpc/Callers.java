@@ -53,7 +53,7 @@ final class Callers {
     this(logins.auth(), logins.tokens(), store, store.as(Identity.ANONYMOUS), currency, true);
   }
 
-  private Callers(
+  Callers(
       AuthStore auth,
       Tokens tokens,
       MetadataStore store,

@@ -116,6 +116,7 @@ public final class EtcdServices implements AutoCloseable {
             learner,
             leaderKnown,
             ReceiveLimit.of(limits.requestBytesMax()),
+            new HeldMessages(memory.bytes(MemoryShare.MESSAGES)),
             new Deliveries(memory.bytes(MemoryShare.UNSENT_REPLIES)),
             limits.requestTimeout(),
             metrics);
@@ -152,7 +153,11 @@ public final class EtcdServices implements AutoCloseable {
   /** Returns the sizes of what waits for clients. */
   public List<Backlog> backlogs() {
     return List.of(
-        open.backlog(), incoming.backlog(), methods.deliveries().backlog(), untaken.backlog());
+        open.backlog(),
+        incoming.backlog(),
+        methods.held().backlog(),
+        methods.deliveries().backlog(),
+        untaken.backlog());
   }
 
   /** Returns the services, to be registered with the port. */
@@ -198,7 +203,7 @@ public final class EtcdServices implements AutoCloseable {
   private ServerServiceDefinition kv() {
     ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(KVGrpc.SERVICE_NAME);
     methods.addListing(service, KVGrpc.getRangeMethod(), MetadataStore::openRange);
-    methods.addStored(service, KVGrpc.getPutMethod(), MetadataStore::put);
+    methods.addListing(service, KVGrpc.getPutMethod(), MetadataStore::openPut);
     methods.addListing(service, KVGrpc.getDeleteRangeMethod(), MetadataStore::openDeleteRange);
     methods.addListing(service, KVGrpc.getTxnMethod(), MetadataStore::openTxn);
     methods.addStored(service, KVGrpc.getCompactMethod(), MetadataStore::compact);

@@ -18,6 +18,7 @@ import java.util.function.BooleanSupplier;
  * @param learner true while this member is a learner
  * @param leaderKnown true while the cluster has a leader
  * @param limit largest request
+ * @param held memory of the messages of all calls
  * @param deliveries sends the responses of all unary methods
  * @param requestTimeout longest time for the response to a request, unless its client sets a
  *     shorter one
@@ -28,6 +29,7 @@ record Methods(
     BooleanSupplier learner,
     BooleanSupplier leaderKnown,
     ReceiveLimit limit,
+    HeldMessages held,
     Deliveries deliveries,
     Duration requestTimeout,
     CallMetrics metrics) {
@@ -46,6 +48,7 @@ record Methods(
         learner,
         leaderKnown,
         limit,
+        held,
         deliveries,
         requestTimeout,
         metrics);
@@ -54,7 +57,14 @@ record Methods(
   /** Returns a factory of methods that answer while the store is not current. */
   Methods admittedAtOnce() {
     return new Methods(
-        callers.admittedAtOnce(), learner, leaderKnown, limit, deliveries, requestTimeout, metrics);
+        callers.admittedAtOnce(),
+        learner,
+        leaderKnown,
+        limit,
+        held,
+        deliveries,
+        requestTimeout,
+        metrics);
   }
 
   /** Returns the common part of a method. To be called once for each method. */
@@ -65,6 +75,7 @@ record Methods(
         learner,
         leaderKnown,
         limit,
+        held,
         requestTimeout,
         metrics.method(method));
   }

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param learner true while this member is a learner, which serves few requests
  * @param leaderKnown true while the cluster has a leader
  * @param limit largest request
+ * @param held memory of the messages of all calls
  * @param requestTimeout longest time for the response to a request
  * @param counters counters of the method
  */
@@ -36,6 +37,7 @@ record ServedMethod(
     BooleanSupplier learner,
     BooleanSupplier leaderKnown,
     ReceiveLimit limit,
+    HeldMessages held,
     Duration requestTimeout,
     CallMetrics.Method counters) {
   /** Refusal of a second request in a call that takes one. */
@@ -86,6 +88,13 @@ record ServedMethod(
       return Statuses.of(ErrorCode.NOT_SUPPORTED_FOR_LEARNER);
     }
     return limit.admits(size) ? null : limit.refusal(size);
+  }
+
+  /** Checks the only request of a call in the same way, and adds it to the call's memory. */
+  @Nullable Status receive(MessageLite request, HeldMessages.Share memory) {
+    Status invalid = receive(request);
+    ErrorCode refusal = invalid == null ? memory.admit(request) : null;
+    return refusal == null ? invalid : Statuses.of(refusal);
   }
 
   /** Returns the time for the response to a request, which the client may have limited. */

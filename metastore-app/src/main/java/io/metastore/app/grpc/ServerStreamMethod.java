@@ -8,11 +8,13 @@ import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.core.auth.Identity;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +30,19 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
   interface Source<R> {
     /** Starts to read the next response; must not block. */
     CompletableFuture<R> next();
+
+    /**
+     * Reads like {@link #next()}, but may ask for room after its wait, and return an empty message
+     * if there is none. An empty message is not sent.
+     */
+    default CompletableFuture<R> next(BooleanSupplier hasRoom) {
+      return next();
+    }
+
+    /** Returns the memory that the source holds between a response and the next read. */
+    default int heldBytes(R response) {
+      return 0;
+    }
 
     /** Called when the call has ended, also while a response is being read; must not block. */
     default void close() {}
@@ -68,6 +83,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
   public ServerCall.Listener<Q> startCall(ServerCall<Q, R> call, Metadata headers) {
     ErrorCode refusal = method.start(headers);
     Call active = new Call(call, headers);
+    IncomingRequests.receivedBy(active);
     if (refusal != null) {
       active.end(refusal);
       return active;
@@ -88,13 +104,18 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
    * Running call. gRPC calls the listener's methods one at a time. The threads that complete the
    * source's futures send the responses, also one at a time.
    */
-  private final class Call extends ServerCall.Listener<Q> implements LeaderMonitor.Stream {
+  private final class Call extends ServerCall.Listener<Q>
+      implements LeaderMonitor.Stream, IncomingRequests.Receiver {
+    private final HeldMessages.Share requestMemory = method.held().share();
+    private final HeldMessages.Share responseMemory = method.held().share();
     private final ServerCall<Q, R> call;
     private final Metadata headers;
     private @Nullable Q request;
     private final ReentrantLock lock = new ReentrantLock();
     // Guarded by lock, as are the fields below. Set when the request is complete.
     private @Nullable Source<R> source;
+    // Response whose room was taken by other streams while it was read.
+    private @Nullable R unsent;
     private boolean reading;
     private boolean headersSent;
     private boolean ended;
@@ -105,8 +126,14 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
     }
 
     @Override
+    public void refuse() {
+      end(ErrorCode.REQUEST_TOO_MANY_REQUESTS);
+    }
+
+    @Override
     public void onMessage(Q message) {
-      Status refusal = request == null ? method.receive(message) : ServedMethod.SECOND_REQUEST;
+      Status refusal =
+          request == null ? method.receive(message, requestMemory) : ServedMethod.SECOND_REQUEST;
       if (refusal == null) {
         request = message;
       } else {
@@ -174,7 +201,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
         if (from == null) {
           return;
         }
-        CompletableFuture<R> next = from.next();
+        CompletableFuture<R> next = from.next(call::isReady);
         if (!next.isDone()) {
           var unused =
               next.whenComplete(
@@ -196,7 +223,9 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
           return null;
         }
         reading = true;
-        return source;
+        R waiting = unsent;
+        unsent = null;
+        return waiting == null ? source : () -> CompletableFuture.completedFuture(waiting);
       } finally {
         lock.unlock();
       }
@@ -207,26 +236,39 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
         end(Statuses.of(failure, method.name()));
         return;
       }
-      boolean isLast = last.test(message);
+      Status outcome;
       lock.lock();
       try {
-        if (ended) {
-          return;
-        }
-        if (!headersSent) {
-          call.sendHeaders(new Metadata());
-          headersSent = true;
-        }
-        method.counters().sent(message.getSerializedSize());
-        call.sendMessage(message);
+        outcome = ended || message.getSerializedSize() == 0 ? null : sendOrKeep(message);
         // Another thread may pump before the call has ended, and must not read past the end.
-        reading = isLast;
+        reading = outcome != null;
       } finally {
         lock.unlock();
       }
-      if (isLast) {
-        end(Status.OK);
+      if (outcome != null) {
+        end(outcome);
       }
+    }
+
+    /** Returns the status that ends the call; null if it goes on. The caller holds the lock. */
+    private @Nullable Status sendOrKeep(R message) {
+      if (!call.isReady()) {
+        unsent = message;
+        return hold(message.getSerializedSize());
+      }
+      if (!headersSent) {
+        call.sendHeaders(new Metadata());
+        headersSent = true;
+      }
+      method.counters().sent(message.getSerializedSize());
+      call.sendMessage(message);
+      return last.test(message)
+          ? Status.OK
+          : hold(Objects.requireNonNull(source).heldBytes(message));
+    }
+
+    private @Nullable Status hold(int bytes) {
+      return responseMemory.resize(bytes) ? null : Statuses.of(ErrorCode.REQUEST_TOO_MANY_REQUESTS);
     }
 
     @Override
@@ -249,10 +291,13 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
           return false;
         }
         ended = true;
+        unsent = null;
         from = source;
       } finally {
         lock.unlock();
       }
+      requestMemory.close();
+      responseMemory.close();
       open.remove(this);
       leaders.remove(this);
       if (from != null) {

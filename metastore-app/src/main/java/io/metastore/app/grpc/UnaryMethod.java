@@ -123,6 +123,7 @@ final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandle
     private @Nullable CompletableFuture<Void> admission;
     private boolean ended;
     private final Delivery<T> delivery;
+    private final HeldMessages.Share memory = method.held().share();
 
     Call(ServerCall<Q, R> call, Metadata headers) {
       this.call = call;
@@ -137,7 +138,8 @@ final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandle
 
     @Override
     public void onMessage(Q message) {
-      Status refusal = request == null ? method.receive(message) : ServedMethod.SECOND_REQUEST;
+      Status refusal =
+          request == null ? method.receive(message, memory) : ServedMethod.SECOND_REQUEST;
       if (refusal == null) {
         request = message;
       } else {
@@ -173,11 +175,13 @@ final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandle
 
     @Override
     public void onComplete() {
+      memory.close();
       delivery.ended();
     }
 
     @Override
     public void onCancel() {
+      memory.close();
       delivery.ended();
       if (admission != null) {
         admission.cancel(false); // frees a request that still waits

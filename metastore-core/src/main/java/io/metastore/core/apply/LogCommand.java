@@ -42,7 +42,7 @@ public final class LogCommand {
       new LogCommand(
           Kind.CONTENTS,
           p -> Costs.of(p.getPut()),
-          (p, writer, ledger, index, ranges) -> put(writer, p.getPut()));
+          (p, writer, ledger, index, ranges) -> put(writer, p.getPut(), ranges));
 
   private static final LogCommand DELETE_RANGE =
       new LogCommand(
@@ -178,13 +178,13 @@ public final class LogCommand {
     return command.effect.apply(proposal, writer, ledger, index, ranges);
   }
 
-  private static Message.Builder put(MvccWriter writer, PutRequest request) {
+  private static Message.Builder put(MvccWriter writer, PutRequest request, RangeCollector ranges) {
     KeyCommands.refusal(writer, request)
         .ifPresent(
             code -> {
               throw MetastoreException.of(code);
             });
-    return KeyCommands.put(writer, request);
+    return Txns.put(writer, request, ranges);
   }
 
   private static Message.Builder auth(

@@ -38,7 +38,7 @@ public final class KeyCommands {
         && state.view().get(Keyspace.CURRENT, request.getKey().toByteArray()).isEmpty();
   }
 
-  /** Applies a put that {@link #refusal} does not refuse. */
+  /** Applies a put that {@link #refusal} does not refuse. The response has no {@code prev_kv}. */
   public static PutResponse.Builder put(MvccWriter writer, PutRequest request) {
     byte[] key = request.getKey().toByteArray();
     Optional<KeyRecord> previous = writer.current(key);
@@ -47,11 +47,7 @@ public final class KeyCommands {
     long lease = request.getIgnoreLease() ? previous.orElseThrow().lease() : request.getLease();
     writer.put(key, previous.orElse(null), value, lease);
 
-    PutResponse.Builder response = PutResponse.newBuilder().setHeader(header(writer));
-    if (request.getPrevKv() && writer.isReplyExpected()) {
-      previous.ifPresent(old -> response.setPrevKv(old.toKeyValue(request.getKey())));
-    }
-    return response;
+    return PutResponse.newBuilder().setHeader(header(writer));
   }
 
   /** Returns true if a delete covers a key. */

@@ -82,7 +82,7 @@ public final class MvccWriter implements ReadState {
    *     must clear it
    * @param engine receives the changes that are {@linkplain #spillIfLarge spilled}
    * @param limit limit for the changes in memory
-   * @param replyRoom room for the reply to one command at a time
+   * @param replyRoom room for all replies of the drain that have no collector
    * @param counts counts the operations of the drain
    */
   public static MvccWriter begin(
@@ -93,6 +93,7 @@ public final class MvccWriter implements ReadState {
       SpillLimit limit,
       ReplyRoom replyRoom,
       OperationCounts counts) {
+    replyRoom.reset();
     OverlayView view = new OverlayView(base.view(), batch);
     return new MvccWriter(base, view, cache, engine, limit, replyRoom, counts);
   }
@@ -343,7 +344,7 @@ public final class MvccWriter implements ReadState {
     }
     counts.command(operations);
     operations = 0;
-    replyRoom.reset();
+    replyRoom.next();
   }
 
   /** Returns the changes of the drain in the order of revisions; empty if there are too many. */

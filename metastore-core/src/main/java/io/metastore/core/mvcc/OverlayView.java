@@ -70,7 +70,9 @@ public final class OverlayView implements StorageView {
    * @param engine has the contents of the base view
    */
   OverlayView copyOver(StorageEngine engine) {
-    OverlayView copy = of(engine);
+    // Nothing is written to the copy, so it needs no batch of its own.
+    OverlayView copy = new OverlayView(engine.view(), batch);
+    copy.ownsBase = true;
     written.forEach((keyspace, entries) -> copy.writtenTo(keyspace).putAll(entries));
     copy.unlogged.addAll(unlogged);
     return copy;

@@ -15,10 +15,13 @@ public final class ReplyRoom {
 
   private final long bytesMax;
   private long left;
+  private boolean exceeded;
+  // Room at the begin of the running reply.
+  private long leftBefore;
 
   public ReplyRoom(long bytesMax) {
     this.bytesMax = bytesMax;
-    this.left = bytesMax;
+    reset();
   }
 
   /** Returns the limit. */
@@ -33,12 +36,13 @@ public final class ReplyRoom {
    */
   public boolean take(int bytes) {
     left -= bytes + KEY_OVERHEAD_BYTES;
-    return left >= 0;
+    exceeded = left < 0;
+    return !exceeded;
   }
 
   /** Returns true if the limit was exceeded. */
   public boolean isExceeded() {
-    return left < 0;
+    return exceeded;
   }
 
   /**
@@ -52,8 +56,17 @@ public final class ReplyRoom {
     }
   }
 
-  /** Begins the next reply. */
+  /** Begins the next reply. The last one keeps its room, unless it was too large to be sent. */
+  void next() {
+    left = exceeded ? leftBefore : left;
+    leftBefore = left;
+    exceeded = false;
+  }
+
+  /** Frees the room of all replies. */
   void reset() {
     left = bytesMax;
+    leftBefore = bytesMax;
+    exceeded = false;
   }
 }

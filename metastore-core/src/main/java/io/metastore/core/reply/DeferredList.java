@@ -67,8 +67,9 @@ final class DeferredList {
     this.claim = claim;
   }
 
-  RangeRequest request() {
-    return request;
+  /** Returns false if the rest of a measured list is in memory. */
+  boolean needsStore() {
+    return view != null;
   }
 
   boolean isMeasured() {
@@ -91,6 +92,19 @@ final class DeferredList {
         .map(ListPart::lastKey)
         .findFirst()
         .orElse(ByteString.EMPTY);
+  }
+
+  void forgetLastKey() {
+    parts.forEach(ListPart::forgetLastKey);
+  }
+
+  int largestRecordBytes() {
+    return parts.stream().mapToInt(ListPart::largestRecordBytes).max().orElse(0);
+  }
+
+  /** Closes the cursors until the next read. */
+  void pause() {
+    parts.forEach(ListPart::pause);
   }
 
   /** Returns the range's {@code count}. The list must be measured. */

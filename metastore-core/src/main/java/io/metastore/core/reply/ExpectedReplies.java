@@ -39,7 +39,7 @@ public final class ExpectedReplies {
 
   /** Returns the collector of a proposal; null if its caller has left none. */
   public @Nullable RangeCollector find(Proposal proposal) {
-    return proposal.hasTxn() || proposal.hasDeleteRange()
+    return proposal.hasTxn() || proposal.hasDeleteRange() || proposal.getPut().getPrevKv()
         ? collectors.get(new Key(proposal))
         : null;
   }

@@ -76,6 +76,8 @@ public final class LargeReplies implements AutoCloseable {
     }
   }
 
+  private static final CompletableFuture<Void> NO_WAIT = CompletableFuture.completedFuture(null);
+
   private final Executor threads;
   private final Limits limits;
   private final AtomicLong recordBytes = new AtomicLong();
@@ -120,6 +122,16 @@ public final class LargeReplies implements AutoCloseable {
     return threads;
   }
 
+  /** Returns true while a reply is read from a held view. */
+  public boolean holdsViews() {
+    lock.lock();
+    try {
+      return turnBytes > 0;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** Returns the memory of records and of turns. */
   public List<Backlog> backlogs() {
     lock.lock();
@@ -132,12 +144,14 @@ public final class LargeReplies implements AutoCloseable {
     }
   }
 
-  /** Drops the replies whose readers have had their time. */
+  /** Drops the replies whose readers have had their time, and closes the cursors of the others. */
   public void tick() {
+    List<Claim> reading;
     List<Claim> late = new ArrayList<>();
     lock.lock();
     try {
       holding.forEach(Claim::tick);
+      reading = holding.stream().filter(Claim::hasTurn).toList();
       holding.stream().filter(Claim::isLate).forEach(late::add);
       long needed = waiting.size() - late.stream().filter(Claim::hasTurn).count();
       holding.stream()
@@ -150,6 +164,7 @@ public final class LargeReplies implements AutoCloseable {
       lock.unlock();
     }
     late.forEach(claim -> claim.drop.run());
+    reading.forEach(claim -> claim.pause.run());
   }
 
   /** Drops all replies, and later ones. Their views are closed when their running reads end. */
@@ -194,7 +209,9 @@ public final class LargeReplies implements AutoCloseable {
   /** Memory and time of one reply. One thread at a time calls it, except where a method says so. */
   final class Claim {
     private final Runnable drop;
-    private final CompletableFuture<Void> turn = new CompletableFuture<>();
+    private final Runnable pause;
+    // Written under the lock.
+    private volatile CompletableFuture<Void> turn = NO_WAIT;
     private long reserved;
     private boolean registered;
     // False while the member works on the reply.
@@ -210,8 +227,10 @@ public final class LargeReplies implements AutoCloseable {
      * Creates a claim to nothing.
      *
      * @param drop ends the reply; called on any thread
+     * @param pause closes the cursors of the reply; called on any thread
      */
-    Claim(Runnable drop) {
+    Claim(Runnable drop, Runnable pause) {
+      this.pause = pause;
       this.drop = drop;
     }
 
@@ -230,7 +249,10 @@ public final class LargeReplies implements AutoCloseable {
       reserved -= bytes;
     }
 
-    /** Waits for a turn. The future fails if the claim or the member is closed first. */
+    /**
+     * Waits for a turn, instead of the one that the claim may have. The future fails if the claim
+     * or the member is closed first.
+     */
     CompletableFuture<Void> awaitTurn(long bytes) {
       registered = true;
       lock.lock();
@@ -239,7 +261,14 @@ public final class LargeReplies implements AutoCloseable {
           return CompletableFuture.failedFuture(stopped());
         }
         wanted = bytes;
-        waiting.add(this);
+        turn = new CompletableFuture<>();
+        if (holding.remove(this)) {
+          turnBytes -= given;
+          given = 0;
+          waiting.addFirst(this);
+        } else {
+          waiting.addLast(this);
+        }
       } finally {
         lock.unlock();
       }

@@ -24,12 +24,13 @@ final class ListPart {
 
   private final Supplier<RangeScan> scans;
   private final int field;
-  private final Queue<byte[]> kept = new ArrayDeque<>();
+  private final Queue<byte[]> kept = new ArrayDeque<>(1);
   // Scan of the running pass.
   private @Nullable RangeScan scan;
   private boolean passEnded;
   private long bytes;
   private long records;
+  private int largestRecordBytes;
   private ByteString lastKey = ByteString.EMPTY;
   private long count;
   private boolean more;
@@ -61,6 +62,14 @@ final class ListPart {
     return lastKey;
   }
 
+  void forgetLastKey() {
+    lastKey = ByteString.EMPTY;
+  }
+
+  int largestRecordBytes() {
+    return largestRecordBytes;
+  }
+
   long count() {
     return count;
   }
@@ -77,6 +86,7 @@ final class ListPart {
             keep ? DeferredList.PIECE_BYTES : STEP_BYTES,
             kv -> {
               records++;
+              largestRecordBytes = Math.max(largestRecordBytes, kv.getSerializedSize());
               lastKey = kv.getKey();
               if (keep) {
                 piece.add(kv);
@@ -138,6 +148,12 @@ final class ListPart {
       throw new UncheckedIOException("an array of the computed size was too small", e);
     }
     return encoded;
+  }
+
+  void pause() {
+    if (scan != null) {
+      scan.pause();
+    }
   }
 
   void closeScan() {

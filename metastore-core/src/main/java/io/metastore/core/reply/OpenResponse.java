@@ -84,7 +84,9 @@ public final class OpenResponse<R extends Message> implements AutoCloseable {
     return Math.toIntExact(Math.max(0, outline.getSerializedSize() - countedBytes));
   }
 
-  /** Returns the key of a record of the outline; for a placeholder, the last key of its list. */
+  /**
+   * Returns the key of a record of the outline; for the only placeholder, the last key of its list.
+   */
   public ByteString lastKey(KeyValue kv) {
     return isPlaceholder(kv) ? Outlines.list(kv, lists).lastKey() : kv.getKey();
   }

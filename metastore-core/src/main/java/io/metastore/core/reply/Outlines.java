@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
 import io.metastore.core.message.DeleteRangeResponse;
 import io.metastore.core.message.KeyValue;
+import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.ResponseOp;
 import io.metastore.core.message.TxnResponse;
@@ -19,7 +20,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * Operations on outlines. An outline is a response in which the last record of a list may be a
+ * Operations on outlines. An outline is a response in which the last record of a field may be a
  * placeholder: a record without a key, whose version is the number of a {@link DeferredList}.
  */
 final class Outlines {
@@ -92,6 +93,8 @@ final class Outlines {
                   .removePrevKvs(delete.getPrevKvsCount() - 1)
                   .addAllPrevKvs(records.apply(delete.getPrevKvsList().getLast()))
                   .build();
+          case PutResponse put when put.hasPrevKv() && isPlaceholder(put.getPrevKv()) ->
+              put.toBuilder().setPrevKv(records.apply(put.getPrevKv()).getFirst()).build();
           case TxnResponse txn -> {
             TxnResponse.Builder changed = txn.toBuilder().clearResponses();
             for (ResponseOp op : txn.getResponsesList()) {
@@ -121,6 +124,8 @@ final class Outlines {
           && isPlaceholder(last)) {
         parts.add(alone(outline, field, items.subList(0, items.size() - 1)));
         parts.add(new Deferred(list(last, lists)));
+      } else if (entry.getValue() instanceof KeyValue only && isPlaceholder(only)) {
+        parts.add(new Deferred(list(only, lists)));
       } else if (field.getType() == FieldDescriptor.Type.MESSAGE
           && !field.getMessageType().equals(KeyValue.getDescriptor())) {
         List<?> items = entry.getValue() instanceof List<?> all ? all : List.of(entry.getValue());

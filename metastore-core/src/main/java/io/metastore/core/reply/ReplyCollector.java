@@ -3,7 +3,6 @@ package io.metastore.core.reply;
 import com.google.protobuf.Message;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
-import io.metastore.core.message.DeleteRangeResponse;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeRequest.SortOrder;
@@ -18,7 +17,6 @@ import io.metastore.core.reply.LargeReplies.Use;
 import io.metastore.core.task.ThreadPool;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -44,6 +42,9 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
   /** Memory of a transfer: two buffers of gRPC, and a piece with a large record. */
   static final int TURN_BYTES = 4 << 20;
 
+  /** Number of copies of a record while it is read, encoded and sent. */
+  private static final int RECORD_COPIES = 3;
+
   private final LargeReplies replies;
   private final CompletableFuture<Void> dropped = new CompletableFuture<>();
   private volatile boolean closed;
@@ -52,10 +53,17 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
   private final LargeReplies.Claim claim;
   private final List<DeferredList> lists = new ArrayList<>();
   private long inlineBytes;
+  // Number and size of the first lists, which are measured.
+  private int measuredLists;
+  private long measuredSize;
+  private int largestRecordBytes;
+  private boolean sorted;
+  // The list that was read last.
+  private @Nullable DeferredList reading;
 
   ReplyCollector(LargeReplies replies) {
     this.replies = replies;
-    this.claim = replies.new Claim(this::drop);
+    this.claim = replies.new Claim(this::drop, this::pause);
   }
 
   @Override
@@ -64,8 +72,8 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
   }
 
   @Override
-  public List<KeyValue> previous(ReadState state, RangeRequest deleted) {
-    return collect(state, deleted, DeleteRangeResponse.PREV_KVS_FIELD_NUMBER).getKvsList();
+  public List<KeyValue> previous(ReadState state, RangeRequest replaced, int field) {
+    return collect(state, replaced, field).getKvsList();
   }
 
   private RangeResponse.Builder collect(ReadState state, RangeRequest request, int field) {
@@ -78,6 +86,7 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
       RangeRequest rest = closed ? null : readInline(state, request, response);
       if (rest != null) {
         response.addKvs(Outlines.placeholder(lists.size()));
+        sorted |= sorts(rest);
         lists.add(new DeferredList(state.hold(), rest, field, replies, claim));
       }
       return response;
@@ -103,8 +112,11 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
         return null;
       }
     }
+    largestRecordBytes = Math.max(largestRecordBytes, next.getSerializedSize());
     int read = response.getKvsCount();
-    if (read > 0 && canContinue(request) && claim.reserve(0, Use.PART_OF_LARGE_REPLY)) {
+    if (read > 0
+        && canContinue(request)
+        && claim.reserve(next.getKey().size(), Use.PART_OF_LARGE_REPLY)) {
       response.setCount(read);
       long limit = request.getLimit() > 0 ? request.getLimit() - read : 0;
       return request.toBuilder().setKey(next.getKey()).setLimit(limit).build();
@@ -179,25 +191,39 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
       return CompletableFuture.completedFuture(whileOpen(() -> handOver(outline, limit)));
     }
     CompletableFuture<OpenResponse<R>> result = new CompletableFuture<>();
-    boolean sorted = whileOpen(() -> lists.stream().anyMatch(list -> sorts(list.request())));
-    continueAfter(
-        whileOpen(() -> claim.awaitTurn(TURN_BYTES + (sorted ? replies.sortBytesMax() : 0))),
-        result,
-        given -> measure(outline, limit, result));
+    awaitTurn(outline, limit, result);
     return result;
+  }
+
+  private long turnBytes() {
+    return Math.max(TURN_BYTES, (long) RECORD_COPIES * largestRecordBytes)
+        + (sorted ? replies.sortBytesMax() : 0);
+  }
+
+  private <R extends Message> void awaitTurn(
+      R outline, ReplyLimit limit, CompletableFuture<OpenResponse<R>> result) {
+    long bytes = whileOpen(this::turnBytes);
+    continueAfter(
+        whileOpen(() -> claim.awaitTurn(bytes)),
+        result,
+        given -> measure(outline, limit, bytes, result));
   }
 
   /** Measures one piece in each task, so that the replies with a turn share the threads. */
   private <R extends Message> void measure(
-      R outline, ReplyLimit limit, CompletableFuture<OpenResponse<R>> result) {
+      R outline, ReplyLimit limit, long turnBytes, CompletableFuture<OpenResponse<R>> result) {
     continueAfter(
-        onThread(
-            () ->
-                measurePiece(limit)
-                    ? Optional.of(handOver(outline, limit))
-                    : Optional.<OpenResponse<R>>empty()),
+        onThread(() -> measurePiece(limit)),
         result,
-        done -> done.ifPresentOrElse(result::complete, () -> measure(outline, limit, result)));
+        done -> {
+          if (!done) {
+            measure(outline, limit, turnBytes, result);
+          } else if (whileOpen(this::turnBytes) > turnBytes + TURN_BYTES) {
+            awaitTurn(outline, limit, result); // a later record is much larger than the first ones
+          } else {
+            result.complete(whileOpen(() -> handOver(outline, limit)));
+          }
+        });
   }
 
   private static <T> void continueAfter(
@@ -213,9 +239,24 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
 
   /** Returns true if all lists are measured. */
   private boolean measurePiece(ReplyLimit limit) {
-    lists.stream().filter(list -> !list.isMeasured()).findFirst().ifPresent(DeferredList::measure);
-    limit.check(lists.stream().mapToLong(list -> limit.size(list.bytes(), list.records())).sum());
-    return lists.getLast().isMeasured();
+    for (long work = 0; work < DeferredList.PIECE_BYTES && measuredLists < lists.size(); ) {
+      DeferredList list = lists.get(measuredLists);
+      reading = list;
+      list.measure();
+      long size = limit.size(list.bytes(), list.records());
+      limit.check(measuredSize + size);
+      if (!list.isMeasured()) {
+        return false;
+      }
+      if (lists.size() > 1) {
+        list.forgetLastKey();
+      }
+      largestRecordBytes = Math.max(largestRecordBytes, list.largestRecordBytes());
+      measuredLists++;
+      measuredSize += size;
+      work += Math.max(size, FREE_BYTES);
+    }
+    return measuredLists == lists.size();
   }
 
   private <R extends Message> OpenResponse<R> handOver(R outline, ReplyLimit limit) {
@@ -230,7 +271,29 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
   /** Reads the next piece of a list; empty after the last one. */
   CompletableFuture<byte[]> next(DeferredList list) {
     claim.withReader(false);
-    return onThread(list::next).whenComplete((piece, failure) -> claim.withReader(true));
+    Supplier<byte[]> read =
+        () -> {
+          reading = list;
+          return list.next();
+        };
+    return ThreadPool.supply(
+            () -> whileOpen(read), list.needsStore() ? replies.threads() : Runnable::run)
+        .whenComplete((piece, failure) -> claim.withReader(true));
+  }
+
+  /**
+   * Closes the cursors, unless they are in use. A cursor keeps files that the engine has replaced.
+   */
+  private void pause() {
+    if (lock.tryLock()) {
+      try {
+        if (reading != null) {
+          reading.pause();
+        }
+      } finally {
+        unlock();
+      }
+    }
   }
 
   private <T> CompletableFuture<T> onThread(Supplier<T> work) {

@@ -6,6 +6,7 @@ import io.metastore.core.message.DeleteRangeRequest;
 import io.metastore.core.message.DeleteRangeResponse;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.PutRequest;
+import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.ResponseHeader;
@@ -70,12 +71,25 @@ public final class Txns {
     return response.setHeader(header(state.revisionToRead()));
   }
 
+  /** Applies a checked put, alone or in a transaction, and collects its {@code prev_kv}. */
+  public static PutResponse.Builder put(
+      MvccWriter writer, PutRequest request, RangeCollector ranges) {
+    if (!request.getPrevKv() || !writer.isReplyExpected()) {
+      return KeyCommands.put(writer, request);
+    }
+    RangeRequest key = RangeRequest.newBuilder().setKey(request.getKey()).build();
+    List<KeyValue> previous = ranges.previous(writer, key, PutResponse.PREV_KV_FIELD_NUMBER);
+    PutResponse.Builder response = KeyCommands.put(writer, request);
+    previous.forEach(response::setPrevKv);
+    return response;
+  }
+
   /** Applies a delete, alone or in a transaction, and collects its {@code prev_kvs}. */
   public static DeleteRangeResponse.Builder deleteRange(
       MvccWriter writer, DeleteRangeRequest request, RangeCollector ranges) {
     List<KeyValue> previous =
         request.getPrevKv() && writer.isReplyExpected()
-            ? ranges.previous(writer, deleted(request))
+            ? ranges.previous(writer, deleted(request), DeleteRangeResponse.PREV_KVS_FIELD_NUMBER)
             : List.of();
     return KeyCommands.deleteRange(writer, request).addAllPrevKvs(previous);
   }
@@ -181,7 +195,7 @@ public final class Txns {
           to.setResponseRange(ranges.range(writer, op.getRequestRange()));
         }
       }
-      case REQUEST_PUT -> to.setResponsePut(KeyCommands.put(writer, op.getRequestPut()));
+      case REQUEST_PUT -> to.setResponsePut(put(writer, op.getRequestPut(), ranges));
       case REQUEST_DELETE_RANGE ->
           to.setResponseDeleteRange(deleteRange(writer, op.getRequestDeleteRange(), ranges));
       case REQUEST_TXN, REQUEST_NOT_SET ->

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class KeyOrderScan implements RangeScan {
   private final RangeQuery query;
   private final ScanDirection direction;
-  // Null after the last record.
+  // Null before the first record, after the last one, and during a pause.
   private @Nullable KeyScan scan;
+  private boolean ended;
   private long left;
   // Number of keys that the scan has passed, with those that a filter left out.
   private long passed;
@@ -33,18 +34,17 @@ final class KeyOrderScan implements RangeScan {
     left = query.limit();
     if (query.request().getCountOnly() || query.range().isEmpty()) {
       count = RangeCounter.count(query.state(), query.range(), query.revision());
-    } else {
-      boolean keysOnly = query.request().getKeysOnly();
-      scan = query.scan(direction, keysOnly ? RecordPart.METADATA : RecordPart.WHOLE);
+      ended = true;
     }
   }
 
   @Override
   public @Nullable KeyValue next() {
-    KeyScan keys = scan;
-    if (keys == null) {
+    if (ended) {
       return null;
     }
+    KeyScan keys = scan == null ? openRest() : scan;
+    scan = keys;
     long throughLastKey = passed;
     KeyRecord record = nextRecord(keys);
     if (record != null && left > 0) {
@@ -59,6 +59,13 @@ final class KeyOrderScan implements RangeScan {
     }
     close();
     return null;
+  }
+
+  private KeyScan openRest() {
+    KeyRange rest =
+        passed == 0 ? query.range() : KeyRanges.beyond(query.range(), lastKey, direction);
+    RecordPart part = query.request().getKeysOnly() ? RecordPart.METADATA : RecordPart.WHOLE;
+    return KeyScans.open(query.state(), rest, query.revision(), direction, part);
   }
 
   private @Nullable KeyRecord nextRecord(KeyScan keys) {
@@ -104,6 +111,12 @@ final class KeyOrderScan implements RangeScan {
 
   @Override
   public void close() {
+    ended = true;
+    pause();
+  }
+
+  @Override
+  public void pause() {
     if (scan != null) {
       scan.close();
       scan = null;

@@ -25,8 +25,12 @@ public interface RangeCollector {
    */
   RangeResponse.Builder range(ReadState state, RangeRequest request);
 
-  /** Collects the {@code prev_kvs} of a delete, on the state before the delete. */
-  default List<KeyValue> previous(ReadState state, RangeRequest deleted) {
-    return range(state, deleted).getKvsList();
+  /**
+   * Collects the records that a put or a delete replaces, on the state before it.
+   *
+   * @param field number of the response's field for them
+   */
+  default List<KeyValue> previous(ReadState state, RangeRequest replaced, int field) {
+    return range(state, replaced).getKvsList();
   }
 }

@@ -43,6 +43,9 @@ public sealed interface RangeScan extends AutoCloseable
   /** Returns true if the limit left records out. Valid after {@link #next} has returned null. */
   boolean more();
 
+  /** Closes the cursors. The next call of {@link #next} opens new ones. */
+  default void pause() {}
+
   @Override
   void close();
 }

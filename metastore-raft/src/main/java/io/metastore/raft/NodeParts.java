@@ -24,6 +24,7 @@ import io.metastore.core.message.HashKVResponse;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.quota.ContentSize;
 import io.metastore.core.quota.Quota;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
@@ -105,6 +106,7 @@ final class NodeParts {
   final WatchHub watches;
   final LeaseExpirer leaseExpirer;
   final Membership membership;
+  final ContentSize contents;
   final Quota quota;
   final Readers readers;
   final SnapshotSender snapshots;
@@ -174,9 +176,11 @@ final class NodeParts {
     TokenTable tokens = newTokenTable();
 
     // The API for clients.
-    quota = newQuota();
+
     readers = new Readers(options.member().name(), memory);
     snapshots = newSnapshotSender();
+    contents = new ContentSize(views::acquire, this::readersHoldViews);
+    quota = newQuota();
     storeSnapshots =
         new StoreSnapshots(engine, directory.folders().snapshots(), StoreSnapshots.IDLE_MAX);
     store = newStore();
@@ -252,8 +256,12 @@ final class NodeParts {
   }
 
   private Quota newQuota() {
-    return new Quota(
-        options.maintenance().quotaBytes(), () -> engine.sizes().totalBytes(), System::nanoTime);
+    long bytes = options.maintenance().quotaBytes();
+    return new Quota(bytes, () -> engine.sizes().totalBytes(), System::nanoTime, contents);
+  }
+
+  private boolean readersHoldViews() {
+    return readers.replies.holdsViews() || snapshots.backlog().bytes() > 0;
   }
 
   private SnapshotSender newSnapshotSender() {

@@ -179,7 +179,7 @@ final class RaftNode implements Node, TestHooks {
     scope.forkPlatform("lease-expirer", parts.leaseExpirer::run);
     new StoreMaintenance(
             parts.store, parts.log::status, () -> parts.views.state().revision(), parts.quota)
-        .start(options.maintenance(), scope);
+        .start(options.maintenance(), parts.contents, scope);
     new StoreGuard(
             options.member().name(),
             options.maintenance().divergence(),

@@ -12,6 +12,7 @@ import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.CompactionRequest;
+import io.metastore.core.quota.ContentSize;
 import io.metastore.core.quota.Quota;
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.task.Ticks;
@@ -61,7 +62,11 @@ final class StoreMaintenance {
   }
 
   /** Starts the maintenance that the options enable, as tasks of a scope. */
-  void start(MaintenanceOptions options, TaskScope scope) {
+  void start(MaintenanceOptions options, ContentSize contents, TaskScope scope) {
+    if (quota.bytes() > 0) {
+      // A platform thread, because its scans are long native calls.
+      scope.forkPlatform("content-size", () -> contents.run(quota));
+    }
     policy(options)
         .ifPresent(
             policy ->

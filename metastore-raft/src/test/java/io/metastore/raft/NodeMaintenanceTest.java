@@ -21,12 +21,17 @@ import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.HashKVRequest;
 import io.metastore.core.message.HashKVResponse;
 import io.metastore.core.message.PutRequest;
+import io.metastore.core.message.PutResponse;
+import io.metastore.core.message.RangeRequest;
+import io.metastore.core.message.RequestOp;
+import io.metastore.core.message.TxnRequest;
 import io.metastore.core.quota.DiskAlarm;
 import io.metastore.raft.options.MaintenanceOptions;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.testkit.storage.TestThreads;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -106,6 +111,52 @@ final class NodeMaintenanceTest {
       }
       put(node, "k", "v");
     }
+  }
+
+  @Test
+  void slowListsDoNotCountTowardsTheQuotaButTheContentsDo() throws Exception {
+    long quota = 8 * QUOTA_BYTES;
+    ByteString zero = ByteString.copyFrom(new byte[1]);
+    RangeRequest all = RangeRequest.newBuilder().setKey(zero).setRangeEnd(zero).build();
+    RequestOp list = RequestOp.newBuilder().setRequestRange(all).build();
+    // Too large to stay in memory.
+    TxnRequest lists =
+        TxnRequest.newBuilder().addAllSuccess(Collections.nCopies(128, list)).build();
+    Random random = new Random(1);
+    try (Node node =
+        Node.start(withMaintenance(options(temp.resolve("data"), "rocksdb"), quota, false))) {
+      assertTrue(node.awaitReady(TIMEOUT));
+      for (int round = 0; round < 10; round++) {
+        long revision = 0;
+        for (int key = 0; key < 4; key++) {
+          revision = result(putRandom(node, key, random)).getHeader().getRevision();
+        }
+        result(
+            node.store()
+                .compact(
+                    CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build(),
+                    TIMEOUT));
+        var unused = node.store().openTxn(lists, TIMEOUT); // never read, and closed with the member
+      }
+      assertTrue(node.store().status().getDbSize() > quota, "the readers hold too little");
+      assertEquals(List.of(), node.store().alarms());
+      for (int key = 0; node.store().alarms().isEmpty(); key++) {
+        assertTrue(key < 1000, "the quota does not hold");
+        putRandom(node, key, random).handle((done, failure) -> true).get();
+      }
+    }
+  }
+
+  private static CompletableFuture<PutResponse> putRandom(Node node, int key, Random random) {
+    byte[] value = new byte[1_000_000];
+    random.nextBytes(value);
+    return node.store()
+        .put(
+            PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("k" + key))
+                .setValue(ByteString.copyFrom(value))
+                .build(),
+            TIMEOUT);
   }
 
   @Test

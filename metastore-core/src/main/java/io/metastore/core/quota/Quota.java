@@ -25,6 +25,14 @@ public final class Quota {
    */
   private static final double DISARM_BELOW = 0.9;
 
+  /** Second opinion on a write for which the engine's size leaves no room. */
+  @FunctionalInterface
+  public interface Contents {
+    /** Returns true if a write of this estimated size fits nevertheless. */
+    boolean admits(long cost, long quotaBytes);
+  }
+
+  private final Contents contents;
   private final long quotaBytes;
   private final LongSupplier sizeBytes;
   private final LongSupplier nanoTime;
@@ -39,6 +47,12 @@ public final class Quota {
    * @param nanoTime a monotonic clock
    */
   public Quota(long quotaBytes, LongSupplier sizeBytes, LongSupplier nanoTime) {
+    this(quotaBytes, sizeBytes, nanoTime, (cost, quota) -> false);
+  }
+
+  /** Creates a quota that does not count what the engine keeps for readers. */
+  public Quota(long quotaBytes, LongSupplier sizeBytes, LongSupplier nanoTime, Contents contents) {
+    this.contents = contents;
     this.quotaBytes = quotaBytes == 0 ? DEFAULT_BYTES : quotaBytes;
     this.sizeBytes = sizeBytes;
     this.nanoTime = nanoTime;
@@ -55,7 +69,7 @@ public final class Quota {
     if (quotaBytes < 0 || cost == 0) {
       return true;
     }
-    if (used() + cost >= quotaBytes) {
+    if (used() + cost >= quotaBytes && !contents.admits(cost, quotaBytes)) {
       // A refusal raises the alarm, so it must be based on the current size.
       usedBytes.set(sizeBytes.getAsLong());
       if (usedBytes.get() + cost >= quotaBytes) {
@@ -69,6 +83,10 @@ public final class Quota {
   /** Returns true if there is enough space for the alarm to end automatically. */
   public boolean hasRoomAgain() {
     return quotaBytes < 0 || sizeBytes.getAsLong() < quotaBytes * DISARM_BELOW;
+  }
+
+  boolean isHalfEmpty() {
+    return sizeBytes.getAsLong() < quotaBytes / 2;
   }
 
   private long used() {

@@ -8,12 +8,15 @@ import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
+import io.metastore.core.message.Event;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
 import io.metastore.core.typed.WatchFeed;
 import io.metastore.core.typed.WatchSink;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.ReentrantLock;
@@ -184,12 +187,28 @@ final class RemoteWatch implements WatchFeed {
   private final class Listener extends ClientCall.Listener<WatchResponse> {
     private final ClientCall<WatchRequest, WatchResponse> stream;
 
+    // Events of an incomplete response. If the stream breaks, the next one brings them again.
+    private final List<Event> fragments = new ArrayList<>();
+
     Listener(ClientCall<WatchRequest, WatchResponse> stream) {
       this.stream = stream;
     }
 
     @Override
     public void onMessage(WatchResponse response) {
+      if (response.getFragment()) {
+        fragments.addAll(response.getEventsList());
+        stream.request(1);
+      } else if (fragments.isEmpty() || response.getCanceled()) {
+        deliver(response);
+      } else {
+        fragments.addAll(response.getEventsList());
+        deliver(response.toBuilder().clearEvents().addAllEvents(fragments).build());
+        fragments.clear();
+      }
+    }
+
+    private void deliver(WatchResponse response) {
       lock.lock();
       try {
         if (ended) {

@@ -122,7 +122,7 @@ final class KeyWatch implements ServiceCall.Receiver<WatchResponse> {
         call().send(create(0));
       }
     } else if (response.getEventsCount() > 0) {
-      write(events(response.getEventsList()));
+      write(events(response.getEventsList(), response.getFragment()));
     } else if (compactRevision == 0) {
       write(": all changes so far have been sent\nid: " + revision + "\n\n");
     }
@@ -176,13 +176,15 @@ final class KeyWatch implements ServiceCall.Receiver<WatchResponse> {
     Objects.requireNonNull(stream, "stream").write(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  private static String events(List<Event> events) {
+  private static String events(List<Event> events, boolean fragment) {
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < events.size(); i++) {
       Event event = events.get(i);
       long revision = event.getKv().getModRevision();
       boolean last =
-          i + 1 == events.size() || events.get(i + 1).getKv().getModRevision() != revision;
+          i + 1 == events.size()
+              ? !fragment
+              : events.get(i + 1).getKv().getModRevision() != revision;
       text.append(
           event(
               last ? "id: " + revision + "\n" : "",

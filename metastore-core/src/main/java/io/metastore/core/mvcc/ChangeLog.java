@@ -4,10 +4,8 @@ import io.metastore.api.storage.Cursor;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.ScanDirection;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -19,16 +17,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A reader and its events belong to one thread. With some engines a scan is a long native call.
  */
 public final class ChangeLog implements AutoCloseable {
-  /**
-   * Section of the history.
-   *
-   * @param events the events in order, complete up to {@code through}
-   * @param through the last main revision in this section
-   */
-  public record Stretch(List<KeyEvent> events, long through) {}
-
   private final ReadState state;
-  private final long from;
+  private final Revision from;
   private final Cursor pages;
   private Iterator<LogEntry> page = Collections.emptyIterator();
 
@@ -36,10 +26,10 @@ public final class ChangeLog implements AutoCloseable {
   // first: changes that are close in time were mostly either all overwritten, or not at all.
   private boolean overwritten;
 
-  private ChangeLog(ReadState state, long from) {
+  private ChangeLog(ReadState state, Revision from) {
     this.state = state;
     this.from = from;
-    KeyRange ahead = KeyRange.from(new Revision(from, 0).encoded());
+    KeyRange ahead = KeyRange.from(from.encoded());
     this.pages = state.view().scan(Keyspace.LOG, ahead, ScanDirection.FORWARD);
   }
 
@@ -49,32 +39,12 @@ public final class ChangeLog implements AutoCloseable {
    * @param from first main revision, not below the compaction mark
    */
   public static ChangeLog open(ReadState state, long from) {
-    return new ChangeLog(state, from);
+    return open(state, new Revision(from, 0));
   }
 
-  /**
-   * Reads a section of the history.
-   *
-   * @param from first main revision, not below the compaction mark
-   * @param revisionsMax largest number of main revisions to read
-   */
-  public static Stretch read(ReadState state, long from, int revisionsMax) {
-    List<KeyEvent> events = new ArrayList<>();
-    int revisions = 0;
-    long last = from - 1;
-    try (ChangeLog log = open(state, from)) {
-      for (KeyEvent event = log.next(); event != null; event = log.next()) {
-        if (event.revision().main() != last) {
-          if (revisions == revisionsMax) {
-            return new Stretch(events, last);
-          }
-          revisions++;
-          last = event.revision().main();
-        }
-        events.add(event);
-      }
-    }
-    return new Stretch(events, state.revisionToRead());
+  /** Opens the history from a change on, which is not below the compaction mark. */
+  public static ChangeLog open(ReadState state, Revision from) {
+    return new ChangeLog(state, from);
   }
 
   /** Returns the next event; null after the last one of the view's revision. */
@@ -84,7 +54,7 @@ public final class ChangeLog implements AutoCloseable {
       if (entry.revision().main() > state.revisionToRead()) {
         return null;
       }
-      if (entry.revision().main() >= from) {
+      if (entry.revision().compareTo(from) >= 0) {
         return new Logged(entry);
       }
     }

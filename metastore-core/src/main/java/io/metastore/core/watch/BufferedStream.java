@@ -6,6 +6,7 @@ import io.metastore.core.message.Event;
 import io.metastore.core.message.WatchRequest;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,23 +57,21 @@ final class BufferedStream implements ServedWatchStream {
 
   @Override
   public void request(WatchRequest request, String refusal) {
-    lock.lock();
-    try {
-      if (isEnded()) {
-        return;
-      }
-      askedForMore = false;
-      switch (request.getRequestUnionCase()) {
-        case CREATE_REQUEST -> requests.create(request.getCreateRequest(), refusal);
-        case CANCEL_REQUEST -> requests.cancel(request.getCancelRequest().getWatchId());
-        case PROGRESS_REQUEST -> hub.post(new HubMessage.ProgressRequested(this));
-        // As in etcd, an empty request is ignored.
-        case REQUESTUNION_NOT_SET -> {}
-      }
-      schedule();
-    } finally {
-      lock.unlock();
-    }
+    locked(
+        () -> {
+          if (isEnded()) {
+            return;
+          }
+          askedForMore = false;
+          switch (request.getRequestUnionCase()) {
+            case CREATE_REQUEST -> requests.create(request.getCreateRequest(), refusal);
+            case CANCEL_REQUEST -> requests.cancel(request.getCancelRequest().getWatchId());
+            case PROGRESS_REQUEST -> hub.post(new HubMessage.ProgressRequested(this));
+            // As in etcd, an empty request is ignored.
+            case REQUESTUNION_NOT_SET -> {}
+          }
+          schedule();
+        });
   }
 
   // Offers, made by the hub's thread and the catch-up thread.
@@ -145,8 +144,23 @@ final class BufferedStream implements ServedWatchStream {
     }
   }
 
+  /** Offers a lagging watcher its next revision in fragments. That needs no room. */
+  void offerLarge(LargeRevision large) {
+    locked(
+        () -> {
+          if (large.watch().state == Watcher.State.LAGGING) {
+            outbox.add(large);
+            schedule();
+          }
+        });
+  }
+
+  boolean isReady() {
+    return receiver.isReady();
+  }
+
   private boolean hasRoom(int charge) {
-    return !stalled && !isEnded() && outbox.hasRoom(charge);
+    return !stalled && !isEnded() && outbox.hasRoom(charge, receiver);
   }
 
   private void enqueue(Outgoing.Events events) {
@@ -157,52 +171,41 @@ final class BufferedStream implements ServedWatchStream {
 
   /** Returns the next revision of a lagging watcher, or -1 if it is no longer lagging. */
   long positionOf(Watcher watch) {
-    lock.lock();
-    try {
-      return watch.state == Watcher.State.LAGGING ? watch.next : -1;
-    } finally {
-      lock.unlock();
-    }
+    return underLock(() -> watch.state == Watcher.State.LAGGING ? watch.next : -1);
   }
 
   /** Makes a synced watcher lagging, because it missed the events after a position of the hub. */
   void markLagging(Watcher watch, long position) {
-    lock.lock();
-    try {
-      if (watch.state == Watcher.State.SYNCED) {
-        watch.state = Watcher.State.LAGGING;
-        watch.next = Math.max(watch.next, position + 1);
-      }
-    } finally {
-      lock.unlock();
-    }
+    locked(
+        () -> {
+          if (watch.state == Watcher.State.SYNCED) {
+            watch.state = Watcher.State.LAGGING;
+            watch.next = Math.max(watch.next, position + 1);
+          }
+        });
   }
 
   /** Ends a watcher that needs compacted revisions. */
   void compacted(Watcher watch, long compactedRevision) {
-    lock.lock();
-    try {
-      if (watch.state == Watcher.State.LAGGING && !isEnded()) {
-        requests.cancelCompacted(watch, compactedRevision);
-        schedule();
-      }
-    } finally {
-      lock.unlock();
-    }
+    locked(
+        () -> {
+          if (watch.state == Watcher.State.LAGGING && !isEnded()) {
+            requests.cancelCompacted(watch, compactedRevision);
+            schedule();
+          }
+        });
   }
 
   // Notices of progress, sent by the hub's thread.
 
   /** Sends one notice for all watchers if each has received everything up to a position. */
   void reportProgressOfAll(long position) {
-    lock.lock();
-    try {
-      if (watches.areAllAt(position)) {
-        progress(position, PROGRESS_OF_ALL);
-      }
-    } finally {
-      lock.unlock();
-    }
+    locked(
+        () -> {
+          if (watches.areAllAt(position)) {
+            progress(position, PROGRESS_OF_ALL);
+          }
+        });
   }
 
   /**
@@ -210,12 +213,8 @@ final class BufferedStream implements ServedWatchStream {
    * Returns false if no watcher wants notices.
    */
   boolean reportProgressOfQuiet(long position) {
-    lock.lock();
-    try {
-      return watches.forEachQuiet(position, id -> progress(position, id)) && !isEnded();
-    } finally {
-      lock.unlock();
-    }
+    return underLock(
+        () -> watches.forEachQuiet(position, id -> progress(position, id)) && !isEnded());
   }
 
   private void progress(long position, long watchId) {
@@ -237,6 +236,15 @@ final class BufferedStream implements ServedWatchStream {
     lock.lock();
     try {
       work.run();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private <T> T underLock(Supplier<T> work) {
+    lock.lock();
+    try {
+      return work.get();
     } finally {
       lock.unlock();
     }
@@ -312,12 +320,7 @@ final class BufferedStream implements ServedWatchStream {
 
   /** Returns the parked watchers, which are lagging from now on. */
   List<Watcher> resume() {
-    lock.lock();
-    try {
-      return watches.resume();
-    } finally {
-      lock.unlock();
-    }
+    return underLock(watches::resume);
   }
 
   /**
@@ -364,15 +367,13 @@ final class BufferedStream implements ServedWatchStream {
 
   @Override
   public void end(ErrorCode reason) {
-    lock.lock();
-    try {
-      if (!isEnded()) {
-        ending = reason;
-        schedule();
-      }
-    } finally {
-      lock.unlock();
-    }
+    locked(
+        () -> {
+          if (!isEnded()) {
+            ending = reason;
+            schedule();
+          }
+        });
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.metastore.core.task.TaskScope;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -28,14 +29,8 @@ import java.util.concurrent.TimeUnit;
  * </pre>
  */
 final class CatchUp {
-  /** Largest number of revisions in a response, as in etcd. */
-  private static final int RESPONSE_REVISIONS_MAX = 1000;
-
-  /** Size of the events at which a section ends: two sections fit into a stream's buffer. */
-  private static final long STRETCH_BYTES_MAX = 2L << 20;
-
-  /** Number of changes at which a section ends, however few of them are wanted. */
-  private static final int STRETCH_CHANGES_MAX = 1 << 15;
+  /** Element of the queue. */
+  sealed interface Work permits Watcher, LargeRevision {}
 
   private static final int ROUND_MAX = 1024;
 
@@ -44,16 +39,16 @@ final class CatchUp {
 
   private final PublishedViews views;
   private final WatchHub hub;
-  private final BlockingQueue<Watcher> queue = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Work> queue = new LinkedBlockingQueue<>();
 
   CatchUp(PublishedViews views, WatchHub hub) {
     this.views = views;
     this.hub = hub;
   }
 
-  /** Adds a lagging watcher to the queue. */
-  void add(Watcher watch) {
-    queue.add(watch);
+  /** Adds a lagging watcher, or a revision whose next fragment is due, to the queue. */
+  void add(Work work) {
+    queue.add(work);
   }
 
   /** Returns the number of watchers in the queue, including those that have ended meanwhile. */
@@ -63,17 +58,22 @@ final class CatchUp {
 
   /** Runs until interrupted. */
   void run() throws InterruptedException {
-    List<Watcher> round = new ArrayList<>();
+    List<Work> round = new ArrayList<>();
     while (true) {
       round.clear();
       round.add(queue.take());
       queue.drainTo(round, ROUND_MAX - 1);
       hub.resumeRequests();
       List<LaggingWatcher> behind = new ArrayList<>(round.size());
-      for (Watcher watch : round) {
-        long at = watch.stream().positionOf(watch);
-        if (at >= 0) {
-          behind.add(new LaggingWatcher(watch, at));
+      for (Work work : round) {
+        switch (work) {
+          case LargeRevision large -> readFragment(large);
+          case Watcher watch -> {
+            long at = watch.stream().positionOf(watch);
+            if (at >= 0) {
+              behind.add(new LaggingWatcher(watch, at));
+            }
+          }
         }
       }
       behind.sort(Comparator.comparingLong(b -> b.at));
@@ -84,16 +84,26 @@ final class CatchUp {
     }
   }
 
+  /** Returns the newest view. Waits while a mirror lacks a part of a revision. */
+  private PublishedView completeView() throws InterruptedException {
+    PublishedView view = views.acquire();
+    while (view.state().isPartial()) {
+      view.close();
+      TaskScope.pause(PARTIAL_NANOS);
+      view = views.acquire();
+    }
+    return view;
+  }
+
+  private void readFragment(LargeRevision large) throws InterruptedException {
+    try (PublishedView view = completeView()) {
+      large.read(view, Math.min(hub.options().responseBytesMax(), Matching.SECTION_BYTES));
+    }
+  }
+
   /** Serves the first watchers of a sorted list. Returns their number. */
   private int step(List<LaggingWatcher> behind) throws InterruptedException {
-    if (views.state().isPartial()) {
-      TaskScope.pause(PARTIAL_NANOS);
-      return 0;
-    }
-    try (PublishedView view = views.acquire()) {
-      if (view.state().isPartial()) {
-        return 0;
-      }
+    try (PublishedView view = completeView()) {
       LaggingWatcher first = behind.getFirst();
       if (first.at < view.compactedRevision()) {
         first.watch.stream().compacted(first.watch, view.compactedRevision());
@@ -103,23 +113,29 @@ final class CatchUp {
         hub.post(new HubMessage.SyncRequested(first.watch, view.revisionToRead()));
         return 1;
       }
-      return stretch(view, behind);
+      return stretch(view, behind, view.revisionToRead());
     }
   }
 
-  /** Reads one section for the first watchers of a sorted list. Returns their number. */
-  private int stretch(PublishedView view, List<LaggingWatcher> behind) {
+  /**
+   * Reads one section for the first watchers of a sorted list. Returns their number.
+   *
+   * @param last revision after which the section ends at the latest
+   */
+  private int stretch(PublishedView view, List<LaggingWatcher> behind, long last) {
     SubscriberIndex index = new SubscriberIndex();
     Matching matching = new Matching(index);
-    long through = view.revisionToRead();
+    long through = last;
     long at = behind.getFirst().at - 1;
     int revisions = 0;
     int joined = 0;
     try (ChangeLog log = ChangeLog.open(view, at + 1)) {
-      for (KeyEvent event = log.next(); event != null; event = log.next()) {
+      for (KeyEvent event = log.next();
+          event != null && event.revision().main() <= last;
+          event = log.next()) {
         // A section ends between two revisions, because a revision must not be divided.
         if (event.revision().main() > at) {
-          if (isFull(matching, revisions)) {
+          if (matching.endsSection(revisions)) {
             through = at;
             break;
           }
@@ -130,6 +146,13 @@ final class CatchUp {
           }
         }
         matching.add(event);
+        if (matching.heapBytes() > hub.memory().eventBytesMax()) {
+          Set<Watcher> largest = matching.abandon();
+          index.clear(unlinked -> {});
+          return at > behind.getFirst().at
+              ? stretch(view, behind, at - 1)
+              : sendInFragments(behind, largest);
+        }
       }
     }
     int served = 0;
@@ -139,11 +162,15 @@ final class CatchUp {
     return served;
   }
 
-  private static boolean isFull(Matching matching, int revisions) {
-    // A watcher has no more revisions than events, and no more than were read.
-    return Math.min(revisions, matching.eventsMax()) >= RESPONSE_REVISIONS_MAX
-        || matching.bytes() >= STRETCH_BYTES_MAX
-        || matching.examined() >= STRETCH_CHANGES_MAX;
+  /**
+   * Serves some of the first watchers of a sorted list, whose next revision is too large for a
+   * batch. Moves them to the front, and returns their number.
+   */
+  private static int sendInFragments(List<LaggingWatcher> behind, Set<Watcher> chosen) {
+    long revision = behind.getFirst().at;
+    behind.sort(Comparator.comparing(b -> !chosen.contains(b.watch)));
+    chosen.forEach(watch -> watch.stream().offerLarge(new LargeRevision(watch, revision)));
+    return chosen.size();
   }
 
   private void offer(PublishedView view, LaggingWatcher behind, long through, Matching matching) {

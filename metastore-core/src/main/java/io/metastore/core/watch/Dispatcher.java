@@ -18,11 +18,8 @@ import java.util.concurrent.TimeUnit;
  * installed, they are read from the store. After a large gap every watcher catches up separately.
  */
 final class Dispatcher {
-  /** Largest number of revisions that are read at once. */
-  private static final int STRETCH_MAX = 1000;
-
   /** Largest gap that this thread reads itself. Larger ones are left to the catch-up thread. */
-  private static final long GAP_MAX = 16L * STRETCH_MAX;
+  private static final long GAP_MAX = 16_000;
 
   private final WatchHub hub;
   private final CatchUp catchUp;
@@ -101,14 +98,33 @@ final class Dispatcher {
     published.changes().stream()
         .filter(change -> change.revision().main() > position)
         .forEach(events::add);
-    offer(events, published.through(), published.through());
+    while (position < published.through()) {
+      Matching matching = new Matching(synced);
+      if (events.stream().allMatch(event -> add(matching, event))) {
+        offer(matching, published.through(), published.through());
+      }
+    }
     recent.add(published.through(), events, published.bytes());
   }
 
+  /**
+   * Adds an event to a batch. Returns false if the batch has become too large. It must then be made
+   * again, without its largest watchers, which are left to the catch-up thread.
+   */
+  private boolean add(Matching matching, KeyEvent event) {
+    matching.add(event);
+    if (matching.heapBytes() <= hub.memory().eventBytesMax()) {
+      return true;
+    }
+    for (Watcher watch : matching.abandon()) {
+      unsync(watch);
+      lag(watch);
+    }
+    return false;
+  }
+
   /** Offers the events after the position, up to a revision. */
-  private void offer(List<KeyEvent> events, long through, long revision) {
-    Matching matching = new Matching(synced);
-    events.forEach(matching::add);
+  private void offer(Matching matching, long through, long revision) {
     long from = position + 1;
     for (Subscriber subscriber : matching.touched()) {
       Watcher watch = subscriber.watch();
@@ -130,9 +146,8 @@ final class Dispatcher {
     if (synced.size() > 0 && through - position <= GAP_MAX) {
       try (PublishedView view = views.acquire()) {
         if (position + 1 >= view.compactedRevision() && !view.state().isPartial()) {
-          while (position < through) {
-            ChangeLog.Stretch stretch = ChangeLog.read(view, position + 1, STRETCH_MAX);
-            offer(stretch.events(), stretch.through(), view.revisionToRead());
+          while (position < through && synced.size() > 0) {
+            readSection(view);
           }
         }
       }
@@ -142,6 +157,27 @@ final class Dispatcher {
       position = through;
     }
     recent.restart(position + 1);
+  }
+
+  /** Offers the section of the history that follows the position, unless it is too large. */
+  private void readSection(PublishedView view) {
+    Matching matching = new Matching(synced);
+    long through = view.revisionToRead();
+    long at = position;
+    int revisions = 0;
+    try (ChangeLog log = ChangeLog.open(view, position + 1)) {
+      for (KeyEvent event = log.next(); event != null; event = log.next()) {
+        if (event.revision().main() > at && matching.endsSection(revisions++)) {
+          through = at;
+          break;
+        }
+        at = event.revision().main();
+        if (!add(matching, event)) {
+          return;
+        }
+      }
+    }
+    offer(matching, through, view.revisionToRead());
   }
 
   private void lag(Watcher watch) {

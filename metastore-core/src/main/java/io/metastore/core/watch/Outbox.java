@@ -1,7 +1,9 @@
 package io.metastore.core.watch;
 
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -28,11 +30,13 @@ final class Outbox {
   }
 
   /**
-   * Returns true if events of this size may be added. The first response always may, because even
-   * the largest revision must be deliverable.
+   * Returns true if events of this size may be added. The first response may have any size, unless
+   * it would have to wait while the limit of all streams is exceeded already.
    */
-  boolean hasRoom(int charge) {
-    return size() == 0 || (bytes + charge <= hub.options().streamBytesMax() && hub.hasRoom(charge));
+  boolean hasRoom(int charge, WatchReceiver client) {
+    return size() == 0
+        ? hub.hasRoom(0) || client.isReady()
+        : hub.hasRoom(charge) && bytes + charge <= hub.options().streamBytesMax();
   }
 
   /** Adds a response, whether or not there is room. */
@@ -44,6 +48,27 @@ final class Outbox {
     }
     queue.addLast(out);
     charge(out.charge(), out.eventCount());
+  }
+
+  /** Returns the first response; null if there is none. */
+  @Nullable Outgoing peek() {
+    Deque<Outgoing> queue = waiting;
+    return queue == null ? null : queue.peekFirst();
+  }
+
+  /** Takes the response that ends a watcher, ahead of its turn; null if there is none. */
+  @Nullable Outgoing pollEndOf(Watcher watch) {
+    Deque<Outgoing> queue = waiting;
+    Iterator<Outgoing> all = queue == null ? Collections.emptyIterator() : queue.iterator();
+    while (all.hasNext()) {
+      if (all.next() instanceof Outgoing.Control control
+          && control.response().getCanceled()
+          && control.response().getWatchId() == watch.id()) {
+        all.remove();
+        return control;
+      }
+    }
+    return null;
   }
 
   /** Takes the first response; null if there is none. */
@@ -69,8 +94,8 @@ final class Outbox {
   }
 
   /**
-   * Drops everything except responses to requests. Notices of progress are dropped too, because
-   * they say that the dropped events were sent.
+   * Drops everything except responses to requests and large revisions. Notices of progress are
+   * dropped too, because they say that the dropped events were sent.
    *
    * @param dropped called for the dropped events, in their order
    */
@@ -79,6 +104,8 @@ final class Outbox {
         out ->
             switch (out) {
               case Outgoing.Control control -> false;
+              case LargeRevision large -> false;
+              case Outgoing.Fragment fragment -> false;
               case Outgoing.Progress progress -> true;
               case Outgoing.Events events -> {
                 dropped.accept(events);

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Waiting response. It is turned into a message when it is sent. */
-sealed interface Outgoing {
+sealed interface Outgoing
+    permits Outgoing.Control, Outgoing.Progress, Outgoing.Fragment, Outgoing.Events, LargeRevision {
   /** Returns the size that counts towards the limits for waiting responses, in bytes. */
   default int charge() {
     return 0;
@@ -48,6 +49,26 @@ sealed interface Outgoing {
           WatchResponse.newBuilder()
               .setHeader(hub.headers().apply(revision))
               .setWatchId(watchId)
+              .build());
+    }
+  }
+
+  /** Part of a {@link LargeRevision}. */
+  record Fragment(long watchId, long revision, List<Event> events, boolean last)
+      implements Outgoing {
+    @Override
+    public int eventCount() {
+      return events.size();
+    }
+
+    @Override
+    public void send(WatchHub hub, Consumer<WatchResponse> to) {
+      to.accept(
+          WatchResponse.newBuilder()
+              .setHeader(hub.headers().apply(revision))
+              .setWatchId(watchId)
+              .addAllEvents(events)
+              .setFragment(!last)
               .build());
     }
   }

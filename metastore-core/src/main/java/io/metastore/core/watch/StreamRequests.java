@@ -40,7 +40,42 @@ final class StreamRequests {
   /** Returns the next response that the caller may receive; null if there is none. */
   @Nullable Outgoing nextPermitted() {
     permissions.enforce(watches, this);
+    while (outbox.peek() instanceof LargeRevision large) {
+      if (large.isReading()) {
+        return null;
+      }
+      Outgoing next = advance(large);
+      if (next != null) {
+        return next;
+      }
+    }
     return outbox.poll();
+  }
+
+  /** Takes one step with the large revision at the front. Returns a response if one is due. */
+  private @Nullable Outgoing advance(LargeRevision large) {
+    Watcher watch = large.watch();
+    if (watch.state == Watcher.State.LAGGING && large.revision() < large.compactedRevision()) {
+      cancelCompacted(watch, large.compactedRevision());
+    }
+    if (watch.state == Watcher.State.CANCELED) {
+      outbox.poll();
+      // Only this response makes etcd's client give up the fragments that it has.
+      return outbox.pollEndOf(watch);
+    }
+    Outgoing.Fragment fragment = large.take();
+    if (fragment != null && fragment.last()) {
+      watch.advance(large.revision());
+      watch.markBusy();
+    }
+    if (watch.next != large.revision()) {
+      // The revision is complete, or earlier events were dropped before it began.
+      outbox.poll();
+      hub.catchUp().add(watch);
+    } else if (fragment == null) {
+      large.request(hub.catchUp());
+    }
+    return fragment;
   }
 
   /**

@@ -178,7 +178,7 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
   public List<Backlog> backlogs() {
     return List.of(
         new Backlog("watch_changes", mailboxBytes.get(), MAILBOX_BYTES_MAX),
-        new Backlog("watch_events", waitingBytes.get(), options.totalBytesMax()),
+        new Backlog("watch_events", waitingBytes.get(), waitingBytesMax()),
         memory.backlog());
   }
 
@@ -315,7 +315,11 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
     }
   }
 
+  private long waitingBytesMax() {
+    return Math.min(options.totalBytesMax(), memory.eventBytesMax());
+  }
+
   boolean hasRoom(int bytes) {
-    return waitingBytes.get() + bytes <= options.totalBytesMax();
+    return waitingBytes.get() + bytes <= waitingBytesMax();
   }
 }

@@ -15,14 +15,17 @@ import org.jspecify.annotations.Nullable;
  * makes a watcher {@link State#SYNCED} or ends that state, so it may read the next revision of a
  * synced watcher without the lock.
  */
-final class Watcher extends Subscriber {
+final class Watcher extends Subscriber implements CatchUp.Work {
   /** State of a watcher, which determines the component that is responsible for it. */
   enum State {
     /**
      * The watcher has received all earlier events, and the hub offers it new ones as they happen.
      */
     SYNCED,
-    /** The watcher lacks events. It waits in the hub's mailbox or for the catch-up thread. */
+    /**
+     * The watcher lacks events. It waits in the hub's mailbox, for the catch-up thread, or for its
+     * {@link LargeRevision}.
+     */
     LAGGING,
     /** The watcher waits until its stream is ready. */
     PARKED,

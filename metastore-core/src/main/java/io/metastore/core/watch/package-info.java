@@ -1,6 +1,7 @@
 /**
  * Watches. A watch delivers every change of a key or a range, from any retained revision on: in
- * order, each exactly once, and complete revisions at a time.
+ * order, each exactly once, and complete revisions at a time. A revision that does not fit in
+ * memory comes in fragments.
  *
  * <p>One {@link io.metastore.core.watch.WatchHub} serves a node. The apply thread puts the changes
  * of each drain into the hub's mailbox and continues. From then on a watcher is in one of these

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -79,23 +80,36 @@ final class ChangeLogTest {
   }
 
   @Test
-  void sectionsOfAnyLengthFromAnyRevisionHaveEveryChangeOnce() {
+  void theHistoryFromAnyRevisionHasEveryChangeOnce() {
     try (PublishedView view = store.view()) {
       for (long from = 1; from <= head + 1; from++) {
         long first = from;
         List<String> expected = changes.stream().filter(c -> main(c) >= first).toList();
-        for (int revisionsMax : new int[] {1, 4, 1000}) {
-          List<String> read = new ArrayList<>();
-          long at = from;
-          while (at <= head) {
-            ChangeLog.Stretch stretch = ChangeLog.read(view, at, revisionsMax);
-            stretch.events().forEach(event -> read.add(describe(event)));
-            at = stretch.through() + 1;
-          }
-          assertEquals(expected, read, "from " + from + " by " + revisionsMax);
+        List<KeyEvent> events = read(ChangeLog.open(view, from));
+        assertEquals(expected, events.stream().map(ChangeLogTest::describe).toList());
+      }
+    }
+  }
+
+  @Test
+  void theHistoryCanBeContinuedAtAnyChange() {
+    try (PublishedView view = store.view()) {
+      for (KeyEvent event : read(ChangeLog.open(view, 1))) {
+        try (ChangeLog rest = ChangeLog.open(view, event.revision())) {
+          assertEquals(event.revision(), Objects.requireNonNull(rest.next()).revision());
         }
       }
     }
+  }
+
+  private static List<KeyEvent> read(ChangeLog log) {
+    List<KeyEvent> events = new ArrayList<>();
+    try (log) {
+      for (KeyEvent event = log.next(); event != null; event = log.next()) {
+        events.add(event);
+      }
+    }
+    return events;
   }
 
   @Test
@@ -106,7 +120,7 @@ final class ChangeLogTest {
     try (PublishedView view = store.view()) {
       CountingView counting = new CountingView(view.view());
       ReadState state = new PublishedView(view.state(), counting);
-      for (KeyEvent event : ChangeLog.read(state, from, 1000).events()) {
+      for (KeyEvent event : read(ChangeLog.open(state, from))) {
         long revision = event.revision().main();
         Event message = event.message(true);
         assertEquals(revision, message.getKv().getModRevision());

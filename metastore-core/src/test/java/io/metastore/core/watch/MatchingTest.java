@@ -7,6 +7,7 @@ import io.metastore.core.mvcc.ChangeLog;
 import io.metastore.core.mvcc.KeyEvent;
 import io.metastore.core.mvcc.PublishedView;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,8 +25,9 @@ final class MatchingTest {
     try (StoreUnderTest store = StoreUnderTest.open("memory", directory)) {
       store.done(StoreUnderTest.put("a", "x".repeat(1000)));
       store.done(StoreUnderTest.delete("a"));
-      try (PublishedView view = store.view()) {
-        KeyEvent delete = ChangeLog.read(view, 3, 1).events().getFirst();
+      try (PublishedView view = store.view();
+          ChangeLog log = ChangeLog.open(view, 3)) {
+        KeyEvent delete = Objects.requireNonNull(log.next());
         matching.add(delete);
         matching.add(delete);
         assertEquals(2L * delete.message(true).getSerializedSize(), matching.bytes());

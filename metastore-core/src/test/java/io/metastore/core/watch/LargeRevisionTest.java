@@ -1,0 +1,134 @@
+package io.metastore.core.watch;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.core.message.WatchCreateRequest;
+import io.metastore.core.message.WatchResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests of a delete whose events, with their previous records, exceed the memory for events. */
+final class LargeRevisionTest {
+  private static final String VALUE = "v".repeat(512 << 10);
+  private static final List<String> KEYS = IntStream.range(10, 50).mapToObj(i -> "k" + i).toList();
+
+  private WatchedStore store;
+  private Client client;
+
+  @BeforeEach
+  void fill(@TempDir Path directory) {
+    WatchHubOptions options =
+        new WatchHubOptions(Duration.ofHours(1), 2 << 20, 4 << 20, 4 << 20, Duration.ofMillis(20));
+    store = new WatchedStore(directory, options, new WatchMemory(16 << 20), WatchLimits.DEFAULT);
+    KEYS.forEach(key -> store.put(key, VALUE));
+    client = store.client();
+  }
+
+  @AfterEach
+  void close() {
+    assertEquals(Optional.empty(), store.failure());
+    store.close();
+  }
+
+  /** The hub gets the smaller delete from the apply thread, and reads the other from the store. */
+  @ParameterizedTest
+  @ValueSource(ints = {20, 40})
+  void onlyTheWatcherWithLargeEventsGetsFragments(int keys) {
+    Client other = store.client();
+    other.create(Client.range("k", "l"));
+    client.create(withPrevious());
+    store.apply(WatchedStore.deleting("k", "k" + (10 + keys)));
+    store.put("k-after", "v");
+
+    assertEquals(KEYS.subList(0, keys), keysOfFragments(client.next()));
+    assertEquals(List.of("k-after"), keys(client.next()));
+    WatchResponse whole = other.next();
+    assertFalse(whole.getFragment());
+    assertEquals(KEYS.subList(0, keys), keys(whole).subList(0, keys));
+  }
+
+  @Test
+  void anEarlierRevisionComesWholeAndFirst() {
+    long before = store.put("k-before", "v");
+    store.apply(WatchedStore.deleting("k1", "l"));
+    client.create(withPrevious().setStartRevision(before));
+
+    WatchResponse first = client.next();
+    assertFalse(first.getFragment());
+    assertEquals(List.of("k-before"), keys(first));
+    assertEquals(KEYS, keysOfFragments(client.next()));
+  }
+
+  @Test
+  void noOtherResponseComesBetweenFragments() {
+    WatchResponse first = stopAfterFirstFragment();
+    client.go();
+
+    assertEquals(KEYS, keysOfFragments(first));
+    assertTrue(client.next().getCreated());
+  }
+
+  @Test
+  void aCancellationFollowsTheFragmentsAtOnce() {
+    client.cancel(stopAfterFirstFragment().getWatchId());
+    client.go();
+
+    assertTrue(client.next().getCanceled());
+    assertTrue(client.next().getCreated());
+  }
+
+  @Test
+  void aCompactionEndsTheFragments() {
+    stopAfterFirstFragment();
+    long mark = store.put("a", "v");
+    store.compact(mark);
+    client.go();
+
+    assertEquals(mark, client.next().getCompactRevision());
+    assertTrue(client.next().getCreated());
+  }
+
+  /** Returns the first fragment. The response to another request waits behind the rest. */
+  private WatchResponse stopAfterFirstFragment() {
+    client.create(withPrevious());
+    client.take(1);
+    store.apply(WatchedStore.deleting("k", "l"));
+    WatchResponse first = client.next();
+    assertTrue(first.getFragment());
+    client.request(Client.key("other"));
+    return first;
+  }
+
+  private static WatchCreateRequest.Builder withPrevious() {
+    return Client.range("k", "l").setPrevKv(true);
+  }
+
+  private List<String> keysOfFragments(WatchResponse first) {
+    List<String> keys = new ArrayList<>();
+    for (WatchResponse part = first; ; part = client.next()) {
+      assertTrue(part.getSerializedSize() < 2 << 20, "a fragment is too large");
+      part.getEventsList()
+          .forEach(event -> assertEquals(VALUE.length(), event.getPrevKv().getValue().size()));
+      keys.addAll(keys(part));
+      if (!part.getFragment()) {
+        return keys;
+      }
+    }
+  }
+
+  private static List<String> keys(WatchResponse response) {
+    return response.getEventsList().stream().map(e -> e.getKv().getKey().toStringUtf8()).toList();
+  }
+}

@@ -30,7 +30,7 @@ public final class HistoryLoader implements AutoCloseable {
     this.engine = engine;
     view = OverlayView.of(engine);
     leases = new LeaseTable(view);
-    writer = new HistoryWriter(view, leases, purged, 0);
+    writer = new HistoryWriter(view, leases, purged, 0, added -> flushIfLarge());
     if (view.get(Keyspace.META, StoreMeta.STATE_KEY).isPresent()) {
       view.close();
       throw new IllegalStateException("the engine for a backup has a store already");
@@ -60,9 +60,7 @@ public final class HistoryLoader implements AutoCloseable {
    */
   public boolean add(BackupVersion version) {
     byte[] key = version.getKeyValue().getKey().toByteArray();
-    boolean added = writer.add(version, key, previous(key));
-    flushIfLarge();
-    return added;
+    return writer.add(version, key, previous(key));
   }
 
   /** Returns the live version of a key. A key beyond all earlier ones has none. */

@@ -5,6 +5,7 @@ import io.metastore.core.message.BackupVersion;
 import io.metastore.core.message.KeyValue;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,7 @@ public final class HistoryWriter {
   private final OverlayView view;
   private final LeaseTable leases;
   private final long purged;
+  private final LongConsumer afterVersion;
   private long keys;
 
   /**
@@ -28,8 +30,11 @@ public final class HistoryWriter {
    * @param purged mark of the other store's last complete compaction. Only changes from there on
    *     are in LOG
    * @param keys number of live keys in the view
+   * @param afterVersion gets the main revision of each added version, and may empty the overlay
    */
-  HistoryWriter(OverlayView view, LeaseTable leases, long purged, long keys) {
+  HistoryWriter(
+      OverlayView view, LeaseTable leases, long purged, long keys, LongConsumer afterVersion) {
+    this.afterVersion = afterVersion;
     this.view = view;
     this.leases = leases;
     this.purged = purged;
@@ -105,6 +110,7 @@ public final class HistoryWriter {
     if (revision.main() >= purged) {
       log(revision, key, version.getDeleted(), previous);
     }
+    afterVersion.accept(revision.main());
     return true;
   }
 

@@ -46,9 +46,10 @@ public final class MvccWriter implements ReadState {
   private int alarms;
   private int sub;
   private int operations;
-  // True if the drain has versions of another store. Not all are in LOG, so they cannot be taken
-  // back.
-  private boolean foreign;
+  // Revision of the published view, to which SpillRecovery goes back.
+  private final long baseRevision;
+  // True if the drain has changes of keys that SpillRecovery would not find.
+  private boolean irreversible;
 
   private MvccWriter(
       PublishedView base,
@@ -67,6 +68,7 @@ public final class MvccWriter implements ReadState {
     this.view = view;
     this.cache = cache;
     this.leases = new LeaseTable(view);
+    this.baseRevision = before.revision();
     this.revision = before.revision();
     this.compactedRevision = before.compactedRevision();
     this.keys = before.keys();
@@ -167,7 +169,7 @@ public final class MvccWriter implements ReadState {
   /** Spills first, so that the view needs little memory. Call this with no cursor open. */
   @Override
   public PublishedView hold() {
-    if (view.hasChanges() && !foreign) {
+    if (view.hasChanges() && !irreversible) {
       view.spill(engine);
     }
     StoreState state = new StoreState(0, 0, revisionToRead(), compactedRevision, keys, alarms);
@@ -195,7 +197,20 @@ public final class MvccWriter implements ReadState {
 
   /** Returns a writer of another store's history. {@link #continueAt} must follow. */
   public HistoryWriter history(long purged) {
-    return new HistoryWriter(view, leases, purged, keys);
+    return new HistoryWriter(
+        view,
+        leases,
+        purged,
+        keys,
+        added -> {
+          irreversible |= added <= baseRevision || added < purged;
+          spillIfLarge();
+        });
+  }
+
+  /** Keeps the rest of the drain in one batch, because it changes keys without entries in LOG. */
+  void forbidSpills() {
+    irreversible = true;
   }
 
   /**
@@ -207,7 +222,6 @@ public final class MvccWriter implements ReadState {
   public void continueAt(long newest, long liveKeys) {
     revision = newest;
     keys = liveKeys;
-    foreign = true;
     cache.clear();
     changes.clear();
     changesBytes = CHANGES_BYTES_MAX + 1;
@@ -228,7 +242,7 @@ public final class MvccWriter implements ReadState {
    * <p>Every change ends with this, so no cursor may be open during a change.
    */
   void spillIfLarge() {
-    if (view.hasReached(limit) && !foreign) {
+    if (view.hasReached(limit) && !irreversible) {
       view.spill(engine);
     }
   }

@@ -24,6 +24,7 @@ public final class StoreClearing {
   public StoreClearing(MvccWriter writer) {
     this.view = writer.view();
     this.leases = writer.leases();
+    writer.forbidSpills();
   }
 
   /**

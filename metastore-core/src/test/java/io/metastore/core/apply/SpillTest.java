@@ -1,6 +1,7 @@
 package io.metastore.core.apply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,11 +21,15 @@ import io.metastore.core.consensus.Reply;
 import io.metastore.core.message.DeleteRangeRequest;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.LeaseRevokeRequest;
+import io.metastore.core.message.MirrorClear;
+import io.metastore.core.message.MirrorCommand;
+import io.metastore.core.message.MirrorPiece;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.mvcc.LoggedChanges;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.SpillLimit;
+import io.metastore.core.mvcc.SpillRecovery;
 import io.metastore.testkit.storage.Seed;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -173,6 +178,54 @@ final class SpillTest {
       assertEquals(0, engine.misuses());
     }
     assertTrue(broken > DRAINS / 10, "only " + broken + " drains were interrupted");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"memory", "rocksdb"})
+  void aMirrorSpillsOnlyWhatCanBeTakenBack(String name) {
+    try (CountingEngine engine =
+            new CountingEngine(Engines.named(name).open(StorageOptions.of(spillingDirectory)));
+        StateMachine machine = StateMachine.open(engine, new Nobody(), TINY)) {
+      MirrorCommand.Builder clear =
+          MirrorCommand.newBuilder().setClear(MirrorClear.getDefaultInstance());
+      machine.apply(mirror(0, clear));
+      machine.apply(mirror(1, piece(2, 0, false)));
+      engine.failCommitsAfter(1);
+      assertTrue(
+          applies(machine, mirror(2, piece(2, 20, false))), "the rest of a revision was spilled");
+
+      List<String> before = dump(engine);
+      engine.failCommitsAfter(3);
+      assertFalse(applies(machine, mirror(3, piece(3, 0, true))), "a new revision was not spilled");
+      engine.failCommitsAfter(Integer.MAX_VALUE);
+      SpillRecovery.recover(engine);
+      assertEquals(before, dump(engine));
+      machine.apply(mirror(3, piece(3, 0, true)));
+      assertEquals(20, machine.state().keys());
+    }
+  }
+
+  private static List<Commit> mirror(long after, MirrorCommand.Builder command) {
+    Proposal proposal =
+        Proposal.newBuilder().setMirror(command.setSource(1).setAfter(after)).build();
+    return drain(List.of(List.of(proposal)), after + 1);
+  }
+
+  /** Returns a piece with 20 changes of one revision. */
+  private static MirrorCommand.Builder piece(long revision, int firstSub, boolean deleted) {
+    MirrorPiece.Builder piece = MirrorPiece.newBuilder().setRevision(revision).setPartial(true);
+    for (int sub = firstSub; sub < firstSub + 20; sub++) {
+      piece
+          .addVersionsBuilder()
+          .setSubRevision(sub)
+          .setDeleted(deleted)
+          .getKeyValueBuilder()
+          .setKey(Texts.bytes("k" + sub))
+          .setCreateRevision(revision)
+          .setModRevision(revision)
+          .setVersion(1);
+    }
+    return MirrorCommand.newBuilder().setPiece(piece);
   }
 
   private static boolean applies(StateMachine machine, List<Commit> commits) {

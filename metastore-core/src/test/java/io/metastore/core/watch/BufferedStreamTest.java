@@ -150,6 +150,15 @@ final class BufferedStreamTest {
   }
 
   @Test
+  void beyondTheLimitOfAllStreamsOnlyAReadyClientGetsEvents() {
+    hub.addWaitingBytes(Integer.MAX_VALUE);
+    assertEquals(CatchUpResult.GONE, offer(2, 5));
+    client.go();
+    assertEquals(List.of(watch), stream.resume());
+    assertEquals(CatchUpResult.ADVANCED, offer(2, 5));
+  }
+
+  @Test
   void theFirstEntryHasRoomWhateverItsSize() {
     assertEquals(
         CatchUpResult.ADVANCED, stream.offerHistory(watch, 2, 2, 2, EVENTS, Integer.MAX_VALUE / 2));

@@ -1,0 +1,47 @@
+package io.metastore.app.extremes;
+
+import com.google.protobuf.MessageLite;
+import io.metastore.core.message.TxnRequest;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Flags of one start of one member. The three members of a cluster get different limits. */
+record Flags(int requestBytesMax, int txnOpsMax, List<String> others) {
+  /** Room in a request for everything but its keys and values. */
+  private static final int FRAMING_BYTES = 256;
+
+  static Flags draw(Decks decks, String deck) {
+    return new Flags(
+        decks.deal(deck + " request", List.of(512 << 10, 1536 << 10, 10 << 20)),
+        decks.deal(deck + " operations", List.of(128, 1000, 10_000)),
+        List.of(
+            "--read-leases=" + decks.either("read leases"),
+            "--proposal-queue-max=" + decks.deal("queue", List.of(100, 1_000_000)),
+            "--max-concurrent-streams=" + decks.deal("streams", List.of(100, 10_000, 1 << 30)),
+            "--quota-backend-bytes=" + decks.deal("quota", List.of(-1L, 2L << 30)),
+            decks.deal(
+                "background work",
+                List.of(
+                    "--snapshot-dir=. --snapshot-schedule=1m --snapshot-keep=1",
+                    "--archive-dir=.",
+                    "--corrupt-check-time=30s",
+                    "--watch-progress-notify-interval=1s"))));
+  }
+
+  /** Returns how many bytes of keys and values fit into a request. */
+  int payloadBytesMax() {
+    return requestBytesMax - FRAMING_BYTES;
+  }
+
+  boolean accepts(MessageLite request) {
+    return request.getSerializedSize() <= requestBytesMax - FRAMING_BYTES / 2
+        && !(request instanceof TxnRequest txn && txn.getSuccessCount() > txnOpsMax);
+  }
+
+  List<String> arguments() {
+    List<String> all = new ArrayList<>(List.of(String.join(" ", others).split(" ", -1)));
+    all.add("--max-request-bytes=" + requestBytesMax);
+    all.add("--max-txn-ops=" + txnOpsMax);
+    return all;
+  }
+}

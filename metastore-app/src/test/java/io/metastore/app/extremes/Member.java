@@ -1,0 +1,156 @@
+package io.metastore.app.extremes;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.grpc.ManagedChannel;
+import io.metastore.app.ServerProcess;
+import io.metastore.testkit.network.FreePorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+
+/** Member at the smallest memory limit. Thread-safe. */
+final class Member implements AutoCloseable {
+  private static final int LOG_LINES = 15;
+  private static final long PAUSE_MILLIS = 300;
+
+  /** The long timeout leaves few writes with an unknown outcome, also on a busy machine. */
+  private static final List<String> FIXED_FLAGS =
+      List.of("--memory-limit=384MiB", "--request-timeout=30000", "--bcrypt-cost=4");
+
+  private final String name;
+  private final Path folder;
+  private final String initialCluster;
+  private final int port = FreePorts.next();
+  private final ManagedChannel channel = Connection.open(port, false);
+
+  /** Held while the process is paused or replaced. */
+  private final ReentrantLock control = new ReentrantLock();
+
+  private volatile Flags flags;
+  private volatile ServerProcess process;
+  private volatile long stoppedPid;
+  private volatile boolean restarted;
+
+  /** Starts a member without waiting for it. */
+  Member(String name, Path folder, String initialCluster, Flags flags) throws IOException {
+    this.name = name;
+    this.folder = folder;
+    this.initialCluster = initialCluster;
+    this.flags = flags;
+    process = launch();
+  }
+
+  private ServerProcess launch() throws IOException {
+    List<String> all = new ArrayList<>(FIXED_FLAGS);
+    all.add("--name=" + name);
+    all.add("--initial-cluster=" + initialCluster);
+    all.addAll(flags.arguments());
+    return ServerProcess.launch(folder, port, Map.of(), all.toArray(String[]::new));
+  }
+
+  /** Ends the process, starts another one, and waits until that serves. */
+  void restart(boolean kill, Flags next) throws Exception {
+    checkAlive();
+    control.lock();
+    try {
+      restarted = true;
+      stoppedPid = process.pid();
+      if (kill) {
+        process.kill();
+      } else {
+        process.terminate();
+        assertEquals(0, process.exitCode(), "exit code of " + name);
+      }
+      flags = next;
+      process = launch();
+      awaitServing();
+    } finally {
+      control.unlock();
+    }
+  }
+
+  /** Stops the process, releases some clients, and lets the process continue a moment later. */
+  void pause(Runnable release) throws Exception {
+    control.lock();
+    try {
+      process.signal("STOP");
+      release.run();
+      TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+      process.signal("CONT");
+    } finally {
+      control.unlock();
+    }
+  }
+
+  void awaitServing() throws Exception {
+    process.awaitServing();
+  }
+
+  void checkAlive() throws InterruptedException {
+    ServerProcess current = process;
+    if (!current.isAlive() && current.pid() != stoppedPid) {
+      throw new AssertionError(name + " has ended with exit code " + current.exitCode());
+    }
+  }
+
+  /** Returns true if the member has a documented reason to close connections. */
+  boolean mayDisconnect() throws IOException {
+    return restarted || process.errors().contains("client disconnected");
+  }
+
+  boolean isRestarted() {
+    return restarted;
+  }
+
+  /** Declares that all clients have reconnected, so that a restart excuses no further error. */
+  void reconnected() {
+    restarted = false;
+  }
+
+  Flags flags() {
+    return flags;
+  }
+
+  int port() {
+    return port;
+  }
+
+  /** Returns the connection that is not part of any crowd. */
+  ManagedChannel channel() {
+    return channel;
+  }
+
+  Duration processorTime() {
+    return ProcessHandle.of(process.pid())
+        .flatMap(running -> running.info().totalCpuDuration())
+        .orElse(Duration.ZERO);
+  }
+
+  /** Returns the last lines of the log, for the report of a failure. */
+  String lastLines() throws IOException, InterruptedException {
+    List<String> log = process.log();
+    String lines = String.join("\n", log.subList(Math.max(0, log.size() - LOG_LINES), log.size()));
+    // The JVM prints the reason of its end to standard output.
+    String last = process.output().lines().reduce("", (before, line) -> line);
+    String state =
+        process.isAlive() ? " runs" : " has ended with " + process.exitCode() + ": " + last;
+    return name + state + "\n" + lines.indent(2);
+  }
+
+  @Override
+  public void close() {
+    channel.shutdownNow();
+    process.close();
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

@@ -244,6 +244,9 @@ public final class FakeStore implements MetadataStore {
   public FakeWatchStream watch(WatchReceiver receiver) {
     FakeWatchStream stream = new FakeWatchStream(receiver, this::header);
     streams.add(stream);
+    if (failure instanceof MetastoreException refused) {
+      stream.end(refused.code());
+    }
     return stream;
   }
 

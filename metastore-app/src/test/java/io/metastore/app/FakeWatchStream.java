@@ -7,6 +7,7 @@ import io.metastore.core.message.WatchResponse;
 import io.metastore.core.watch.ServedWatchStream;
 import io.metastore.core.watch.WatchReceiver;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /** Fake watch stream that answers every request with "created" at once. */
@@ -14,6 +15,7 @@ public final class FakeWatchStream implements ServedWatchStream {
   private final WatchReceiver receiver;
   private final Supplier<ResponseHeader> header;
   private final AtomicBoolean over = new AtomicBoolean();
+  private final AtomicInteger ends = new AtomicInteger();
   private volatile boolean closed;
 
   FakeWatchStream(WatchReceiver receiver, Supplier<ResponseHeader> header) {
@@ -32,6 +34,7 @@ public final class FakeWatchStream implements ServedWatchStream {
 
   @Override
   public void end(ErrorCode reason) {
+    ends.incrementAndGet();
     if (over.compareAndSet(false, true)) {
       receiver.end(reason);
     }
@@ -46,5 +49,10 @@ public final class FakeWatchStream implements ServedWatchStream {
   /** Returns true if the client has ended the stream. */
   public boolean isClosed() {
     return closed;
+  }
+
+  /** Returns how often the server has asked for the end of the stream. */
+  public int ends() {
+    return ends.get();
   }
 }

@@ -64,7 +64,6 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
     }
     Call active = new Call(store.watch(receiver), receiver, call.getAttributes(), headers);
     open.add(active.stream);
-    receiver.closed = active::forget;
     if (RequestHeaders.demandsLeader(headers)) {
       leaders.add(active);
     }
@@ -172,6 +171,11 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
     }
 
     @Override
+    public void onComplete() {
+      forget();
+    }
+
+    @Override
     public void onCancel() {
       method.cancelled();
       stream.close();
@@ -192,8 +196,6 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
   /** Client's end of a watch stream. The store uses it from one thread at a time. */
   private final class Receiver implements WatchReceiver {
     private final ServerCall<WatchRequest, WatchResponse> call;
-    // Set before the first request arrives, and therefore before the first response.
-    private Runnable closed = () -> {};
     private boolean begun;
     // Takes precedence over the reason with which the stream ends.
     private volatile @Nullable Status refusal;
@@ -228,7 +230,6 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
       if (!call.isCancelled()) {
         method.close(call, refused == null ? Statuses.of(reason) : refused);
       }
-      closed.run();
     }
   }
 }

@@ -8,8 +8,11 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
+import io.metastore.api.error.ErrorCode;
 import io.metastore.app.TestServer;
+import io.metastore.app.grpc.stub.MaintenanceGrpc;
 import io.metastore.app.grpc.stub.WatchGrpc;
+import io.metastore.core.message.StatusRequest;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.testkit.Await;
@@ -65,6 +68,21 @@ final class WatchMethodTest {
     assertTrue(client.next().getCreated());
     client.close();
     Await.until("the stream is closed", () -> server.node().store().streams().element().isClosed());
+  }
+
+  @Test
+  void aStreamThatTheStoreEndsAtOnceIsForgotten() throws Exception {
+    server.node().store().failWith(ErrorCode.CORRUPT);
+    try (WatchClient client = WatchClient.open(WatchGrpc.newStub(channel))) {
+      assertEquals(ErrorCode.CORRUPT.text(), client.awaitStatus().getDescription());
+    }
+    // The event loop of the connection answers this after it has completed the first call.
+    var unused =
+        MaintenanceGrpc.newBlockingStub(channel).status(StatusRequest.getDefaultInstance());
+
+    server.server().close();
+
+    assertEquals(1, server.node().store().streams().element().ends());
   }
 
   @Test

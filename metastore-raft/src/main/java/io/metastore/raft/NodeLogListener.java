@@ -9,6 +9,7 @@ import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.log.LogListener;
 import io.metastore.raft.membership.Membership;
 import io.metastore.raft.options.NodeOptions;
+import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.file.LogFiles;
 import io.metastore.raft.snapshot.StoreReplacement;
 import io.metastore.raft.transport.PeerAddress;
@@ -108,7 +109,9 @@ final class NodeLogListener implements LogListener {
   @Override
   public void threadEnded(Thread thread, Throwable cause) {
     failed.accept(
-        new IllegalStateException("thread " + thread.getName() + " ended: " + cause, cause));
+        cause instanceof StartException
+            ? cause
+            : new IllegalStateException("thread " + thread.getName() + " ended: " + cause, cause));
   }
 
   @Override

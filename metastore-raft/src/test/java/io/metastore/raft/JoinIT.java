@@ -80,13 +80,14 @@ class JoinIT {
 
   @Test
   void aMemberThatLagsDoesNotTurnItAway() throws Exception {
-    try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
+    // Of three voters, all would have to answer for an addition.
+    try (TestCluster cluster = TestCluster.start(temp, "memory", 4)) {
       String leader = cluster.leader();
       String lags = cluster.other(leader);
       RaftNode lagging = (RaftNode) cluster.node(lags);
       lagging.ignore(cluster.idsWithout(lagging));
-      long id = ClusterMembersIT.add(cluster.node(leader), cluster.reserve("n4"), false).getID();
-      Start start = new Start(cluster.joining("n4", Set.of(lags)));
+      long id = ClusterMembersIT.add(cluster.node(leader), cluster.reserve("n5"), false).getID();
+      Start start = new Start(cluster.joining("n5", Set.of(lags)));
       TestCluster.until(
           "it has asked", () -> start.isDone() || cluster.figures(lags).barriersFailed() > 0);
       lagging.ignore(Set.of());

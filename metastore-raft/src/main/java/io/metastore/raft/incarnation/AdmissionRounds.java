@@ -7,6 +7,7 @@ import io.metastore.core.message.LogStanding;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.MemberIds;
+import io.metastore.raft.options.StartException;
 import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.PeerAddress;
 import io.metastore.raft.transport.RequestKind;
@@ -40,12 +41,6 @@ public final class AdmissionRounds {
   private static final Duration LINE_INTERVAL_MAX = Duration.ofMinutes(5);
 
   /**
-   * Time for which the only founder listens before it founds its cluster. The cluster may have
-   * grown since; the founder has no address of the others, but each of them calls every 100 ms.
-   */
-  private static final Duration LISTENING = Duration.ofMillis(400);
-
-  /**
    * Connections of a member that asks.
    *
    * @param own its end of connections, without a handshake
@@ -66,6 +61,8 @@ public final class AdmissionRounds {
   private final Semaphore wake = new Semaphore(0);
   // True if a request has shown that the cluster is in use.
   private volatile boolean contacted;
+  // Of the task: the last remedy that it has logged.
+  private String advised = "";
 
   /** Creates the task without starting it. */
   public AdmissionRounds(
@@ -93,6 +90,11 @@ public final class AdmissionRounds {
     return introductions;
   }
 
+  /** Returns the guard against copies that elect themselves. */
+  public ForkGuard forks() {
+    return introductions.forks();
+  }
+
   private void heard(LogStanding other) {
     learn(other);
     wake.release();
@@ -115,8 +117,12 @@ public final class AdmissionRounds {
     }
   }
 
-  /** Admits each incarnation of this run, until interrupted. */
-  public void run() throws InterruptedException, IOException {
+  /**
+   * Admits each incarnation of this run, until interrupted.
+   *
+   * @throws StartException if the log is forked; the member must stop
+   */
+  public void run() throws InterruptedException, IOException, StartException {
     while (true) {
       if (!incarnation.isAdmitted()) {
         admit();
@@ -125,12 +131,16 @@ public final class AdmissionRounds {
     }
   }
 
-  private void admit() throws InterruptedException, IOException {
+  private void admit() throws InterruptedException, IOException, StartException {
     // An incarnation that has ended may have led.
     log.follow(0);
+    if (incarnation.isForked()) {
+      throw Incarnation.forkRefusal();
+    }
     addresses.addAll(network.seeds());
     if (identity.founders().size() == 1) {
-      TaskScope.pause(LISTENING.toNanos());
+      // The cluster may have grown since it was founded.
+      TaskScope.pause(ForkGuard.LISTENING.toNanos());
     }
     long begun = System.nanoTime();
     Duration line = LINE_INTERVAL;
@@ -189,7 +199,14 @@ public final class AdmissionRounds {
           .addKeyValue("term", terms.get().term())
           .addKeyValue("last-index", terms.get().floor().getIndex())
           .log("the other members have answered, this one takes part in the cluster");
+    } else {
+      rules.remedy(own, answers).filter(remedy -> !remedy.equals(advised)).ifPresent(this::advise);
     }
+  }
+
+  private void advise(String remedy) {
+    advised = remedy;
+    LogLine.warn(LOG).addKeyValue("name", identity.name()).log(remedy);
   }
 
   /** Asks the member at an address, and adds its answer. Returns the outcome in words. */
@@ -234,7 +251,7 @@ public final class AdmissionRounds {
         .addKeyValue("answers", new TreeMap<>(outcomes))
         .log(
             "still waiting for a quorum of the other members, because this one has a new data"
-                + " directory; if a majority has lost its data, start a member that has kept it with"
-                + " --force-new-cluster; to found a new cluster instead, stop all members and empty all directories");
+                + " directory or an older copy; if that is so for a majority, start the member with the"
+                + " latest data with --force-new-cluster; to found a new cluster instead, stop all members and empty all directories");
   }
 }

@@ -5,6 +5,7 @@ import io.metastore.core.message.Introduction;
 import io.metastore.core.message.LastEntry;
 import io.metastore.core.message.LogStanding;
 import io.metastore.core.message.MemberIncarnation;
+import io.metastore.raft.directory.MemberIds;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Decision whether a new incarnation may take part in Raft, from answers that the other members
@@ -63,6 +65,39 @@ record AdmissionRules(long self, Set<Long> founders, boolean unanimous) {
       }
     }
     return found(own, answers).or(() -> rejoin(own, answers));
+  }
+
+  /**
+   * Returns the way on for a member that is not admitted, if waiting cannot help: all voters have
+   * answered, and most of them have lost data. Only an operator may accept the loss of writes.
+   */
+  Optional<String> remedy(Introduction own, Map<Long, Introduction> answers) {
+    Map<Long, Introduction> all = new TreeMap<>(answers);
+    all.put(self, own);
+    List<Long> voters = newest(own, answers).getVotersList();
+    all.keySet().retainAll(voters);
+    long lost = all.values().stream().filter(voter -> !voter.getState().getAdmitted()).count();
+    if (all.size() < voters.size() || !isMajority(lost, voters.size())) {
+      return Optional.empty();
+    }
+    return all.entrySet().stream()
+        .filter(voter -> !voter.getValue().getLog().getBlank())
+        .max(Comparator.comparing(voter -> voter.getValue().getLog().getLast(), States.LOG_ORDER))
+        .map(latest -> remedy(latest.getKey(), latest.getValue().getLog()));
+  }
+
+  private static String remedy(long latest, LogStanding log) {
+    return "most voters have empty data directories or older copies, so acknowledged writes may be"
+        + " lost, and the cluster does not continue by itself; to continue with the latest data,"
+        + " stop all members, start member "
+        + MemberIds.hex(latest)
+        + log.getAddressesList().stream()
+            .filter(member -> member.getMember() == latest)
+            .map(member -> " at " + member.getAddress())
+            .findFirst()
+            .orElse("")
+        + " once with --force-new-cluster, empty the directories of the others, and add them again"
+        + " with `member add`";
   }
 
   private static Admitted founder(List<MemberIncarnation> incarnations) {

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 public final class Incarnation {
   private static final String FILE = "incarnation";
 
+  /** File beside the record, which marks a log that may differ from the cluster's. */
+  private static final String FORKED_FILE = "forked";
+
   /** A copy is recognised if it is not older than this many starts. */
   private static final int RUNS_MAX = 64;
 
@@ -50,6 +53,8 @@ public final class Incarnation {
   private volatile IncarnationState state = IncarnationState.getDefaultInstance();
 
   private volatile boolean beganBlank;
+  // Changes once.
+  private volatile boolean forked;
 
   private Incarnation(@Nullable Path file, IncarnationState stored) {
     this.file = file;
@@ -61,9 +66,12 @@ public final class Incarnation {
    *
    * @param log folder of the member's log
    * @param alone true if the member has no peers and no peer port, and so needs no record
-   * @throws StartException if the record is damaged
+   * @throws StartException if the record is damaged, or the log is forked
    */
   public static Incarnation open(Path log, boolean alone) throws IOException, StartException {
+    if (Files.exists(log.resolve(FORKED_FILE))) {
+      throw forkRefusal();
+    }
     Path file = log.resolve(FILE);
     if (!Files.exists(file)) {
       return new Incarnation(alone ? null : file, IncarnationState.getDefaultInstance());
@@ -144,7 +152,33 @@ public final class Incarnation {
 
   /** Returns true if this member may take part in Raft. */
   public boolean isAdmitted() {
-    return state.getAdmitted();
+    return state.getAdmitted() && !forked;
+  }
+
+  /** Ends the use of this log at once and for good; see {@link ForkGuard}. */
+  void markForked() throws IOException {
+    writing.lock();
+    try {
+      forked = true;
+      if (file != null) {
+        write(file.resolveSibling(FORKED_FILE), state.toByteArray());
+      }
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  boolean isForked() {
+    return forked;
+  }
+
+  /** Returns the reason for which a member with a forked log stops, and does not start again. */
+  static StartException forkRefusal() {
+    return new StartException(
+        "the data directory is a copy from before the cluster grew, and may have taken writes that"
+            + " the cluster lacks: empty the data directory, and start this member with"
+            + " --initial-cluster-state=existing and all members in --initial-cluster; to read those"
+            + " writes first, start it apart from the clients with --force-new-cluster");
   }
 
   /** Returns the incarnation of another member; 0 if it has not introduced itself. */

@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
  *   <li>A member that does not support the cluster version stops.
  *   <li>A member that does not know one of its own runs, or lacks entries that it has confirmed,
  *       has an older copy of its directory. It begins a new incarnation.
+ *   <li>So does a member whose cluster has grown without it; see {@link ForkGuard}.
  *   <li>Otherwise each records the run of the other.
  * </ul>
  *
@@ -42,6 +43,7 @@ public final class Introductions implements Handshake {
   private final Removals removals;
   private final PeerVersions versions;
   private final Consumer<LogStanding> heard;
+  private final ForkGuard forks;
 
   /**
    * Creates the introductions of a member.
@@ -61,9 +63,20 @@ public final class Introductions implements Handshake {
     this.removals = removals;
     this.versions = versions;
     this.heard = heard;
+    this.forks =
+        new ForkGuard(
+            self, incarnation, log, removals, () -> heard.accept(LogStanding.getDefaultInstance()));
+  }
+
+  ForkGuard forks() {
+    return forks;
   }
 
   private Introduction own(long member) throws IOException {
+    if (incarnation.isForked()) {
+      // Its log must not become the floor of a member that rejoins.
+      throw new IOException("this member stops");
+    }
     Introduction.Builder own =
         Introduction.newBuilder()
             .setState(incarnation.state())
@@ -150,10 +163,13 @@ public final class Introductions implements Handshake {
     Optional<KnownRun> run = States.known(theirs.getState(), self);
     long above = run.map(KnownRun::getRun).orElse(0L);
     if (run.filter(known -> States.hasMissed(own, known)).isPresent()) {
-      renounce(own, above, member, "it does not know a start of this member");
+      renounce(own, above, member, theirs, "it does not know a start of this member");
     } else if (theirs.hasConfirmed() && lacks(own, theirs.getConfirmed())) {
-      renounce(own, above, member, "it lacks entries that this member has confirmed");
+      renounce(own, above, member, theirs, "it lacks entries that this member has confirmed");
+    } else if (forks.isOutgrown(member, theirs)) {
+      renounce(own, above, member, theirs, "it does not know a voter of the cluster");
     }
+    forks.introduced();
     if (!theirs.getLog().getBlank()) {
       incarnation.sawUse();
     }
@@ -168,9 +184,10 @@ public final class Introductions implements Handshake {
         && (now.getLast().getTerm() == 0 || now.getLast().getIndex() < confirmed.getIndex());
   }
 
-  private void renounce(IncarnationState own, long above, long witness, String because)
+  private void renounce(
+      IncarnationState own, long above, long witness, Introduction theirs, String because)
       throws IOException {
-    incarnation.renounce(own.getIncarnation(), above);
+    forks.renounce(own, above, theirs.getLog());
     if (own.getAdmitted()) {
       LogLine.warn(LOG)
           .addKeyValue("member-id", MemberIds.hex(self))

@@ -5,11 +5,18 @@ import io.metastore.core.message.LogStanding;
 import io.metastore.raft.transport.SerialConnection;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Port to this member's Raft log. Thread-safe. */
 public interface LocalLog {
   /** Returns the state of the log. The term is read after the last entry. */
   LogStanding standing() throws IOException;
+
+  /**
+   * Returns the index of the configuration if this member leads, no change is under way, and the
+   * store has the log up to there. Only then are all removals known.
+   */
+  OptionalLong settledConfiguration() throws IOException;
 
   /** Returns what a member has confirmed to this one as its leader; empty if there is nothing. */
   Optional<ConfirmedEntries> confirmedBy(long member);

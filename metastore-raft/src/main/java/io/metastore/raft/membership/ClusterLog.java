@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -64,8 +65,16 @@ public interface ClusterLog {
   /** Returns true if the log was never used when this member started. */
   boolean isNew();
 
-  /** Returns the time since this member's last change of role, in milliseconds. */
-  long roleMillis();
+  /**
+   * Returns the members that have accepted a heartbeat which this leader sent after a moment. The
+   * others get a heartbeat now, so a later call may have them.
+   *
+   * @param nanos on the clock of {@link System#nanoTime}
+   */
+  Set<Long> answeredSince(long nanos);
+
+  /** Returns true if this member leads, and a majority of the voters cannot connect to it. */
+  boolean isUnreachable();
 
   /** Returns true if other members can reach this one. A member without peers has no peer port. */
   boolean hasPeerPort();

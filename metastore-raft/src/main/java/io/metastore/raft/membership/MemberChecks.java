@@ -6,13 +6,13 @@ import io.metastore.api.net.Urls;
 import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberCommand;
-import io.metastore.raft.log.Followers;
 import io.metastore.raft.options.ClusterOptions;
 import io.metastore.raft.options.PeerUrls;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
@@ -20,25 +20,33 @@ import java.util.function.LongSupplier;
  * Leader's checks of a change of the members before it is proposed (behaviour 80 of the contract;
  * etcd {@code server/etcdserver/server.go} and {@code api/membership/cluster.go}).
  *
+ * <p>A member is <i>healthy</i> if it proves so after the request has arrived: it accepts a later
+ * heartbeat, and has the entries that were committed by then. Earlier messages prove nothing,
+ * because the member may have crashed since.
+ *
  * <p>Thread-safe.
  */
 final class MemberChecks {
-  /**
-   * Longest silence of a healthy member, as in etcd. Two election timeouts count instead if they
-   * are longer.
-   */
-  private static final Duration HEALTHY_MIN = Duration.ofSeconds(5);
+  /** Time that members get to prove their health, unless the election timeout is longer. */
+  private static final Duration PROOF_TIME = Duration.ofSeconds(2);
 
   /** Part of the leader's log that a learner needs before its promotion. */
   private static final double READY = 0.9;
+
+  /**
+   * Check of the members' health for one change.
+   *
+   * @param committedIndex commit index when the check began
+   * @param endNanos time at which a member without a proof counts as down
+   */
+  record HealthCheck(long beganNanos, long committedIndex, long endNanos) {}
 
   private final ClusterLog log;
   private final LongSupplier committedIndex;
   private final IntSupplier version;
   private final long self;
   private final ClusterOptions options;
-  private final Duration electionTimeout;
-  private final Duration healthy;
+  private final long proofNanos;
 
   /**
    * Creates the checks of a member.
@@ -61,9 +69,7 @@ final class MemberChecks {
     this.log = log;
     this.self = self;
     this.options = options;
-    this.electionTimeout = electionTimeout;
-    Duration elections = electionTimeout.multipliedBy(2);
-    this.healthy = elections.compareTo(HEALTHY_MIN) > 0 ? elections : HEALTHY_MIN;
+    this.proofNanos = Math.max(PROOF_TIME.toNanos(), electionTimeout.toNanos());
   }
 
   /** Returns the maximum number of learners. It is checked when a change is applied. */
@@ -71,15 +77,11 @@ final class MemberChecks {
     return options.learnersMax();
   }
 
-  /**
-   * Returns true if this leader knows enough for its checks: since its election each other member
-   * has answered, or an election timeout has passed.
-   */
-  boolean isInformed() {
-    long leadingMillis = log.roleMillis();
-    return leadingMillis > electionTimeout.toMillis()
-        || log.followers().silentMillis().values().stream()
-            .allMatch(silent -> silent <= leadingMillis);
+  /** Begins a check that ends early enough for a refusal to arrive before a deadline. */
+  HealthCheck begin(long deadlineNanos) {
+    long now = System.nanoTime();
+    return new HealthCheck(
+        now, committedIndex.getAsLong(), now + Math.min(proofNanos, (deadlineNanos - now) / 2));
   }
 
   /**
@@ -109,11 +111,22 @@ final class MemberChecks {
    * Checks a change on the leader.
    *
    * @param members present members of the cluster
+   * @return true if the change is accepted; false if that depends on answers that may still come
    * @throws MetastoreException if the change is refused
    */
-  void check(List<Member> members, MemberCommand change) {
+  boolean accepts(List<Member> members, MemberCommand change, HealthCheck health) {
+    checkTable(members, change);
+    boolean safe = isSafe(members, change, health);
+    if (!safe && System.nanoTime() - health.endNanos() >= 0) {
+      throw MetastoreException.of(
+          change.hasPromote() ? ErrorCode.LEARNER_NOT_READY : ErrorCode.UNHEALTHY);
+    }
+    return safe;
+  }
+
+  /** Makes the checks that need no answer of a member. */
+  private void checkTable(List<Member> members, MemberCommand change) {
     boolean strict = options.strictReconfiguration();
-    Followers followers = log.followers();
     switch (change.getChangeCase()) {
       case ADD -> {
         if (!log.hasPeerPort()) {
@@ -123,9 +136,6 @@ final class MemberChecks {
         if (strict && !change.getAdd().getIsLearner()) {
           requireMajority(members, 0, 1);
         }
-        if (strict) {
-          requireHealth(members, followers);
-        }
       }
       case REMOVE -> {
         Member gone = known(members, change.getRemove());
@@ -134,7 +144,7 @@ final class MemberChecks {
           throw MetastoreException.of(ErrorCode.MEMBER_NOT_ENOUGH_STARTED);
         }
         if (strict && !gone.getIsLearner()) {
-          checkRemoval(members, gone, followers);
+          requireMajority(members, gone.getID(), 0);
         }
       }
       case PROMOTE -> {
@@ -142,7 +152,9 @@ final class MemberChecks {
         if (!learner.getIsLearner()) {
           throw MetastoreException.of(ErrorCode.MEMBER_NOT_LEARNER);
         }
-        checkReady(learner, followers);
+        if (log.configuration().find(learner.getID()).isEmpty()) {
+          throw MetastoreException.of(ErrorCode.LEARNER_NOT_READY);
+        }
         if (strict) {
           requireMajority(members, learner.getID(), 1);
         }
@@ -197,42 +209,38 @@ final class MemberChecks {
     }
   }
 
-  private void checkRemoval(List<Member> members, Member gone, Followers followers) {
-    requireMajority(members, gone.getID(), 0);
-    if (!isActive(gone, followers)) {
-      // The majority that answers does not need a member that is down.
-      return;
+  /** Returns true if the members that the change relies on have proved their health. */
+  private boolean isSafe(List<Member> members, MemberCommand change, HealthCheck health) {
+    if (change.hasPromote()) {
+      // The majority that commits the promotion is, with the learner, a majority afterwards.
+      return answering(health, READY).contains(change.getPromote());
     }
-    List<Member> voters = members.stream().filter(member -> !member.getIsLearner()).toList();
-    long active = voters.stream().filter(member -> isActive(member, followers)).count();
-    if (active - 1 < 1 + (voters.size() - 1) / 2) {
-      throw MetastoreException.of(ErrorCode.UNHEALTHY);
+    if (!options.strictReconfiguration()) {
+      return true;
     }
+    List<Long> voters = members.stream().filter(m -> !m.getIsLearner()).map(Member::getID).toList();
+    if (change.hasAdd()) {
+      // A learner counts as a further voter, too. A cluster of one may always grow.
+      return voters.size() == 1 || 2 * healthy(voters, health) > voters.size() + 1;
+    }
+    // No majority depends on a learner, or on a member that has never joined.
+    if (change.hasRemove() && log.configuration().isVoter(change.getRemove())) {
+      List<Long> staying = voters.stream().filter(id -> id != change.getRemove()).toList();
+      return 2 * healthy(staying, health) > staying.size();
+    }
+    return true;
   }
 
-  /**
-   * Requires that the voters that answer are a majority also with one more voter, as which a
-   * learner counts too. A cluster of one may always grow.
-   */
-  private void requireHealth(List<Member> members, Followers followers) {
-    List<Member> voters = members.stream().filter(member -> !member.getIsLearner()).toList();
-    long active = voters.stream().filter(member -> isActive(member, followers)).count();
-    if (voters.size() > 1 && active < (voters.size() + 1) / 2 + 1) {
-      throw MetastoreException.of(ErrorCode.UNHEALTHY);
-    }
+  private long healthy(List<Long> voters, HealthCheck health) {
+    List<Long> followers = answering(health, 1);
+    return voters.stream().filter(id -> id == self || followers.contains(id)).count();
   }
 
-  private boolean isActive(Member member, Followers followers) {
-    return member.getID() == self || followers.isActive(member.getID(), healthy);
-  }
-
-  private void checkReady(Member learner, Followers followers) {
-    long last = committedIndex.getAsLong();
-    Long match = followers.matchIndex().get(learner.getID());
-    boolean ready =
-        match != null && followers.isActive(learner.getID(), healthy) && match >= last * READY;
-    if (!ready) {
-      throw MetastoreException.of(ErrorCode.LEARNER_NOT_READY);
-    }
+  /** Returns the followers that have answered, and have a share of the committed entries. */
+  private List<Long> answering(HealthCheck health, double share) {
+    Map<Long, Long> match = log.followers().matchIndex();
+    return log.answeredSince(health.beganNanos()).stream()
+        .filter(id -> match.getOrDefault(id, -1L) >= health.committedIndex() * share)
+        .toList();
   }
 }

@@ -245,15 +245,15 @@ final class MemberFacade implements ClusterStore, AutoCloseable {
     if (!consensus.status().isLeader()) {
       return failed(ErrorCode.NO_LEADER);
     }
-    return until(() -> hasTable.getAsBoolean() && checks.isInformed(), deadline)
+    long term = consensus.status().term();
+    return until(hasTable, deadline)
         .thenCompose(written -> confirmLeadership())
+        .thenCompose(passed -> check(change, term, deadline))
         .thenCompose(
-            passed -> {
-              checks.check(known(), change);
-              return change.hasRemove() && change.getRemove() == consensus.status().memberId()
-                  ? leaveToNextLeader(deadline)
-                  : consensus.log().propose(proposal(change), timeout);
-            })
+            accepted ->
+                change.hasRemove() && change.getRemove() == consensus.status().memberId()
+                    ? leaveToNextLeader(deadline)
+                    : consensus.log().propose(proposal(change), timeout))
         .thenCompose(
             reply ->
                 switch (reply) {
@@ -269,6 +269,20 @@ final class MemberFacade implements ClusterStore, AutoCloseable {
                                 ((MemberListResponse.Builder) done.response()).getMembersList());
                   }
                 });
+  }
+
+  /** Waits until a change is accepted. If the term ends meanwhile, the next leader checks anew. */
+  private CompletableFuture<Void> check(MemberCommand change, long term, long deadline) {
+    MemberChecks.HealthCheck health = checks.begin(deadline);
+    return until(
+        () -> {
+          ConsensusStatus now = consensus.status();
+          if (!now.isLeader() || now.term() != term) {
+            throw MetastoreException.of(ErrorCode.NO_LEADER);
+          }
+          return checks.accepts(known(), change, health);
+        },
+        deadline);
   }
 
   /** Returns the proposal of a change, with the client whose permission every member checks. */

@@ -3,6 +3,7 @@ package io.metastore.raft.membership;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.logging.LogLine;
 import io.metastore.core.message.Member;
+import io.metastore.core.task.TaskScope;
 import io.metastore.core.task.Ticks;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.log.Followers;
@@ -29,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * has announced itself, because Ratis does not commit a configuration before a new member has
  * caught up.
  *
- * <p>A leader does not remove itself: it transfers leadership, and the next leader does.
+ * <p>A leader does not remove itself: it transfers leadership, and the next leader does. A leader
+ * also transfers it if most voters cannot connect to it, because they cannot serve clients.
  *
  * <p>Thread-safe; one task runs {@link #run}.
  */
@@ -95,8 +97,20 @@ final class Reconfigurer {
       }
       if (log.isLeaderReady()) {
         step();
+        yieldIfUnreachable();
       }
       idle = isIdle();
+    }
+  }
+
+  private void yieldIfUnreachable() throws InterruptedException {
+    if (log.isUnreachable()) {
+      LogLine.warn(LOG)
+          .addKeyValue("member-id", MemberIds.hex(self))
+          .log("most voters cannot connect to this leader's peer URL, transferring the leadership");
+      var unused = transferToBest(TRANSFER_MAX);
+      // Writes wait during a transfer, so one that fails must not be repeated at once.
+      TaskScope.pause(TRANSFER_MAX.multipliedBy(2).toNanos());
     }
   }
 

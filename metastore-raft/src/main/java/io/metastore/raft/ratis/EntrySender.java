@@ -183,6 +183,10 @@ final class EntrySender extends LogAppenderBase {
     return replaced;
   }
 
+  Heartbeats heartbeats() {
+    return heartbeats;
+  }
+
   /** Returns the confirmations that reads wait for. The answer to later entries gives them. */
   List<CompletableFuture<Void>> confirmations() {
     return heartbeats.wanted();

@@ -42,6 +42,13 @@ final class Heartbeats {
    */
   private static final int LISTS_EVERY = 10;
 
+  /**
+   * Heartbeat that the follower has accepted.
+   *
+   * @param oneWay true if the follower cannot connect to this member
+   */
+  private record Accepted(long sentNanos, boolean oneWay) {}
+
   private final EntrySender sender;
   private final AppendRequests requests;
   private final PeerServer peers;
@@ -54,6 +61,8 @@ final class Heartbeats {
   // Of the task: the last commit index that it has seen, and its heartbeats since.
   private long committed;
   private long quietBeats;
+  // Written by the task. Null unless the follower has accepted the last heartbeat.
+  private volatile @Nullable Accepted accepted;
 
   Heartbeats(EntrySender sender, AppendRequests requests, PeerServer peers) {
     this.sender = sender;
@@ -87,6 +96,7 @@ final class Heartbeats {
           // Also a failure of Ratis while the leadership ends must not end the heartbeats of
           // others.
           LOG.debug("no answer to a heartbeat of {}", sender, e);
+          accepted = null;
           peers.settings().metrics().heartbeatFailed();
           sender.countFailure();
           putBack(wanted);
@@ -144,6 +154,7 @@ final class Heartbeats {
         .metrics()
         .heartbeatAnswered(RatisIds.member(sender.getFollowerId()), System.nanoTime() - sentNanos);
     if (reply.getResult() == AppendResult.NOT_LEADER) {
+      accepted = null;
       if (!sender.onFollowerTerm(reply.getTerm())
           && reply.getTerm() > sender.getServer().getInfo().getCurrentTerm()) {
         CaughtUpFollowers.stepDown(sender.getLeaderState(), reply.getTerm());
@@ -155,7 +166,20 @@ final class Heartbeats {
     }
     // Any other answer is one to the leader of the term, also of a follower that lacks entries.
     sender.getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
+    accepted = new Accepted(sentNanos, LeaderContact.isOneWay(reply));
     return true;
+  }
+
+  /** Returns true if the follower has accepted a heartbeat that was sent after a moment. */
+  boolean isAcceptedSince(long nanos) {
+    Accepted last = accepted;
+    return last != null && last.sentNanos() - nanos >= 0;
+  }
+
+  /** Returns true if the follower answers, and says that it cannot connect to this member. */
+  boolean isOneWay() {
+    Accepted last = accepted;
+    return last != null && last.oneWay();
   }
 
   private byte[] request() throws IOException {

@@ -38,17 +38,24 @@ final class PeerRequests {
   private final AdmissionRounds admission;
   private final TermLock lock;
   private final Votes votes;
+  private final LeaderContact contact;
   private final PeerGate gate;
   private final FollowerAppends appends = new FollowerAppends();
   private volatile boolean retired;
 
-  PeerRequests(PeerServer peers, AdmissionRounds admission, TermLock lock, Votes votes) {
+  PeerRequests(
+      PeerServer peers,
+      AdmissionRounds admission,
+      TermLock lock,
+      Votes votes,
+      LeaderContact contact) {
     this.peers = peers;
     this.settings = peers.settings();
     this.incarnation = settings.member().incarnation();
     this.admission = admission;
     this.lock = lock;
     this.votes = votes;
+    this.contact = contact;
     this.gate = new PeerGate(settings.own().greeting(), settings.member(), admission);
   }
 
@@ -59,7 +66,8 @@ final class PeerRequests {
       gate.check(from, kind);
     }
     return switch (kind) {
-      case APPEND, HEARTBEAT -> append(from, body).thenApply(r -> counted(from, r.toByteArray()));
+      case APPEND, HEARTBEAT ->
+          append(from, body).thenApply(r -> counted(from, contact.marked(r).toByteArray()));
       case COMMIT -> append(from, body).thenApply(unsent -> DONE);
       case VOTE -> {
         RequestVoteRequestProto request = RequestVoteRequestProto.parseFrom(body);
@@ -166,6 +174,9 @@ final class PeerRequests {
     CompletableFuture<AppendEntriesReplyProto> reply;
     try {
       RaftServer.Division division = peers.division();
+      if (division.getInfo().isLeader()) {
+        admission.forks().checkLeader(from.member(), term);
+      }
       reply =
           lock.ofLeader(division, term, () -> appends.append(division, request))
               .thenCompose(done -> awaitRoom(division, request, body.length, done))

@@ -113,6 +113,7 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
   private final LocalPeer introduced;
   private final ElectionRequests elections;
   private final Failover failover;
+  private final LeaderContact contact;
   private final PeerRequests requests;
   private final PeerLink link;
   private final TaskScope heartbeats;
@@ -144,7 +145,8 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
     this.introduced = settings.own().handshake(admission.introductions());
     LeaderLoss loss = new LeaderLoss(this);
     Votes votes = new Votes(member, lock, loss);
-    this.requests = new PeerRequests(this, admission, lock, votes);
+    this.contact = new LeaderContact(this);
+    this.requests = new PeerRequests(this, admission, lock, votes, contact);
     String name = RatisIds.peer(settings.own().greeting().member()).toString();
     this.link =
         new PeerLink(name + "/raft", introduced, settings.timing().timer(), settings.silenceMax());
@@ -280,7 +282,8 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
       listener = port;
       // A platform thread, because it waits for the monitor of Ratis' server.
       tasks.forkPlatform("failover", () -> failover.run(port));
-      tasks.fork("connections", this::connectLoop);
+      tasks.fork("connections", () -> connectLoop(port));
+      tasks.fork("leader-contact", () -> contact.run(division()));
     }
     // A platform thread, because it waits for the monitor of Ratis' server.
     tasks.forkPlatform("admission", admission::run);
@@ -298,7 +301,8 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
    * Keeps a connection to each other member. So followers know each other's runs, and an election
    * does not wait for connections.
    */
-  private void connectLoop() throws InterruptedException {
+  private void connectLoop(PeerListener port) throws InterruptedException, IOException {
+    admission.forks().listen(port::hasConnections, settings.silenceMax());
     while (true) {
       TaskScope.pause(Ticks.untilNext(CONNECT_INTERVAL));
       connect();
@@ -326,7 +330,9 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
   @Override
   public boolean mayCampaign() {
     try {
-      return lock.isFree() && requests.isEligible(division());
+      return lock.isFree()
+          && requests.isEligible(division())
+          && (settings.listen().isEmpty() || admission.forks().permitCandidacy());
     } catch (IOException stopping) {
       return false;
     }

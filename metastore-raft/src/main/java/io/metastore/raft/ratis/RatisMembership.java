@@ -11,8 +11,11 @@ import java.io.IOException;
 import java.lang.module.Configuration;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +27,7 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
@@ -130,8 +134,32 @@ public final class RatisMembership implements ClusterLog {
   }
 
   @Override
-  public long roleMillis() {
-    return ratis.division().getInfo().getRoleInfoProto().getRoleElapsedTimeMs();
+  public Set<Long> answeredSince(long nanos) {
+    Set<Long> answered = new HashSet<>();
+    for (Member member : members(ratis.configuration())) {
+      Optional<Heartbeats> heartbeats = heartbeats(RatisIds.peer(member.getID()));
+      if (heartbeats.filter(sent -> sent.isAcceptedSince(nanos)).isPresent()) {
+        answered.add(member.getID());
+      } else {
+        heartbeats.ifPresent(Heartbeats::trigger);
+      }
+    }
+    return answered;
+  }
+
+  @Override
+  public boolean isUnreachable() {
+    Collection<RaftPeer> voters = ratis.configuration().getCurrentPeers();
+    long cutOff =
+        voters.stream()
+            .flatMap(voter -> heartbeats(voter.getId()).stream())
+            .filter(Heartbeats::isOneWay)
+            .count();
+    return 2 * cutOff > voters.size();
+  }
+
+  private Optional<Heartbeats> heartbeats(RaftPeerId follower) {
+    return ratis.peers().reads().sender(follower).map(EntrySender::heartbeats);
   }
 
   @Override

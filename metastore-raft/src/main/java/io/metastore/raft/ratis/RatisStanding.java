@@ -17,6 +17,8 @@ import io.metastore.raft.transport.SerialConnection;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Future;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -99,6 +101,18 @@ final class RatisStanding implements LocalLog {
             && last.getIndex() == division.getRaftLog().getStartIndex()
             && last.getIndex() > division.getRaftLog().getLastCommittedIndex()
             && !peers.settings().member().identity().founders().isEmpty());
+  }
+
+  @Override
+  public OptionalLong settledConfiguration() throws IOException {
+    RaftServer.Division division = peers.division();
+    RaftConfiguration now = division.getRaftConf();
+    return division.getInfo().isLeaderReady()
+            && now.getPreviousPeers().isEmpty()
+            && division.getStateMachine() instanceof RatisStateMachine store
+            && store.applied().await(now.getLogEntryIndex()).state() == Future.State.SUCCESS
+        ? OptionalLong.of(now.getLogEntryIndex())
+        : OptionalLong.empty();
   }
 
   @Override

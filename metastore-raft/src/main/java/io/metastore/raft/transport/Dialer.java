@@ -25,8 +25,11 @@ final class Dialer {
     try {
       route = own.routes().next(to);
       own.routes().connect(channel, route, timeout);
-      return introduce(channel, route, own, timeout);
+      Greeting peer = introduce(channel, route, own, timeout);
+      own.routes().attempted(to, true);
+      return peer;
     } catch (IOException | RuntimeException e) {
+      own.routes().attempted(to, false);
       if (route != null) {
         own.routes().failed(route);
       }

@@ -115,6 +115,15 @@ public final class IncomingConnections {
     return since;
   }
 
+  boolean isEmpty() {
+    lock.lock();
+    try {
+      return open.isEmpty();
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** Closes all connections. */
   public void closeAll() {
     lock.lock();

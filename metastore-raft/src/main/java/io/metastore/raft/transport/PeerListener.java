@@ -58,6 +58,11 @@ public final class PeerListener implements AutoCloseable {
     return callers.connectedSince();
   }
 
+  /** Returns true if anybody is connected, also one that has not greeted yet. */
+  public boolean hasConnections() {
+    return !callers.isEmpty();
+  }
+
   /** Waits until a member has connected or disconnected since the last call. For one thread. */
   public void awaitChange() throws InterruptedException {
     callers.awaitChange();

@@ -1,6 +1,7 @@
 package io.metastore.raft.incarnation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.core.message.IncarnationState;
 import io.metastore.core.message.Introduction;
@@ -181,5 +182,18 @@ class AdmissionRulesTest {
     assertEquals(0, decide(3, Map.of(2L, founder)).orElseThrow().term());
     founder.getStateBuilder().setFounders(0, States.incarnation(1, 77));
     assertEquals(Optional.empty(), decide(3, Map.of(2L, founder)));
+  }
+
+  @Test
+  void aMajorityOfCopiesIsToldWhichMemberHasTheLatestData() {
+    AdmissionRules rules = new AdmissionRules(1, Set.copyOf(ids(3)));
+    Introduction own = used(1, 3, 6, 70).clearState().build();
+    Introduction copy = used(2, 3, 7, 90).clearState().build();
+    Introduction intact = used(3, 3, 7, 80).build();
+
+    String remedy = rules.remedy(own, Map.of(2L, copy, 3L, intact)).orElseThrow();
+    assertTrue(remedy.contains("2 once with --force-new-cluster"), remedy);
+    assertEquals(Optional.empty(), rules.remedy(own, Map.of(2L, copy)));
+    assertEquals(Optional.empty(), rules.remedy(own, Map.of(2L, intact, 3L, intact)));
   }
 }

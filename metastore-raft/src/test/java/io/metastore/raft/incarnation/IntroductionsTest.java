@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +37,9 @@ class IntroductionsTest {
     final Introductions introductions;
     Optional<ConfirmedEntries> confirmed = Optional.empty();
     VersionRecord version = ClusterVersion.V2.record();
+    final LogStanding.Builder log =
+        LogStanding.newBuilder().setTerm(3).setLast(LastEntry.newBuilder().setTerm(3).setIndex(10));
+    final List<Long> removed = new ArrayList<>();
     final List<String> outdated = new ArrayList<>();
 
     Run(long id) throws IOException, StartException {
@@ -49,7 +53,17 @@ class IntroductionsTest {
               this,
               this,
               new PeerVersions(() -> version, outdated::add),
-              log -> {});
+              heard -> {});
+    }
+
+    Run with(long lastIndex, Long... voters) {
+      log.addAllVoters(List.of(voters)).getLastBuilder().setIndex(lastIndex);
+      return this;
+    }
+
+    Run leading() {
+      log.setLeads(true);
+      return this;
     }
 
     long number() {
@@ -67,10 +81,12 @@ class IntroductionsTest {
 
     @Override
     public LogStanding standing() {
-      return LogStanding.newBuilder()
-          .setTerm(3)
-          .setLast(LastEntry.newBuilder().setTerm(3).setIndex(10))
-          .build();
+      return log.build();
+    }
+
+    @Override
+    public OptionalLong settledConfiguration() {
+      return log.getLeads() ? OptionalLong.of(1) : OptionalLong.empty();
     }
 
     @Override
@@ -88,7 +104,7 @@ class IntroductionsTest {
 
     @Override
     public boolean isRemoved(long member) {
-      return false;
+      return log.getLeads() && removed.contains(member);
     }
 
     @Override
@@ -214,5 +230,56 @@ class IntroductionsTest {
     assertTrue(ballot.count(6, 3, witness.vote()));
     assertFalse(ballot.count(6, 2, forgotten));
     assertTrue(ballot.count(6, 2, second.vote()));
+  }
+
+  @Test
+  void anOutgrownCopyRejoinsOnlyAtItsFirstStart() throws Exception {
+    Run peer = new Run(2).with(20, 1L, 2L);
+    peer.connect(new Run(1));
+    byte[] copy = Files.readAllBytes(file(1));
+    var unused = new Run(1);
+    Run restarted = new Run(1).with(10, 1L);
+    assertThrows(IOException.class, () -> peer.connect(restarted));
+    assertThrows(StartException.class, () -> new Run(1));
+
+    Files.delete(file(1).resolveSibling("forked"));
+    Files.write(file(1), copy);
+    Run first = new Run(1).with(10, 1L);
+    peer.connect(first);
+    assertFalse(first.incarnation.isAdmitted());
+    assertFalse(first.incarnation.isForked());
+  }
+
+  @Test
+  void aVoterWithAnEarlierLogIsEvidenceUnlessItWasRemoved() throws Exception {
+    Run sole = new Run(1).with(30, 1L);
+    sole.removed.add(2L);
+    Run removed = new Run(2).with(20, 1L, 2L).leading();
+    assertThrows(IOException.class, () -> removed.connect(sole), "the store is not current");
+    removed.connect(sole.leading());
+    sole.introductions.forks().checkLeader(2, 3);
+    // A learner may have entries that its leader has lost in a crash.
+    new Run(3).with(40, 1L).connect(sole);
+    assertTrue(sole.incarnation.isAdmitted());
+
+    assertThrows(IOException.class, () -> new Run(4).with(20, 1L, 4L).connect(sole));
+    assertTrue(sole.incarnation.isForked());
+  }
+
+  @Test
+  void ofTwoLeadersOfOneTermTheOneWithTheEarlierConfigurationStops() throws Exception {
+    Run copy = new Run(1).with(30, 1L, 2L, 3L).leading();
+    Run real = new Run(5).with(20, 1L, 2L, 3L, 4L, 5L).leading();
+    assertThrows(IOException.class, () -> copy.connect(real));
+    assertTrue(copy.incarnation.isForked());
+    assertTrue(real.incarnation.isAdmitted());
+  }
+
+  @Test
+  void anOnlyVoterStopsAtTheRequestOfAnotherLeaderUnlessItIsLate() throws Exception {
+    Run sole = new Run(1).with(10, 1L).leading();
+    sole.introductions.forks().checkLeader(2, 2);
+    assertThrows(IOException.class, () -> sole.introductions.forks().checkLeader(2, 3));
+    assertFalse(sole.incarnation.isAdmitted());
   }
 }

@@ -11,8 +11,10 @@ import io.metastore.raft.options.ClusterOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,37 +29,62 @@ class MemberChecksTest {
   @DisplayName("80: a voter or a learner is added if those that answer stay a majority")
   void anAdditionNeedsAMajorityWithTheNewMember(
       int voters, int down, boolean strict, String outcome) {
+    for (boolean learner : List.of(false, true)) {
+      MemberCommand.Builder addition =
+          MemberCommand.newBuilder().setAdd(Member.newBuilder().setIsLearner(learner));
+      assertEquals(outcome, check("h".repeat(voters - down) + "-".repeat(down), strict, addition));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "hh,2,accepted", "hhh,2,accepted", "hh-,3,accepted", "hh-,2,UNHEALTHY", "hh-,1,UNHEALTHY",
+    "hhb,2,UNHEALTHY", "hhb,3,accepted", "hhh-,2,accepted", "hhh--,2,UNHEALTHY", "hhh--,5,accepted"
+  })
+  void aRemovalNeedsAHealthyMajorityOfThoseThatStay(String voters, long gone, String outcome) {
+    assertEquals(outcome, check(voters, true, MemberCommand.newBuilder().setRemove(gone)));
+  }
+
+  /** A letter for each voter, the leader first: healthy, behind, or crashed a moment ago. */
+  private static String check(String voters, boolean strict, MemberCommand.Builder change) {
     List<Member> members = new ArrayList<>();
     Map<Long, Long> silentMillis = new HashMap<>();
-    for (long id = 1; id <= voters; id++) {
+    Map<Long, Long> match = new HashMap<>();
+    Set<Long> answered = new HashSet<>();
+    for (int i = 0; i < voters.length(); i++) {
+      long id = i + 1L;
       members.add(Member.newBuilder().setID(id).setName("n" + id).build());
-      silentMillis.put(id, id > voters - down ? 60_000L : 0L);
+      silentMillis.put(id, 0L);
+      match.put(id, voters.charAt(i) == 'b' ? 99L : 100L);
+      if (voters.charAt(i) != '-') {
+        answered.add(id);
+      }
     }
     MemberChecks checks =
         new MemberChecks(
-            new LeadersLog(new Followers(silentMillis, Map.of())),
-            () -> 1,
+            new LeadersLog(members, new Followers(silentMillis, match), answered),
+            () -> 100,
             ClusterVersion.NEWEST::number,
             1,
             new ClusterOptions(Map.of(), "token", false, false, true, strict, 1),
             Duration.ofSeconds(1));
-    assertEquals(outcome, add(checks, members, false));
-    assertEquals(outcome, add(checks, members, true));
-  }
-
-  private static String add(MemberChecks checks, List<Member> members, boolean learner) {
     try {
-      checks.check(
-          members,
-          MemberCommand.newBuilder().setAdd(Member.newBuilder().setIsLearner(learner)).build());
-      return "accepted";
+      return checks.accepts(members, change.build(), checks.begin(System.nanoTime()))
+          ? "accepted"
+          : "undecided";
     } catch (MetastoreException e) {
       return e.code().name();
     }
   }
 
   /** Log of a leader that knows nothing but its followers. */
-  private record LeadersLog(Followers followers) implements ClusterLog {
+  private record LeadersLog(List<Member> members, Followers followers, Set<Long> answered)
+      implements ClusterLog {
+    @Override
+    public Set<Long> answeredSince(long nanos) {
+      return answered;
+    }
+
     @Override
     public boolean hasPeerPort() {
       return true;
@@ -65,7 +92,7 @@ class MemberChecksTest {
 
     @Override
     public Configuration configuration() {
-      throw new UnsupportedOperationException();
+      return new Configuration(members, false, true);
     }
 
     @Override
@@ -94,7 +121,7 @@ class MemberChecksTest {
     }
 
     @Override
-    public long roleMillis() {
+    public boolean isUnreachable() {
       throw new UnsupportedOperationException();
     }
 

@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
@@ -49,8 +51,16 @@ record MemberConfiguration(Cluster cluster, int number, MemberLog log) implement
   }
 
   @Override
-  public long roleMillis() {
-    return log.roleMillis();
+  public Set<Long> answeredSince(long nanos) {
+    Followers followers = followers();
+    Set<Long> answered = new TreeSet<>(followers.silentMillis().keySet());
+    answered.removeIf(member -> !followers.isActive(member, Duration.ZERO));
+    return answered;
+  }
+
+  @Override
+  public boolean isUnreachable() {
+    return false;
   }
 
   @Override

@@ -33,7 +33,6 @@ final class MemberLog implements RaftLog {
   private final ReadLeases leases = new ReadLeases(true, Hooks::nanoTime, () -> 0);
   private int leader = NOBODY;
   private long term;
-  private long termBegan;
   private @Nullable Reign reign;
   private long committed;
   private long delivered;
@@ -153,10 +152,6 @@ final class MemberLog implements RaftLog {
     return reign != null && isReady(reign);
   }
 
-  long roleMillis() {
-    return (Scheduler.current().now() - termBegan) / 1_000_000;
-  }
-
   private boolean isReady(Reign mine) {
     return delivered >= mine.startIndex;
   }
@@ -179,7 +174,6 @@ final class MemberLog implements RaftLog {
       return;
     }
     term = next.term;
-    termBegan = Scheduler.current().now();
     leader = next.leader;
     Reign before = reign;
     reign = next.leader == member ? next : null;

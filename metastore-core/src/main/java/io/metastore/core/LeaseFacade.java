@@ -1,6 +1,5 @@
 package io.metastore.core;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
@@ -23,6 +22,7 @@ import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.mvcc.LeaseRecord;
 import io.metastore.core.mvcc.LeaseTable;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.mvcc.ReplyRoom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -185,9 +185,16 @@ final class LeaseFacade {
         if (caller.isChecked()) {
           caller.permissions().checkLeaseRead(request.getID(), view.view());
         }
-        List<byte[]> keys = LeaseTable.keys(view.view(), request.getID());
-        response.addAllKeys(
-            keys.stream().<ByteString>map(UnsafeByteOperations::unsafeWrap).toList());
+        ReplyRoom room = reads.replyRoom();
+        LeaseTable.forEachKey(
+            view.view(),
+            request.getID(),
+            key -> {
+              if (!room.take(key.length)) {
+                throw MetastoreException.of(ErrorCode.REPLY_TOO_LARGE);
+              }
+              response.addKeys(UnsafeByteOperations.unsafeWrap(key));
+            });
       }
       return response.build();
     }

@@ -103,7 +103,7 @@ final class ReadPath {
 
   /** Returns a collector that refuses a reply above the limit. */
   private RangeCollector whole() {
-    ReplyRoom room = new ReplyRoom(replyBytesMax);
+    ReplyRoom room = replyRoom();
     return (state, request) -> {
       RangeResponse.Builder response = RangeReader.range(state, request, room);
       room.check();
@@ -282,5 +282,10 @@ final class ReadPath {
       // Every failure goes into the future, because the caller looks for failures only there.
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  /** Returns the room for a reply that is built as a whole. */
+  ReplyRoom replyRoom() {
+    return new ReplyRoom(replyBytesMax);
   }
 }

@@ -52,13 +52,6 @@ public final class LeaseTable {
     }
   }
 
-  /** Returns the keys that are attached to a lease, sorted. */
-  public static List<byte[]> keys(StorageView view, long id) {
-    List<byte[]> keys = new ArrayList<>();
-    forEachKey(view, id, keys::add);
-    return keys;
-  }
-
   /** Passes the keys of a lease to a visitor, in their order. The visitor may delete its key. */
   public static void forEachKey(StorageView view, long id, Consumer<byte[]> visitor) {
     PiecewiseScan.forEach(

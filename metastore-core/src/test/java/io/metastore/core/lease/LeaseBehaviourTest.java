@@ -274,4 +274,13 @@ final class LeaseBehaviourTest {
       assertEquals(2, view.state().keys());
     }
   }
+
+  @Test
+  void keysThatExceedTheRoomOfAReplyAreRefused() {
+    rig.grant(1, 60);
+    for (int i = 0; i < 8; i++) {
+      rig.put(i + "k".repeat(LeaseRig.REPLY_BYTES_MAX / 8), 1);
+    }
+    assertEquals(ErrorCode.REPLY_TOO_LARGE, LeaseRig.refusal(rig.startTimeToLive(1)));
+  }
 }

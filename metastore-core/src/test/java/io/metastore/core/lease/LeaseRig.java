@@ -45,6 +45,7 @@ import java.util.concurrent.TimeUnit;
  * clock that the test controls.
  */
 final class LeaseRig implements AutoCloseable {
+  static final int REPLY_BYTES_MAX = 4 << 20;
   static final Duration TIMEOUT = Duration.ofMinutes(1);
   static final Duration ELECTION = Duration.ofSeconds(1);
   static final long TTL_MIN = 2;
@@ -105,7 +106,7 @@ final class LeaseRig implements AutoCloseable {
                     new Compactor(stateMachine::acquire, System::nanoTime),
                     new Quota(Quota.UNLIMITED, () -> 0, System::nanoTime),
                     Engines.snapshots(stateMachine::acquire)),
-                new ReplicatedStore.Settings(TTL_MIN, 1 << 20, 128, "3.6.0")));
+                new ReplicatedStore.Settings(TTL_MIN, 1 << 20, 128, "3.6.0", REPLY_BYTES_MAX)));
     expirer.check();
   }
 
@@ -188,10 +189,13 @@ final class LeaseRig implements AutoCloseable {
     return now(startKeepAlive(id)).getTTL();
   }
 
+  CompletableFuture<LeaseTimeToLiveResponse> startTimeToLive(long id) {
+    return store.leaseTimeToLive(
+        LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build(), TIMEOUT);
+  }
+
   LeaseTimeToLiveResponse timeToLive(long id) {
-    return now(
-        store.leaseTimeToLive(
-            LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build(), TIMEOUT));
+    return now(startTimeToLive(id));
   }
 
   List<String> keysOf(long id) {

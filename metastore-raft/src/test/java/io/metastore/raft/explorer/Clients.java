@@ -16,6 +16,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -28,6 +30,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class Clients {
   private static final int CLIENTS = 4;
+  private static final int BURST_PUTS = 4;
   private static final Duration TIMEOUT = Duration.ofMillis(400);
 
   /** Writes with an unknown outcome make the check of a key slow, so keys are used briefly. */
@@ -78,7 +81,9 @@ final class Clients {
       int call = calls.incrementAndGet();
       String key = "shared/" + call / CALLS_PER_KEY;
       String caller = client + " at " + run.name();
-      if (dice.chance(0.35)) {
+      if (dice.chance(0.1)) {
+        burst(run, ONCE + call);
+      } else if (dice.chance(0.35)) {
         create(run, ONCE + call);
       } else if (dice.chance(0.45)) {
         write(caller, run, key, "v" + call);
@@ -90,6 +95,16 @@ final class Clients {
 
   private void create(Run run, String key) throws InterruptedException {
     put(run, key, "v").value().ifPresent(done -> created.put(key, done.getHeader().getRevision()));
+  }
+
+  /** Fills the pipeline: each put has an entry of its own, and nobody waits for it. */
+  private void burst(Run run, String prefix) throws InterruptedException {
+    for (int i = 0; i < BURST_PUTS; i++) {
+      PutRequest put = putOf(prefix + "/" + i, "v");
+      // Long enough for a retry at the next leader.
+      var unused = run.call(node -> node.store().put(put, timeout.multipliedBy(5)));
+      stage.sleep(1);
+    }
   }
 
   private void write(String caller, Run run, String key, String value) throws InterruptedException {
@@ -122,6 +137,7 @@ final class Clients {
   private void read(String caller, Run run, String key) throws InterruptedException {
     RangeRequest request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
     HistoryRecorder.Running running = history.begin(caller, key, new Action.Get());
+    long frames = stage.links.frames();
     Result<RangeResponse> result =
         Result.of(run, node -> node.store().range(request, timeout), timeout);
     running.end(
@@ -129,6 +145,20 @@ final class Clients {
             .value()
             .<Outcome>map(found -> outcome(found.getKvsList(), key))
             .orElse(new Outcome.Failed(result.failure())));
+    if (result.value().isPresent() && !stage.plan.readLeases()) {
+      requireQuorum(run, frames);
+    }
+  }
+
+  /** A read that nobody has confirmed is rarely stale, so the history would rarely show it. */
+  private void requireQuorum(Run run, long framesBefore) {
+    Set<String> heard = new TreeSet<>(stage.links.sendersAfter(framesBefore));
+    heard.add(run.name());
+    if (!stage.logs.isAnyQuorum(heard)) {
+      stage.trace.violation(
+          Invariant.READ_QUORUM,
+          run.name() + " answers a read that only " + heard + " can have confirmed");
+    }
   }
 
   private static Outcome outcome(List<KeyValue> found, String key) {
@@ -147,6 +177,13 @@ final class Clients {
   void check(List<KeyValue> data) {
     Map<String, KeyValue> byKey = new HashMap<>();
     data.forEach(kv -> byKey.put(kv.getKey().toStringUtf8(), kv));
+    byKey.forEach(
+        (key, kv) -> {
+          if (key.startsWith(ONCE) && kv.getVersion() > 1) {
+            stage.trace.violation(
+                Invariant.DURABILITY, key + " was put once, and has version " + kv.getVersion());
+          }
+        });
     created.forEach(
         (key, revision) -> {
           KeyValue kv = byKey.getOrDefault(key, KeyValue.getDefaultInstance());

@@ -13,6 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Connection through the proxy. It reads each frame as soon as it is sent, shows it to the
@@ -24,12 +26,20 @@ import java.util.concurrent.LinkedBlockingQueue;
 final class Connection implements AutoCloseable {
   private static final long HOLD_MILLIS_MAX = 1200;
   private static final long REPEAT_MILLIS_MAX = 6000;
+  private static final long HESITATION_MILLIS_MAX = 200;
+
+  /** Race in which all threads of the receiver pause, and not only those of the earlier term. */
+  private static final String SHAKEN_RACE = "shaken-race";
 
   /** Time for which answers are still checked after the sender has left. */
   private static final int LINGER_MILLIS = 500;
 
   /** Frame that waits for its fate. {@code term} is the one that it must see end, if any. */
-  private record Held(Decision fate, long term, Write write) {}
+  private record Held(Decision fate, long term, long sentNanos, Write write) {
+    Held(Decision fate, long term, Write write) {
+      this(fate, term, System.nanoTime(), write);
+    }
+  }
 
   @FunctionalInterface
   private interface Write {
@@ -47,6 +57,7 @@ final class Connection implements AutoCloseable {
   private final String from;
   private final String to;
   private final Socket far = new Socket();
+  private final AtomicBoolean hadEntries = new AtomicBoolean();
   private final Map<Long, Delivered> unanswered = new ConcurrentHashMap<>();
   private final BlockingQueue<Optional<Held>> requests = new LinkedBlockingQueue<>();
   private final BlockingQueue<Optional<Held>> answers = new LinkedBlockingQueue<>();
@@ -74,7 +85,7 @@ final class Connection implements AutoCloseable {
 
   /** Passes frames between the sender's socket and the receiver until both are done. */
   void relay(Socket near) throws IOException, InterruptedException {
-    stage.links.awaitOpen(from, to);
+    awaitOpen(from, to);
     DataInputStream in = connect();
     near.getOutputStream().write(in.readNBytes(Packet.GREETING_BYTES));
     stage.tasks.fork(() -> readRequests(near));
@@ -114,10 +125,12 @@ final class Connection implements AutoCloseable {
   }
 
   private void sent(Request request) {
+    stage.links.sent(from);
     boolean first = stage.links.term(from) < request.term();
     boolean unused = stage.links.reach(from, request.term());
     if (request.isBallot()) {
       sender.ifPresent(run -> run.promises().votes(request.term(), from, request.last()));
+      stage.elections.stands(request.term(), from);
       if (first) {
         stage.moment(Moment.CANDIDATE, from);
       }
@@ -132,6 +145,11 @@ final class Connection implements AutoCloseable {
             dice -> Fates.ofRequest(dice, stage.plan, request.kind(), cut, network.names()));
     long term = Math.max(request.term(), stage.links.term(to));
     boolean shown = !fate.equals(Decision.NONE);
+    if (request.hasEntries() && !hadEntries.getAndSet(true) && fate.equals(Decision.NONE)) {
+      // The first entries resolve conflicts. Until then, heartbeats meet the log of another leader.
+      Write wait = () -> stage.hesitate(from + ">" + to + " first entries", HESITATION_MILLIS_MAX);
+      requests.add(Optional.of(new Held(Decision.NONE, term, wait)));
+    }
     requests.add(Optional.of(new Held(fate, term, () -> deliver(request, shown))));
     switch (fate.verb()) {
       case Fates.REPEAT, Fates.REPEAT_NEXT_TERM ->
@@ -180,14 +198,21 @@ final class Connection implements AutoCloseable {
       // The messages that have waited for this one go first, and their threads pause, so that it
       // may overtake them within the member.
       Decision race =
-          stage.choices.at(to + " next term", dice -> Decision.of("race", dice.between(8, 40)));
-      if (!race.equals(Decision.NONE)) {
+          stage.choices.at(
+              to + " next term",
+              dice -> Decision.of(dice.chance(0.3) ? SHAKEN_RACE : "race", dice.between(8, 40)));
+      if (race.verb().equals(SHAKEN_RACE)) {
         receiver.pauses().shake(race.millis());
+      }
+      if (!race.equals(Decision.NONE)) {
         stage.links.delay(race.millis());
       }
     }
     if (request.kind() == RequestKind.APPEND || request.kind() == RequestKind.SNAPSHOT) {
       receiver.promises().hears(request.term());
+    }
+    if (request.kind() == RequestKind.ELECTION) {
+      stage.elections.transferred(request.last().term() + 1, to);
     }
     if (request.kind() != RequestKind.COMMIT) {
       unanswered.put(request.packet().call(), new Delivered(request, receiver.promises().term()));
@@ -211,7 +236,9 @@ final class Connection implements AutoCloseable {
             stage.choices.at(
                 from + "<" + to + " " + request.kind(),
                 dice -> Fates.ofAnswer(dice, stage.plan, request.kind()));
-        answers.add(Optional.of(new Held(fate, stage.links.term(from), () -> packet.write(near))));
+        answers.add(
+            Optional.of(
+                new Held(fate, stage.links.term(from), () -> reply(request, packet, near))));
       }
     } catch (IOException ended) {
       // What was sent before still arrives.
@@ -220,11 +247,19 @@ final class Connection implements AutoCloseable {
     }
   }
 
+  private void reply(Request request, Packet answer, Socket near) throws IOException {
+    if (request.hasEntries() && request.answer(answer).accepted()) {
+      stage.logs.confirmed(to, request.term(), request.last());
+    }
+    answer.write(near);
+  }
+
   /** Checks an answer. Returns its request. */
   private Request answered(Packet packet) throws IOException {
     if (!receiver.isOn()) {
       throw new EOFException(to + " is down");
     }
+    stage.links.sent(to);
     Delivered delivered = Objects.requireNonNull(unanswered.remove(packet.call()), "request");
     Request request = delivered.request();
     Request.Answer answer = request.answer(packet);
@@ -237,7 +272,7 @@ final class Connection implements AutoCloseable {
     return request;
   }
 
-  private void accepted(Request request, long termAtArrival) {
+  private void accepted(Request request, long termAtArrival) throws IOException {
     String addressee = stage.name(request.addressee());
     if (!addressee.equals(to)) {
       stage.trace.violation(
@@ -247,9 +282,16 @@ final class Connection implements AutoCloseable {
     if (request.isBallot()) {
       receiver.promises().votes(request.term(), from, request.last());
       stage.logs.voted(to, request.term(), from);
+      stage.elections.votes(to, request.term(), from);
       stage.moment(Moment.VOTED, to);
+    } else if (request.kind() == RequestKind.VOTE) {
+      receiver.promises().supports(request.nextTerm(), from, request.last());
+      stage.elections.preVoted(to, request.nextTerm(), from);
     } else if (request.term() > 0) {
       receiver.promises().confirms(request.term(), termAtArrival, request.last());
+      if (request.hasEntries()) {
+        stage.logs.requireSynced(to, request.last());
+      }
       if (request.kind() == RequestKind.SNAPSHOT) {
         stage.trace.count("snapshot notices");
         stage.moment(Moment.SNAPSHOT, to);
@@ -274,11 +316,14 @@ final class Connection implements AutoCloseable {
   private void await(Held frame, String source, String target)
       throws IOException, InterruptedException {
     Decision fate = frame.fate();
+    // From the sending on, or the waits of a pipeline's frames would add up.
+    long holdMillis =
+        HOLD_MILLIS_MAX
+            - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - frame.sentNanos()) / stage.tempo;
     switch (fate.verb()) {
-      case Fates.BEFORE_NEXT_TERM ->
-          stage.links.awaitTermAfter(target, frame.term(), HOLD_MILLIS_MAX);
+      case Fates.BEFORE_NEXT_TERM -> stage.links.awaitTermAfter(target, frame.term(), holdMillis);
       case Fates.AFTER_NEXT_TERM -> {
-        stage.links.awaitTermAfter(target, frame.term(), HOLD_MILLIS_MAX);
+        stage.links.awaitTermAfter(target, frame.term(), holdMillis);
         stage.links.delay(fate.millis());
       }
       case Fates.DROP -> {
@@ -287,9 +332,17 @@ final class Connection implements AutoCloseable {
       }
       case Fates.DELAY -> {
         stage.links.delay(fate.millis());
-        stage.links.awaitOpen(source, target);
+        awaitOpen(source, target);
       }
-      default -> stage.links.awaitOpen(source, target);
+      default -> awaitOpen(source, target);
+    }
+  }
+
+  /** Waits for the end of a cut. Connections then resume at different times, as in TCP. */
+  private void awaitOpen(String source, String target) throws InterruptedException {
+    if (stage.links.isCut(source, target)) {
+      stage.links.awaitOpen(source, target);
+      stage.hesitate(source + ">" + target + " resumes", HESITATION_MILLIS_MAX);
     }
   }
 

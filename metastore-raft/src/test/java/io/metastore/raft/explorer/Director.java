@@ -3,6 +3,8 @@ package io.metastore.raft.explorer;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.raft.Nodes;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -16,13 +18,31 @@ import java.util.function.Predicate;
  * <p>Thread-safe. Only {@link #run} blocks.
  */
 final class Director implements Moment.Listener {
-  private static final int STEPS = 24;
+  private static final int STEPS = 16;
 
-  /** Moments cause faults, and faults cause moments. Without a limit there would be no commit. */
-  private static final int REACTIONS_MAX = 16;
+  /**
+   * Moments cause faults, and faults cause moments. Without a limit for each step there would be no
+   * commit.
+   */
+  private static final int REACTIONS_MAX = 1;
 
-  private static final int POLLS_MAX = 30;
+  private static final int POLLS_MAX = 50;
+
+  /** Number of committed entries that show a working cluster, whose pipeline has begun. */
+  private static final int COMMITS_MIN = 4;
+
   private static final String ALL = "all";
+
+  /** Faults for the one member that two majorities have in common. */
+  private static final List<Fault> AT_PIVOT =
+      List.of(
+          Fault.SHAKE,
+          Fault.STALL,
+          Fault.CRASH,
+          Fault.LOSE,
+          Fault.LOSE,
+          Fault.ROLL_BACK,
+          Fault.PURGE);
 
   private final Stage stage;
   private final Cluster cluster;
@@ -42,12 +62,13 @@ final class Director implements Moment.Listener {
   /** Takes all steps. */
   void run() throws InterruptedException {
     Dice pace = new Dice(stage.plan.seed(), "pace");
-    for (int i = 0; i < STEPS; i++) {
-      stage.sleep(pace.between(30, 600));
-      if (pace.chance(0.5)) {
+    for (int i = 0; i < STEPS && !stage.trace.isViolated(); i++) {
+      stage.sleep(pace.between(30, 400));
+      if (pace.chance(0.8)) {
         awaitCommit();
       }
       cluster.unlisted().ifPresent(cluster::start);
+      reactions.set(0);
       take(stage.choices.at("step", dice -> step(dice, victim(dice))));
     }
     stage.sleep(2 * Plan.ELECTION.toMillis());
@@ -56,7 +77,7 @@ final class Director implements Moment.Listener {
   /** Gives the cluster some time to work again. Faults that only pile up show little. */
   private void awaitCommit() throws InterruptedException {
     long before = stage.logs.committedIndex();
-    for (int i = 0; i < POLLS_MAX && stage.logs.committedIndex() == before; i++) {
+    for (int i = 0; i < POLLS_MAX && stage.logs.committedIndex() < before + COMMITS_MIN; i++) {
       stage.sleep(Plan.HEARTBEAT.toMillis());
     }
   }
@@ -72,8 +93,15 @@ final class Director implements Moment.Listener {
             member + " " + moment,
             dice ->
                 dice.chance(stage.plan.momentRate()) && reactions.incrementAndGet() <= REACTIONS_MAX
-                    ? step(dice, dice.chance(0.7) ? member : victim(dice))
+                    ? reaction(dice, member)
                     : Decision.NONE));
+  }
+
+  /** Often nobody learns in time what the member has just done. */
+  private Decision reaction(Dice dice, String member) {
+    return dice.chance(0.25)
+        ? step(dice, Fault.ISOLATE, member)
+        : step(dice, dice.chance(0.7) ? member : victim(dice));
   }
 
   private void depose(List<Member> leader) {
@@ -94,14 +122,20 @@ final class Director implements Moment.Listener {
   }
 
   private Decision step(Dice dice, String member) {
-    Fault fault = dice.oneOf(stage.plan.faults());
+    return step(dice, dice.oneOf(stage.plan.faults()), member);
+  }
+
+  private Decision step(Dice dice, Fault fault, String member) {
     String verb = fault.verb();
-    long millis = dice.between(100, 1500);
+    long millis = dice.between(100, dice.chance(0.3) ? 1500 : 400);
     String other = anyone(dice);
     String group = dice.chance(0.3) && !other.equals(member) ? member + "," + other : member;
     return switch (fault) {
       case ISOLATE -> Decision.of(verb, group, millis + 2 * Plan.ELECTION.toMillis());
       case DEPOSE -> Decision.of(verb, millis + 2 * Plan.ELECTION.toMillis());
+      case SHIFT ->
+          Decision.of(
+              verb, other, dice.oneOf(AT_PIVOT).verb(), millis + 4 * Plan.ELECTION.toMillis());
       case CUT, MISROUTE ->
           other.equals(member) ? Decision.NONE : Decision.of(verb, member, other, millis);
       case SEVER ->
@@ -109,7 +143,7 @@ final class Director implements Moment.Listener {
               verb,
               stage.logs.latestLeader().orElse(member),
               dice.chance(0.8) ? ALL : other,
-              millis / 4);
+              (millis + Plan.ELECTION.toMillis()) / 2);
       case SHAKE -> Decision.of(verb, member, millis / 3);
       case STALL, STOP -> Decision.of(verb, member, millis);
       case CRASH, KILL, LOSE, ROLL_BACK ->
@@ -165,7 +199,8 @@ final class Director implements Moment.Listener {
                           () -> cluster.network().misroute(member, target, step.millis())));
       case SEVER ->
           named(step.word(2))
-              .forEach(other -> cluster.network().sever(member, other, step.millis()));
+              .forEach(other -> stage.tasks.fork(() -> sever(member, other, step.millis())));
+      case SHIFT -> stage.tasks.fork(() -> shift(member, Fault.of(step.word(2)), step.millis()));
       case SHAKE -> member.run().ifPresent(run -> run.pauses().shake(step.millis()));
       case STALL -> member.run().ifPresent(run -> run.pauses().stall(step.millis()));
       case CRASH, KILL, STOP, LOSE, ROLL_BACK -> {
@@ -181,6 +216,38 @@ final class Director implements Moment.Listener {
       case REVIVE -> cluster.start(member);
       case ADD_VOTER, ADD_LEARNER, DEPOSE, PURGE ->
           throw new IllegalArgumentException(step.toString());
+    }
+  }
+
+  private void sever(Member leader, Member other, long millis) throws InterruptedException {
+    stage.hesitate(other.name() + " is severed", Plan.ELECTION.toMillis() / 2);
+    cluster.network().sever(leader, other, millis);
+  }
+
+  /** Moves a partition over a member, or over another follower if that member is none. */
+  private void shift(Member wanted, Fault fault, long millis) throws InterruptedException {
+    awaitCommit();
+    List<Member> voters = new ArrayList<>(named(String.join(",", stage.logs.committedVoters())));
+    if (voters.size() < 3 || !stage.choices.isOpen()) {
+      return;
+    }
+    // The leader's side comes first, then the pivot, then the largest minority.
+    Collections.rotate(voters, voters.size() / 2 - voters.indexOf(wanted));
+    named(stage.logs.latestLeader().orElse("")).stream()
+        .filter(voters::contains)
+        .forEach(leader -> Collections.swap(voters, 0, voters.indexOf(leader)));
+    int minority = (voters.size() - 1) / 2;
+    List<Member> behind = voters.subList(voters.size() - minority, voters.size());
+    List<Member> ahead = voters.subList(0, minority);
+    long lagMillis = Plan.ELECTION.toMillis();
+    for (Member member : behind) {
+      isolate(member, behind, lagMillis);
+      ahead.forEach(other -> stage.links.cut(other.name(), member.name(), lagMillis + millis));
+    }
+    stage.links.delay(lagMillis);
+    if (stage.choices.isOpen()) {
+      ahead.forEach(member -> isolate(member, ahead, millis));
+      take(Decision.of(fault.verb(), voters.get(voters.size() / 2).name(), lagMillis / 2));
     }
   }
 

@@ -8,6 +8,11 @@ enum Fault {
   ISOLATE,
   /** Isolates the next leader that sends entries, so that these are the first requests cut off. */
   DEPOSE,
+  /**
+   * A partition moves: the leader commits with a bare majority, and then one member of it changes
+   * sides. That member is all that the old and the new majority have in common.
+   */
+  SHIFT,
   /** Messages from one member to another are held. */
   CUT,
   /** The running leader looks dead to one or all others: connections are closed, and refused. */

@@ -16,6 +16,7 @@ class InvariantsTest {
   private final Trace trace = new Trace();
   private final LogInvariants logs = new LogInvariants(trace);
   private final Promises promises = new Promises("n2", trace);
+  private final ElectionInvariants elections = new ElectionInvariants(trace, THREE::isQuorum);
 
   /** Makes n1 the leader of term 1, with two entries that only it has. */
   private void lead() {
@@ -32,6 +33,8 @@ class InvariantsTest {
 
   private void commitWith(String follower) {
     logs.synced(follower, SECOND);
+    logs.requireSynced(follower, SECOND);
+    logs.confirmed(follower, 1, SECOND);
     logs.leaderCommits("n1", 1, List.of(FIRST, SECOND));
   }
 
@@ -75,6 +78,22 @@ class InvariantsTest {
     assertViolated();
     commitWith("n2");
     assertViolated(Invariant.LEADER_COMPLETENESS);
+  }
+
+  @Test
+  void aCopyThatTheLeaderDoesNotKnowOfCommitsNothing() {
+    lead();
+    logs.synced("n2", SECOND);
+    logs.confirmed("n2", 1, FIRST);
+    logs.leaderCommits("n1", 1, List.of(FIRST, SECOND));
+    assertViolated(Invariant.COMMIT_QUORUM);
+  }
+
+  @Test
+  void aConfirmationBeforeTheSyncIsNoticed() {
+    lead();
+    logs.requireSynced("n2", SECOND);
+    assertViolated(Invariant.ENTRY_ON_DISK);
   }
 
   @Test
@@ -146,6 +165,36 @@ class InvariantsTest {
     assertViolated();
     next.votes(1, "n3", FIRST);
     assertViolated(Invariant.ONE_VOTE);
+  }
+
+  @Test
+  void anEntryOfAnEarlierLeaderAfterAVoteIsNoticed() {
+    promises.votes(2, "n3", FIRST);
+    promises.appends(2, SECOND);
+    assertViolated();
+    promises.appends(1, SECOND);
+    assertViolated(Invariant.NO_OLD_ENTRY);
+  }
+
+  @Test
+  void aPreVoteOrATransferAllowsOneTerm() {
+    for (long term = 1; term <= 3; term++) {
+      elections.written("n1", term, "n1");
+    }
+    elections.preVoted("n2", 1, "n1");
+    elections.stands(1, "n1");
+    elections.transferred(2, "n1");
+    elections.stands(2, "n1");
+    assertViolated();
+    elections.stands(3, "n1");
+    assertViolated(Invariant.PRE_VOTE_FIRST);
+  }
+
+  @Test
+  void aVoteThatIsNotWrittenIsNoticed() {
+    elections.written("n2", 1, "n3");
+    elections.votes("n2", 1, "n1");
+    assertViolated(Invariant.VOTE_ON_DISK);
   }
 
   @Test

@@ -25,6 +25,8 @@ final class Links {
   private final Map<Link, Long> cutUntilNanos = new HashMap<>();
   private final Map<String, Long> terms = new HashMap<>();
   private final List<String> awaited = new ArrayList<>();
+  private final Map<String, Long> lastFrames = new HashMap<>();
+  private long frames;
   private boolean healed;
 
   /**
@@ -59,6 +61,26 @@ final class Links {
     } finally {
       lock.unlock();
     }
+  }
+
+  /** Notes a frame of a member, before it is passed on. */
+  void sent(String member) {
+    locked(() -> lastFrames.put(member, ++frames));
+  }
+
+  /** Returns the number of frames so far. */
+  long frames() {
+    return locked(() -> frames);
+  }
+
+  /** Returns the senders of the frames that have followed a number of frames. */
+  List<String> sendersAfter(long count) {
+    return locked(
+        () ->
+            lastFrames.entrySet().stream()
+                .filter(last -> last.getValue() > count)
+                .map(Map.Entry::getKey)
+                .toList());
   }
 
   /** Returns the latest term in a request from or to a member. */

@@ -15,6 +15,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.statemachine.SnapshotInfo;
 
 /** Translation of the changes in one run of Ratis into events for {@link LogInvariants}. */
@@ -93,6 +94,10 @@ final class LogEvents {
   void applying(LogEntryProto entry) {
     stage.logs.requireCommitted(name, "applies", Position.of(entry));
     run.applied(entry.getIndex());
+  }
+
+  void voteWritten(RaftStorageMetadata vote) {
+    stage.elections.written(name, vote.getTerm(), stage.name(String.valueOf(vote.getVotedFor())));
   }
 
   void standing() {

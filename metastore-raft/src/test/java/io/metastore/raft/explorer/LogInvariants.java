@@ -23,6 +23,8 @@ final class LogInvariants {
 
   private record Candidacy(long term, String candidate) {}
 
+  private record Follower(long term, String name) {}
+
   private final Trace trace;
   private final Guarded guarded = new Guarded();
 
@@ -35,6 +37,7 @@ final class LogInvariants {
   private final NavigableMap<Long, Leader> leaders = new TreeMap<>();
   private final NavigableMap<Long, Position> committed = new TreeMap<>();
   private final NavigableMap<Long, Position> lastCommitOfTerm = new TreeMap<>();
+  private final Map<Follower, Long> confirmedIndexes = new HashMap<>();
   private long highestIndex;
 
   LogInvariants(Trace trace) {
@@ -71,6 +74,18 @@ final class LogInvariants {
   /** Called when an entry is on a member's disk. */
   void synced(String member, Position entry) {
     guarded.run(() -> holders.computeIfAbsent(entry, first -> new TreeSet<>()).add(member));
+  }
+
+  /** Called when the confirmation of an entry has left a follower. */
+  void requireSynced(String member, Position entry) {
+    if (!guarded.get(() -> holders.getOrDefault(entry, Set.of()).contains(member))) {
+      trace.violation(Invariant.ENTRY_ON_DISK, member + " confirms " + entry + " before its sync");
+    }
+  }
+
+  /** Called before the confirmation of an entry reaches the leader of a term. */
+  void confirmed(String member, long term, Position entry) {
+    guarded.run(() -> confirmedIndexes.merge(new Follower(term, member), entry.index(), Math::max));
   }
 
   /** Called when a vote is on its way to a candidate. */
@@ -147,14 +162,18 @@ final class LogInvariants {
    * the one before the entry or a later one. Each term begins with a configuration.
    */
   private void requireQuorum(String member, long term, Position entry) {
-    Set<String> copies = holders.getOrDefault(entry, Set.of());
+    Set<String> copies = new TreeSet<>(holders.getOrDefault(entry, Set.of()));
+    copies.removeIf(
+        holder ->
+            !holder.equals(member)
+                && confirmedIndexes.getOrDefault(new Follower(term, holder), -1L) < entry.index());
     Position before = Objects.requireNonNullElse(configurations.floorKey(entry), entry);
     Collection<Voters> possible =
         configurations.subMap(before, new Position(entry.term() + 1, -1)).values();
     if (entry.term() != term || possible.stream().noneMatch(voters -> voters.isQuorum(copies))) {
       trace.violation(
           Invariant.COMMIT_QUORUM,
-          "%s commits %s in term %d, synced by %s of %s"
+          "%s commits %s in term %d, confirmed by %s of %s"
               .formatted(member, entry, term, copies, possible));
     }
   }
@@ -175,6 +194,12 @@ final class LogInvariants {
                     .formatted(member, action, entry, known == null ? "nothing" : known));
           }
         });
+  }
+
+  /** Returns true if some members are a majority of any configuration so far. */
+  boolean isAnyQuorum(Set<String> members) {
+    return guarded.get(
+        () -> configurations.values().stream().anyMatch(voters -> voters.isQuorum(members)));
   }
 
   /** Returns the last committed entry that a member has synced. */

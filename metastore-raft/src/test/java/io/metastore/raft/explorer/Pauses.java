@@ -4,7 +4,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Pauses of the threads and of the disk of one run of a member. Threads pass thousands of places
- * each second, so they pause only while the member is shaken. Thread-safe.
+ * each second, so they pause only while the member is shaken, or while a later term can overtake
+ * their request. Thread-safe.
  */
 final class Pauses {
   /**
@@ -47,6 +48,13 @@ final class Pauses {
     if (shakenUntilNanos - System.nanoTime() > 0) {
       pause(place, monitor ? MONITOR_RATE : LOCK_RATE, monitor ? 30 : 2);
     }
+  }
+
+  /**
+   * Called instead by a thread that has left a monitor with a request whose term is about to end.
+   */
+  void overtaken(String place) {
+    pause(place, MONITOR_RATE, 60);
   }
 
   /** Called before a file is synced. */

@@ -55,7 +55,8 @@ record Plan(
     boolean early = origin == Origin.TWO_BACKUPS || dice.chance(0.2);
     List<Fault> faults =
         new ArrayList<>(List.of(Fault.ISOLATE, Fault.ISOLATE, Fault.DEPOSE, Fault.DEPOSE));
-    faults.addAll(Collections.nCopies(3, Fault.SEVER));
+    faults.addAll(Collections.nCopies(5, Fault.SEVER));
+    faults.addAll(Collections.nCopies(3, Fault.SHIFT));
     for (Fault fault : Fault.values()) {
       if (dice.chance(0.6)) {
         faults.addAll(Collections.nCopies((int) dice.between(1, 4), fault));

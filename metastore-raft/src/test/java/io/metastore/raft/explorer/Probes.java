@@ -16,14 +16,24 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIndex;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
 
 /**
  * Calls that {@link Probing} puts into the classes of Ratis and of the product. They pause threads,
  * and report changes of state to the invariants. Public for those classes only. Thread-safe.
  */
 public final class Probes {
-  /** Request that a thread handles although its term is over, and what it has changed so far. */
-  private record Stale(Run run, String request, long configuration, Set<String> changes) {}
+  /** Request that a thread handles, and what it has changed so far. */
+  private record Handling(Run run, String kind, long term, long termAtStart, Set<String> changes) {
+    boolean isStale() {
+      return term < termAtStart;
+    }
+
+    /** Returns true if the request came in time, and one of a later term is on its way. */
+    boolean isOvertaken() {
+      return !isStale() && term < run.stage().links.term(run.name());
+    }
+  }
 
   /** Run that a thread works for. Threads inherit it from the one that starts the member. */
   private static final ThreadLocal<Optional<Run>> CURRENT =
@@ -34,7 +44,7 @@ public final class Probes {
         }
       };
 
-  private static final ThreadLocal<Optional<Stale>> STALE =
+  private static final ThreadLocal<Optional<Handling>> HANDLING =
       ThreadLocal.withInitial(Optional::empty);
 
   /** Runs by their servers and logs, which threads of shared pools also use. */
@@ -60,7 +70,12 @@ public final class Probes {
 
   /** Follows each release of a lock or monitor. */
   public static void lockLeft(String place, boolean monitor) {
-    CURRENT.get().filter(Run::isOn).ifPresent(run -> run.pauses().lockLeft(place, monitor));
+    Optional<Pauses> pauses = CURRENT.get().filter(Run::isOn).map(Run::pauses);
+    if (monitor && HANDLING.get().filter(Handling::isOvertaken).isPresent()) {
+      pauses.ifPresent(own -> own.overtaken(place));
+    } else {
+      pauses.ifPresent(own -> own.lockLeft(place, monitor));
+    }
   }
 
   /** Replaces each sync of a file or folder, except the log's. */
@@ -86,6 +101,11 @@ public final class Probes {
     CURRENT.get().ifPresent(run -> run.disk().written(Position.of((LogEntryProto) entry)));
   }
 
+  /** Follows the write of term and vote to the disk. */
+  public static void voteWritten(Object log, Object metadata) {
+    owner(log).ifPresent(run -> new LogEvents(run).voteWritten((RaftStorageMetadata) metadata));
+  }
+
   /** Precedes the start of a server. */
   public static void starting(Object server) {
     CURRENT
@@ -109,6 +129,15 @@ public final class Probes {
   /** Precedes the addition of an entry to a log. */
   public static void appending(Object log, Object entry) {
     changing("log");
+    HANDLING
+        .get()
+        .filter(request -> request.run().isOn())
+        .ifPresent(
+            request ->
+                request
+                    .run()
+                    .promises()
+                    .appends(request.term(), Position.of((LogEntryProto) entry)));
     owner(log).ifPresent(run -> new LogEvents(run).appending((RaftLog) log, (LogEntryProto) entry));
   }
 
@@ -156,46 +185,42 @@ public final class Probes {
         switch (request) {
           case AppendEntriesRequestProto append -> append.getLeaderTerm();
           case InstallSnapshotRequestProto notice -> notice.getLeaderTerm();
-          case RequestVoteRequestProto vote -> vote.getPreVote() ? now : vote.getCandidateTerm();
+          case RequestVoteRequestProto vote ->
+              vote.getPreVote() ? Long.MAX_VALUE : vote.getCandidateTerm();
           default -> throw new IllegalArgumentException(request.getClass().getName());
         };
-    STALE.set(
+    HANDLING.set(
         owner(server)
-            .filter(run -> term < now)
             .map(
                 run ->
-                    new Stale(
-                        run,
-                        "%s of term %d in term %d"
-                            .formatted(request.getClass().getSimpleName(), term, now),
-                        division.getRaftConf().getLogEntryIndex(),
-                        new TreeSet<>())));
+                    new Handling(
+                        run, request.getClass().getSimpleName(), term, now, new TreeSet<>())));
   }
 
   /** Precedes each change of a part of a server's state. */
   public static void changing(String part) {
-    STALE.get().ifPresent(stale -> stale.changes().add(part));
+    HANDLING.get().ifPresent(request -> request.changes().add(part));
   }
 
   /** Follows the handling of a request. */
   public static void handled(Object server) {
-    STALE.get().ifPresent(stale -> check(stale, (Division) server));
-    STALE.remove();
+    HANDLING.get().filter(Handling::isStale).ifPresent(Probes::requireNoChange);
+    HANDLING.remove();
   }
 
-  private static void check(Stale stale, Division division) {
+  private static void requireNoChange(Handling stale) {
     Trace trace = stale.run().stage().trace;
     trace.count("requests of earlier terms");
     if (!stale.changes().isEmpty()) {
       trace.violation(
           Invariant.REJECTED_CHANGES_NOTHING,
-          "%s changes %s for a %s; its configuration was that of index %d and is that of %d"
+          "%s changes %s for a %s of term %d in term %d"
               .formatted(
                   stale.run().name(),
                   stale.changes(),
-                  stale.request(),
-                  stale.configuration(),
-                  division.getRaftConf().getLogEntryIndex()));
+                  stale.kind(),
+                  stale.term(),
+                  stale.termAtStart()));
     }
   }
 }

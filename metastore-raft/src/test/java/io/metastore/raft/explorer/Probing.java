@@ -17,18 +17,33 @@ final class Probing extends ClassVisitor {
   private static final String PROBES = "io/metastore/raft/explorer/Probes";
   private static final String OBJECT = "Ljava/lang/Object;";
 
-  /** Calls at the beginning of a method. A probe gets the method's object and first argument. */
+  /** Entry of both ways of a leader's entries: Ratis' own, and the short one. */
+  private static final String APPEND = "FollowerAppends.append/2";
+
+  /**
+   * Calls at the beginning of a method. A probe gets the method's object and first argument. If
+   * that object is not the server, the probe of a request gets both arguments.
+   */
   private static final Map<String, String> BEFORE =
       Map.of(
-          "RaftServerImpl.start/0", "starting",
-          "RaftServerImpl.changeToLeader/0", "elected",
-          "Failover.stand/2", "standing",
-          "RaftServerImpl.applyLogToStateMachine/1", "applying",
-          "RatisStateMachine.commit/1", "applyingInBatch",
-          "RaftServerImpl.appendEntriesAsync/1", "handling",
-          "RaftServerImpl.installSnapshot/1", "handling",
-          "RaftServerImpl.requestVote/1", "handling",
-          "SegmentedRaftLog.appendEntryImpl/2", "appending");
+          "RaftServerImpl.start/0",
+          "starting",
+          "RaftServerImpl.changeToLeader/0",
+          "elected",
+          "Failover.stand/2",
+          "standing",
+          "RaftServerImpl.applyLogToStateMachine/1",
+          "applying",
+          "RatisStateMachine.commit/1",
+          "applyingInBatch",
+          APPEND,
+          "handling",
+          "RaftServerImpl.installSnapshot/1",
+          "handling",
+          "RaftServerImpl.requestVote/1",
+          "handling",
+          "SegmentedRaftLog.appendEntryImpl/2",
+          "appending");
 
   /** Methods that change a part of a server's state. */
   private static final Map<String, String> CHANGES =
@@ -42,6 +57,7 @@ final class Probing extends ClassVisitor {
   private static final String COMMIT = "RaftLogBase.updateCommitIndex/3";
   private static final String OPEN_FILE = "BufferedWriteChannel.open/3";
   private static final String SYNC = "BufferedWriteChannel.flush/0";
+  private static final String VOTE = "SegmentedRaftLog.persistMetadata/1";
   private static final String WRITE = "SegmentedRaftLogOutputStream.write/1";
 
   /** Milliseconds that a closing member waits for its calls, in the product and here. */
@@ -59,7 +75,7 @@ final class Probing extends ClassVisitor {
 
   /** Returns the methods without which an invariant would not be checked. */
   static Set<String> required() {
-    Set<String> methods = new TreeSet<>(Set.of(OPEN_LOG, COMMIT, OPEN_FILE, SYNC, WRITE));
+    Set<String> methods = new TreeSet<>(Set.of(OPEN_LOG, COMMIT, OPEN_FILE, SYNC, VOTE, WRITE));
     methods.addAll(BEFORE.keySet());
     methods.addAll(CHANGES.keySet());
     return methods;
@@ -146,6 +162,8 @@ final class Probing extends ClassVisitor {
         probeWithObjects("opened", 1);
       } else if (opcode == Opcodes.RETURN && method.equals(WRITE)) {
         probeWithObjects("written", 2);
+      } else if (opcode == Opcodes.RETURN && method.equals(VOTE)) {
+        probeWithObjects("voteWritten", 2);
       }
       monitorLeft = opcode == Opcodes.MONITOREXIT;
       super.visitInsn(opcode);
@@ -195,8 +213,9 @@ final class Probing extends ClassVisitor {
     }
 
     private void probeWithObjects(String probe, int count) {
+      int first = method.equals(APPEND) ? 1 : 0;
       for (int i = 0; i < count; i++) {
-        super.visitVarInsn(Opcodes.ALOAD, i);
+        super.visitVarInsn(Opcodes.ALOAD, first + i);
       }
       probe(probe, "(" + OBJECT.repeat(count) + ")V");
     }

@@ -98,14 +98,30 @@ final class Promises {
                 "%s votes for %s and %s in term %d"
                     .formatted(member, earlier, candidate, voteTerm));
           }
-          if (voteTerm > lost.term() && last.isBefore(lost.entry()) && !candidate.equals(member)) {
-            trace.violation(
-                Invariant.NO_FORGOTTEN_ENTRY,
-                "%s has lost the committed %s, and votes in term %d for %s, whose log ends at %s"
-                    .formatted(member, lost.entry(), voteTerm, candidate, last));
-          }
+          supports(voteTerm, candidate, last);
           confirmed.headMap(voteTerm).forEach((old, entry) -> compare(old, entry, voteTerm, first));
         });
+  }
+
+  /** Called for a vote or a pre-vote of the member. */
+  void supports(long voteTerm, String candidate, Position last) {
+    if (voteTerm > lost.term() && last.isBefore(lost.entry()) && !candidate.equals(member)) {
+      trace.violation(
+          Invariant.NO_FORGOTTEN_ENTRY,
+          "%s has lost the committed %s, and votes in term %d for %s, whose log ends at %s"
+              .formatted(member, lost.entry(), voteTerm, candidate, last));
+    }
+  }
+
+  /** Called before the member appends an entry of a leader, whether or not it will confirm it. */
+  void appends(long leaderTerm, Position entry) {
+    long promised = term();
+    if (leaderTerm < promised) {
+      trace.violation(
+          Invariant.NO_OLD_ENTRY,
+          "%s appends %s for the leader of term %d in term %d"
+              .formatted(member, entry, leaderTerm, promised));
+    }
   }
 
   /**

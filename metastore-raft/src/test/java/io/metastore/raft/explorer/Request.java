@@ -95,6 +95,15 @@ record Request(Packet packet, long term, Position last, String addressee, String
     return kind() == RequestKind.VOTE && term > 0;
   }
 
+  boolean hasEntries() {
+    return kind() == RequestKind.APPEND && !last.equals(Position.NONE);
+  }
+
+  /** Returns the term that the sender of a pre-vote wants to begin. */
+  long nextTerm() throws IOException {
+    return RequestVoteRequestProto.parseFrom(packet.body()).getCandidateTerm() + 1;
+  }
+
   /** Returns true for the kinds that a trace leaves out unless they are disturbed. */
   boolean isRoutine() {
     return addressee.isEmpty() || kind() == RequestKind.HEARTBEAT || kind() == RequestKind.COMMIT;

@@ -21,6 +21,7 @@ final class Stage {
   final Trace trace = new Trace();
   final Choices choices;
   final LogInvariants logs = new LogInvariants(trace);
+  final ElectionInvariants elections;
   final Links links;
   final Slowness slowness = new Slowness();
   final Tasks tasks = new Tasks();
@@ -33,6 +34,14 @@ final class Stage {
     this.links = new Links(tempo);
     this.plan = plan;
     this.choices = new Choices(plan.seed(), replayed, trace);
+    // The founders elect their first leader before a log has a configuration.
+    this.elections =
+        new ElectionInvariants(
+            trace,
+            members ->
+                !plan.preVote()
+                    || 2 * members.size() > plan.founders()
+                    || logs.isAnyQuorum(members));
   }
 
   /** Notes the name of the member with an address, or with an id of Ratis. */
@@ -51,6 +60,20 @@ final class Stage {
 
   void sleep(long millis) throws InterruptedException {
     TimeUnit.MILLISECONDS.sleep(millis * tempo);
+  }
+
+  /** May delay one of several things that would otherwise always happen together. */
+  void hesitate(String point, long millisMax) throws InterruptedException {
+    Decision delay =
+        choices.at(
+            point,
+            dice ->
+                dice.chance(0.5)
+                    ? Decision.of(Fates.DELAY, dice.between(millisMax / 4, millisMax))
+                    : Decision.NONE);
+    if (!delay.equals(Decision.NONE)) {
+      links.delay(delay.millis());
+    }
   }
 
   /**

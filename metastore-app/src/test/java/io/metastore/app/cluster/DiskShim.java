@@ -1,5 +1,6 @@
 package io.metastore.app.cluster;
 
+import io.metastore.app.SharedLibrary;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,26 +62,14 @@ final class DiskShim {
 
   /** Returns the reason why the library cannot be made here; empty if it can. */
   static Optional<String> impossible() {
-    return Files.isExecutable(Path.of("/usr/bin/gcc"))
+    return SharedLibrary.canCompile()
         ? Optional.empty()
         : Optional.of("a disk that stalls needs a C compiler (Debian: apt install gcc libc6-dev)");
   }
 
   /** Makes the library in a folder, which need not exist. */
   static DiskShim build(Path folder) throws IOException, InterruptedException {
-    Files.createDirectories(folder);
-    Path source = folder.resolve("stall.c");
-    Path library = folder.resolve("stall.so");
-    Files.writeString(source, SOURCE);
-    Process gcc =
-        new ProcessBuilder(
-                "/usr/bin/gcc", "-shared", "-fPIC", "-o", library.toString(), source.toString())
-            .inheritIO()
-            .start();
-    if (gcc.waitFor() != 0) {
-      throw new IllegalStateException("gcc failed on " + source);
-    }
-    return new DiskShim(folder.resolve("stalled"), library);
+    return new DiskShim(folder.resolve("stalled"), SharedLibrary.compile(folder, "stall", SOURCE));
   }
 
   /** Returns the environment of a process that uses the library. */

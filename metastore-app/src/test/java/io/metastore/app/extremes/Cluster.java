@@ -29,9 +29,11 @@ final class Cluster implements AutoCloseable {
       Path own = Files.createDirectories(folder.resolve("n" + i));
       peers.add("n" + i + "=http://127.0.0.1:" + ServerProcess.peerPort(own));
     }
+    Map<String, String> environment = Preemption.environment(folder);
     for (Flags own : flags) {
       String name = "n" + (members.size() + 1);
-      members.add(new Member(name, folder.resolve(name), String.join(",", peers), own));
+      members.add(
+          new Member(name, folder.resolve(name), String.join(",", peers), environment, own));
     }
     for (Member member : members) {
       member.awaitServing();

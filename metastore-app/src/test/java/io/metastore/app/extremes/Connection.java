@@ -35,15 +35,14 @@ record Connection(ManagedChannel channel, String token, boolean slow) {
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
-  static ManagedChannel open(int port, boolean slow) {
+  static NettyChannelBuilder to(int port, boolean slow) {
     return NettyChannelBuilder.forAddress(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
         .usePlaintext()
         .directExecutor()
         .disableRetry()
         .flowControlWindow(slow ? 64 << 10 : 4 << 20)
-        .maxInboundMessageSize(Integer.MAX_VALUE)
-        .build();
+        .maxInboundMessageSize(Integer.MAX_VALUE);
   }
 
   /** Returns the response to one request. */

@@ -21,15 +21,31 @@ record Crowd(int clients, boolean oneConnection, boolean slow, int member) {
   private static final int FEW_MAX = 16;
 
   static Crowd draw(Decks decks, String deck) {
-    int clients =
-        decks.either(deck + " is crowded")
-            ? decks.deal(deck + " many", List.of(200, 2000))
-            : decks.deal(deck + " few", List.of(1, 4, FEW_MAX));
+    return decks.either(deck + " is crowded") ? many(decks, deck) : few(decks, deck);
+  }
+
+  static Crowd many(Decks decks, String deck) {
+    return of(decks.deal(deck + " many", List.of(200, 2000)), decks, deck);
+  }
+
+  static Crowd few(Decks decks, String deck) {
+    return of(decks.deal(deck + " few", List.of(1, 4, FEW_MAX)), decks, deck);
+  }
+
+  private static Crowd of(int clients, Decks decks, String deck) {
     return new Crowd(
         clients,
         decks.either(deck + " connections"),
         decks.deal(deck + " pace", List.of(false, false, false, true)),
         decks.deal("member", List.of(0, 1, 2)));
+  }
+
+  Crowd fast() {
+    return new Crowd(clients, oneConnection, false, member);
+  }
+
+  boolean isFew() {
+    return clients <= FEW_MAX;
   }
 
   /** Returns the part of this crowd in which each client can receive a number of records. */
@@ -48,7 +64,7 @@ record Crowd(int clients, boolean oneConnection, boolean slow, int member) {
       throws Exception {
     Member target = among.get(member % among.size());
     List<ManagedChannel> channels =
-        Stream.generate(() -> Connection.open(target.port(), slow))
+        Stream.generate(() -> Connection.to(target.port(), slow).build())
             .limit(oneConnection ? 1 : clients)
             .toList();
     try {
@@ -57,7 +73,7 @@ record Crowd(int clients, boolean oneConnection, boolean slow, int member) {
       // The test sends no faster than a member answers. After a pause, all requests arrive at once.
       return Tasks.map(
           IntStream.range(0, clients).mapToObj(i -> channels.get(i % channels.size())).toList(),
-          clients > FEW_MAX ? target::pause : Runnable::run,
+          isFew() ? Runnable::run : target::pause,
           own -> work.on(new Client(cluster, target, own, Users.APP, slow)));
     } finally {
       channels.forEach(ManagedChannel::shutdownNow);

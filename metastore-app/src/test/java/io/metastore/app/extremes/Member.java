@@ -5,6 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.grpc.ManagedChannel;
 import io.metastore.app.ServerProcess;
 import io.metastore.testkit.network.FreePorts;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,7 +20,7 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /** Member at the smallest memory limit. Thread-safe. */
 final class Member implements AutoCloseable {
-  private static final int LOG_LINES = 15;
+  private static final int LOG_LINES = 30;
   private static final long PAUSE_MILLIS = 300;
 
   /** The long timeout leaves few writes with an unknown outcome, also on a busy machine. */
@@ -26,8 +30,15 @@ final class Member implements AutoCloseable {
   private final String name;
   private final Path folder;
   private final String initialCluster;
+  private final Map<String, String> environment;
   private final int port = FreePorts.next();
-  private final ManagedChannel channel = Connection.open(port, false);
+
+  /** With a thread of its own, a small put does not wait behind a crowd in the test's process. */
+  private final EventLoopGroup thread =
+      new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+
+  private final ManagedChannel channel =
+      Connection.to(port, false).eventLoopGroup(thread).channelType(NioSocketChannel.class).build();
 
   /** Held while the process is paused or replaced. */
   private final ReentrantLock control = new ReentrantLock();
@@ -38,10 +49,13 @@ final class Member implements AutoCloseable {
   private volatile boolean restarted;
 
   /** Starts a member without waiting for it. */
-  Member(String name, Path folder, String initialCluster, Flags flags) throws IOException {
+  Member(
+      String name, Path folder, String initialCluster, Map<String, String> environment, Flags flags)
+      throws IOException {
     this.name = name;
     this.folder = folder;
     this.initialCluster = initialCluster;
+    this.environment = environment;
     this.flags = flags;
     process = launch();
   }
@@ -51,7 +65,7 @@ final class Member implements AutoCloseable {
     all.add("--name=" + name);
     all.add("--initial-cluster=" + initialCluster);
     all.addAll(flags.arguments());
-    return ServerProcess.launch(folder, port, Map.of(), all.toArray(String[]::new));
+    return ServerProcess.launch(folder, port, environment, all.toArray(String[]::new));
   }
 
   /** Ends the process, starts another one, and waits until that serves. */
@@ -113,6 +127,10 @@ final class Member implements AutoCloseable {
     restarted = false;
   }
 
+  Path folder() {
+    return folder;
+  }
+
   Flags flags() {
     return flags;
   }
@@ -134,7 +152,7 @@ final class Member implements AutoCloseable {
 
   /** Returns the last lines of the log, for the report of a failure. */
   String lastLines() throws IOException, InterruptedException {
-    List<String> log = process.log();
+    List<String> log = process.log().stream().filter(line -> !line.startsWith("\tat ")).toList();
     String lines = String.join("\n", log.subList(Math.max(0, log.size() - LOG_LINES), log.size()));
     // The JVM prints the reason of its end to standard output.
     String last = process.output().lines().reduce("", (before, line) -> line);
@@ -147,6 +165,7 @@ final class Member implements AutoCloseable {
   public void close() {
     channel.shutdownNow();
     process.close();
+    var unused = thread.shutdownGracefully();
   }
 
   @Override

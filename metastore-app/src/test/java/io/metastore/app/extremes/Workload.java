@@ -23,11 +23,10 @@ record Workload(Shape shape, List<Step> steps) {
     Dealer dealer = new Dealer(decks, kind, shape, limits);
     List<Step> steps = new ArrayList<>();
     steps.add(dealer.fill());
-    // Two deals in a row give both few and many clients.
-    for (int i = 0; i < 2; i++) {
-      steps.add(dealer.read(Step.Query.GET));
-      steps.add(dealer.read(Step.Query.STREAM));
-    }
+    steps.add(dealer.race(Step.Query.STREAM));
+    steps.add(dealer.race(decks.deal("unary race", List.of(Step.Query.GET, Step.Query.RANGE))));
+    steps.add(dealer.read(Step.Query.GET));
+    steps.add(dealer.read(Step.Query.STREAM));
     steps.add(
         dealer.read(decks.deal(kind + " list", List.of(Step.Query.RANGE, Step.Query.TXN_OF_GETS))));
     steps.add(dealer.read(decks.deal(kind + " query", RARER_QUERIES)));
@@ -51,6 +50,12 @@ record Workload(Shape shape, List<Step> steps) {
       return new Step.Fill(putsEach, writers, watchers("fill"), Disturbance.draw(decks, "fill", 2));
     }
 
+    /** Returns a read with a small reply, which few clients can repeat most often. */
+    Step race(Step.Query query) {
+      int keys = query == Step.Query.GET ? 1 : shape.keysWithin(REPLY_BYTES.getFirst());
+      return new Step.Read(query, keys, Crowd.few(decks, "race").fast(), Disturbance.NOTHING);
+    }
+
     Step read(Step.Query query) {
       String deck = kind + " " + query;
       int keys =
@@ -61,7 +66,7 @@ record Workload(Shape shape, List<Step> steps) {
             case TXN_OF_GETS -> Math.min(keys(deck), shape.getsMax(limits));
             case LEASE_KEYS -> shape.keys();
           };
-      Crowd crowd = Crowd.draw(decks, deck);
+      Crowd crowd = query == Step.Query.GET ? Crowd.many(decks, deck) : Crowd.draw(decks, deck);
       return new Step.Read(
           query, keys, keys == 0 ? crowd : crowd.receiving(keys, shape), duringRead());
     }

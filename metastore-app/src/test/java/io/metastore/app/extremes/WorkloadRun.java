@@ -13,13 +13,14 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Execution of the steps of one workload, which compares every answer with the model's. */
 final class WorkloadRun {
   private static final long LEASE_SECONDS = 86_400;
 
-  /** How long each client repeats a read. A race needs thousands of attempts. */
+  /** How long each client repeats a read. */
   private static final Duration REPEAT = Duration.ofSeconds(1);
 
   private final Cluster cluster;
@@ -149,15 +150,27 @@ final class WorkloadRun {
   private <T> void repeat(
       Crowd crowd, List<Member> among, Client.Attempt<T> request, Consumer<T> check)
       throws Exception {
-    crowd.run(
-        cluster,
-        among,
+    Tasks.Work<Client, Client> reader =
         client -> {
           long start = System.nanoTime();
           do {
             check.accept(client.retry(request));
           } while (System.nanoTime() - start < REPEAT.toNanos());
           return client;
-        });
+        };
+    // Few clients test no limit, so they look for races.
+    Tasks.together(
+        () -> crowd.run(cluster, among, reader),
+        () -> preemptOften(crowd.isFew() ? among : List.of()));
+  }
+
+  private static void preemptOften(List<Member> members) throws Exception {
+    for (Member member : members) {
+      Preemption.setFrequent(member.folder(), true);
+    }
+    TimeUnit.NANOSECONDS.sleep(REPEAT.toNanos());
+    for (Member member : members) {
+      Preemption.setFrequent(member.folder(), false);
+    }
   }
 }

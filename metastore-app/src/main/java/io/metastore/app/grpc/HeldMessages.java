@@ -82,6 +82,10 @@ final class HeldMessages {
       return true;
     }
 
+    boolean isCounted() {
+      return own.get() > 0;
+    }
+
     /** Frees the memory. Later sizes are not counted. */
     void close() {
       replace(CLOSED);

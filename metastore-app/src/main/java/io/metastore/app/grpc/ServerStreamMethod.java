@@ -111,6 +111,8 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
     private final ServerCall<Q, R> call;
     private final Metadata headers;
     private @Nullable Q request;
+    // The latest admission or read. It keeps the request until it is done, also after a cancel.
+    private volatile CompletableFuture<?> work = CompletableFuture.allOf();
     private final ReentrantLock lock = new ReentrantLock();
     // Guarded by lock, as are the fields below. Set when the request is complete.
     private @Nullable Source<R> source;
@@ -148,11 +150,14 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
         end(ServedMethod.NO_REQUEST);
         return;
       }
-      var unused =
+      CompletableFuture<Identity> identified =
           method
               .admit(Context.current().getDeadline())
               .thenCompose(
-                  admitted -> method.callers().identifyForStream(call.getAttributes(), headers))
+                  admitted -> method.callers().identifyForStream(call.getAttributes(), headers));
+      work = identified;
+      var unused =
+          identified
               .thenAccept(caller -> open(caller, message))
               .whenComplete(
                   (opened, failure) -> {
@@ -202,6 +207,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
           return;
         }
         CompletableFuture<R> next = from.next(call::isReady);
+        work = next.thenRun(() -> {}); // does not keep the response
         if (!next.isDone()) {
           var unused =
               next.whenComplete(
@@ -296,7 +302,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
       } finally {
         lock.unlock();
       }
-      requestMemory.close();
+      var unused = work.whenComplete((done, failure) -> requestMemory.close());
       responseMemory.close();
       open.remove(this);
       leaders.remove(this);

@@ -121,6 +121,7 @@ final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandle
     private final Metadata headers;
     private @Nullable Q request;
     private @Nullable CompletableFuture<Void> admission;
+    private @Nullable CompletableFuture<T> work;
     private boolean ended;
     private final Delivery<T> delivery;
     private final HeldMessages.Share memory = method.held().share();
@@ -161,7 +162,7 @@ final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandle
       ended = true;
       Deadline deadline = Context.current().getDeadline();
       admission = method.admit(deadline);
-      var unused =
+      work =
           delivery
               .observe(action)
               .execute(method, admission, message, call, headers, deadline)
@@ -175,14 +176,22 @@ final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandle
 
     @Override
     public void onComplete() {
+      release();
+    }
+
+    private void release() {
       memory.close();
       delivery.ended();
     }
 
     @Override
     public void onCancel() {
-      memory.close();
-      delivery.ended();
+      if (work != null && memory.isCounted()) {
+        // The read barrier and the queues of threads keep the request until its work is done.
+        var unused = work.whenComplete((result, failure) -> release());
+      } else {
+        release();
+      }
       if (admission != null) {
         admission.cancel(false); // frees a request that still waits
       }

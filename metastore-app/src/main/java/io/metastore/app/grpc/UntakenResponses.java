@@ -14,11 +14,14 @@ import io.metastore.core.logging.LogLine;
 import io.metastore.core.task.ScopeTimer;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,8 +49,9 @@ final class UntakenResponses implements ServerInterceptor {
   private final AtomicLong bytes = new AtomicLong();
   // Guarded by lock, like the fields below: calls whose clients have not taken the last response.
   private final Set<Call<?, ?>> untaken = new HashSet<>();
-  // Calls that may send when there is room.
-  private final Set<Call<?, ?>> held = new HashSet<>();
+  // Calls that may send when there is room, in the order of their arrival.
+  private final SequencedSet<Call<?, ?>> held = new LinkedHashSet<>();
+  private boolean waking;
   private boolean checking;
 
   /** Returns a limit whose checks end with a timer. */
@@ -91,13 +95,13 @@ final class UntakenResponses implements ServerInterceptor {
 
       @Override
       public void onComplete() {
-        taken(counted);
+        ended(counted);
         super.onComplete();
       }
 
       @Override
       public void onCancel() {
-        taken(counted);
+        ended(counted);
         super.onCancel();
       }
     };
@@ -173,22 +177,49 @@ final class UntakenResponses implements ServerInterceptor {
     }
   }
 
+  private void ended(Call<?, ?> call) {
+    lock.lock();
+    try {
+      held.remove(call);
+    } finally {
+      lock.unlock();
+    }
+    taken(call);
+  }
+
   private void taken(Call<?, ?> call) {
-    List<Call<?, ?>> continuing;
     lock.lock();
     try {
       untaken.remove(call);
       bytes.addAndGet(-call.size);
       call.size = 0;
-      if (held.isEmpty() || bytes.get() >= bytesMax) {
+      // One thread at a time wakes calls. Two senders could wait for the locks of each other's
+      // calls.
+      if (waking || held.isEmpty()) {
         return;
       }
-      continuing = List.copyOf(held);
-      held.clear();
+      waking = true;
     } finally {
       lock.unlock();
     }
-    continuing.forEach(other -> other.ready.run());
+    for (Call<?, ?> next = nextToWake(); next != null; next = nextToWake()) {
+      try {
+        next.ready.run();
+      } catch (RuntimeException e) {
+        LOG.error("a stream has failed to continue, the others go on", e);
+      }
+    }
+  }
+
+  /** Returns the first held call if there is room; otherwise null, which ends the waking. */
+  private @Nullable Call<?, ?> nextToWake() {
+    lock.lock();
+    try {
+      waking = !held.isEmpty() && bytes.get() < bytesMax;
+      return waking ? held.removeFirst() : null;
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** Disconnects the clients that have taken nothing since the last check. */

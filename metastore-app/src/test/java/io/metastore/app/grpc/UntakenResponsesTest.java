@@ -15,6 +15,7 @@ import io.metastore.app.port.Disconnection;
 import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.SnapshotResponse;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +38,7 @@ class UntakenResponsesTest {
     private boolean full;
     private boolean disconnected;
     private int timesReady;
+    private Runnable whenReady = () -> {};
 
     Stream() {
       transport =
@@ -49,6 +51,7 @@ class UntakenResponsesTest {
                   @Override
                   public void onReady() {
                     timesReady++;
+                    whenReady.run();
                   }
                 };
               });
@@ -129,5 +132,22 @@ class UntakenResponsesTest {
     assertTrue(idle.disconnected);
     assertTrue(other.served.isReady());
     assertFalse(other.disconnected);
+  }
+
+  @Test
+  void streamsContinueInTheirOrderWhileThereIsRoom() {
+    Stream sending = new Stream();
+    sending.served.sendMessage(LARGE);
+    List<Stream> waiting = List.of(new Stream(), new Stream(), new Stream());
+    for (Stream stream : waiting) {
+      stream.whenReady = () -> stream.served.sendMessage(LARGE);
+      assertFalse(stream.served.isReady());
+    }
+
+    sending.take();
+    assertEquals(List.of(1, 0, 0), waiting.stream().map(stream -> stream.timesReady).toList());
+    waiting.get(1).disconnect();
+    waiting.get(0).disconnect();
+    assertEquals(List.of(1, 0, 1), waiting.stream().map(stream -> stream.timesReady).toList());
   }
 }

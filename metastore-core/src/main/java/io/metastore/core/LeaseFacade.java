@@ -42,6 +42,9 @@ final class LeaseFacade {
 
   private static final long UNKNOWN = -1;
 
+  /** Number of copies of a lease's key while its reply is encoded as JSON. */
+  private static final int KEY_COPIES = 3;
+
   private final Consensus consensus;
   private final WritePath writes;
   private final ReadPath reads;
@@ -190,7 +193,7 @@ final class LeaseFacade {
             view.view(),
             request.getID(),
             key -> {
-              if (!room.take(key.length)) {
+              if (!room.take(KEY_COPIES * key.length)) {
                 throw MetastoreException.of(ErrorCode.REPLY_TOO_LARGE);
               }
               response.addKeys(UnsafeByteOperations.unsafeWrap(key));
@@ -201,9 +204,11 @@ final class LeaseFacade {
   }
 
   CompletableFuture<LeaseLeasesResponse> leases(Duration timeout) {
-    return renewer
-        .ids(timeout)
-        .thenCompose(this::behindBarrier)
+    return renewer.withIds(timeout, this::leases);
+  }
+
+  private CompletableFuture<LeaseLeasesResponse> leases(List<Long> ofLeader) {
+    return behindBarrier(ofLeader)
         .thenCompose(
             ids ->
                 caller.isChecked()

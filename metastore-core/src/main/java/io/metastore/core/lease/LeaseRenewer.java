@@ -35,6 +35,7 @@ public final class LeaseRenewer {
   private final LeasePeers peers;
   private final ScopeTimer timer;
   private final NodeMetrics metrics;
+  private final LeaseListings listings;
 
   // If two threads replace it at once, each has a tick of its own, which is harmless.
   private volatile CompletableFuture<Void> tick = CompletableFuture.completedFuture(null);
@@ -51,6 +52,7 @@ public final class LeaseRenewer {
     this.peers = peers;
     this.timer = timer;
     this.metrics = metrics;
+    this.listings = new LeaseListings(this::ids, timer);
   }
 
   /**
@@ -85,6 +87,14 @@ public final class LeaseRenewer {
         deadline,
         leadership -> CompletableFuture.completedFuture(leadership.deadlines().ids()),
         leader -> peers.ids(leader, deadline.left()));
+  }
+
+  /**
+   * Passes the {@link #ids} to work that keeps them for a while. Concurrent callers share a list.
+   */
+  public <R> CompletableFuture<R> withIds(
+      Duration timeout, Function<List<Long>, CompletableFuture<R>> work) {
+    return listings.read(timeout, work);
   }
 
   /** Time limit for a sequence of steps. */

@@ -5,16 +5,24 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.ClientCalls;
 import io.metastore.api.error.ErrorCode;
+import io.metastore.app.grpc.stub.AuthGrpc;
 import io.metastore.app.grpc.stub.KVGrpc;
+import io.metastore.app.grpc.stub.LeaseGrpc;
+import io.metastore.app.grpc.stub.WatchGrpc;
+import io.metastore.core.message.AuthenticateRequest;
 import io.metastore.core.message.DeleteRangeRequest;
+import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.TxnRequest;
+import io.metastore.core.message.WatchRequest;
 import io.metastore.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,6 +35,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -227,5 +236,95 @@ final class CrowdsIT {
     assertEquals(
         ErrorCode.TOO_MANY_OPS,
         FailoverClient.code(assertThrows(StatusRuntimeException.class, () -> kv.txn(more))));
+  }
+
+  @Test
+  void listsThatAreBuiltInMemoryHaveALimit() throws Exception {
+    LeaseGrpc.LeaseBlockingStub leases = LeaseGrpc.newBlockingStub(channel);
+    long id = leases.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(3600).build()).getID();
+    for (int i = 0; i < 8; i++) {
+      ByteString key = ByteString.copyFromUtf8("long/" + i).concat(VALUE);
+      var unused = kv.put(PutRequest.newBuilder().setKey(key).setLease(id).build());
+    }
+
+    List<String> paths =
+        List.of("/leases/" + Long.toHexString(id) + "?keys", "/locks/long", "/tree/long/");
+    List<String> refused = new ArrayList<>();
+    for (String path : paths) {
+      if (TestServer.http(server.clientPort(), "GET", path)
+          .body()
+          .contains(ErrorCode.REPLY_TOO_LARGE.text())) {
+        refused.add(path);
+      }
+    }
+    assertEquals(paths, refused);
+  }
+
+  @Test
+  void pagesOfTheHistoryWaitForTheirTurn() throws Exception {
+    for (int i = 0; i < 9; i++) {
+      put("history");
+    }
+    Callable<Integer> page =
+        () -> TestServer.http(server.clientPort(), "GET", "/history/history").status();
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (Future<Integer> status : threads.invokeAll(Collections.nCopies(30, page))) {
+        assertEquals(200, status.get());
+      }
+    }
+  }
+
+  @Test
+  void namesOfLoginsAreNotKept() {
+    for (int i = 0; i < CLIENTS; i++) {
+      AuthenticateRequest login =
+          AuthenticateRequest.newBuilder().setName(VALUE.toStringUtf8() + i).build();
+      assertEquals(
+          ErrorCode.AUTH_NOT_ENABLED,
+          FailoverClient.code(
+              assertThrows(
+                  StatusRuntimeException.class,
+                  () -> AuthGrpc.newBlockingStub(channel).authenticate(login))));
+    }
+  }
+
+  @Test
+  void streamsOfTheGatewayDoNotKeepTheirBodies() throws Exception {
+    String body = "{\"create_request\":{\"key\":\"aw==\"}" + " ".repeat(VALUE.size()) + "}";
+    HttpRequest watch =
+        HttpRequest.newBuilder(URI.create("http://" + server.endpoint() + "/v3/watch"))
+            .POST(HttpRequest.BodyPublishers.ofString(body))
+            .build();
+    HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    try {
+      for (int i = 0; i < CLIENTS; i++) {
+        assertEquals(200, http.send(watch, HttpResponse.BodyHandlers.ofInputStream()).statusCode());
+      }
+    } finally {
+      http.shutdownNow();
+    }
+  }
+
+  @Test
+  void largeRequestsThatArriveOnStreamsAreRefusedAtALimit() throws Exception {
+    WatchRequest.Builder create = WatchRequest.newBuilder();
+    create
+        .getCreateRequestBuilder()
+        .setKey(VALUE.concat(VALUE.substring(1 << 19)))
+        .setStartRevision(-1);
+    WatchRequest request = create.build();
+    assertAllGetTheValue(
+        client -> {
+          try {
+            assertTrue(
+                ClientCalls.blockingServerStreamingCall(
+                        channel, WatchGrpc.getWatchMethod(), CallOptions.DEFAULT, request)
+                    .next()
+                    .getCreated());
+          } catch (StatusRuntimeException e) {
+            assertEquals(ErrorCode.REQUEST_TOO_MANY_REQUESTS, FailoverClient.code(e));
+          }
+          return VALUE;
+        });
   }
 }

@@ -6,6 +6,7 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
+import com.google.common.hash.Hashing;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.app.metrics.LoginMetrics;
@@ -42,6 +43,7 @@ public final class LoginLimits {
   private static final Duration WINDOW = Duration.ofMinutes(1);
   private static final Duration PAIR_KNOWN = Duration.ofDays(1);
   private static final int ENTRIES_MAX = 100_000;
+  private static final int NAME_LENGTH_MAX = 64;
 
   /** Groups of an IPv6 address that name a network: one host may use all addresses in it. */
   private static final int NETWORK_GROUPS = 4;
@@ -84,7 +86,7 @@ public final class LoginLimits {
     private final String pair;
 
     private Login(String name, InetAddress client) {
-      user = "user " + name;
+      user = "user " + shortened(name);
       address = "address " + network(client);
       pair = user + " at " + address;
     }
@@ -142,6 +144,13 @@ public final class LoginLimits {
     Login login = new Login(user, client);
     login.requireBelowLimit();
     return login;
+  }
+
+  /** A name may be as long as a request, and is kept and logged even if no user has it. */
+  private static String shortened(String name) {
+    return name.length() <= NAME_LENGTH_MAX
+        ? name
+        : name.substring(0, NAME_LENGTH_MAX) + "..." + Hashing.sha256().hashUnencodedChars(name);
   }
 
   private static String network(InetAddress client) {

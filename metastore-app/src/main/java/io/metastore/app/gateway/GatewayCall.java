@@ -51,7 +51,7 @@ final class GatewayCall<Q extends Message, R extends Message> extends ServerCall
   // Belongs to the thread that responds.
   private @Nullable R response;
   // The event loop owns all fields below.
-  private JsonRequests<Q> requests;
+  private @Nullable JsonRequests<Q> requests;
   private ServerCall.Listener<Q> service = new ServerCall.Listener<>() {};
   private int requested;
   private boolean halfClosed;
@@ -69,7 +69,7 @@ final class GatewayCall<Q extends Message, R extends Message> extends ServerCall
   GatewayCall(GatewayMethod<Q, R> method, HttpExchange exchange, HttpStream messages) {
     this.method = method;
     this.exchange = exchange;
-    this.requests = new JsonRequests<>(method.prototype(), new byte[0]);
+
     this.stream = messages;
     this.webSocket = true;
   }
@@ -95,10 +95,11 @@ final class GatewayCall<Q extends Message, R extends Message> extends ServerCall
   private void deliver() {
     try {
       while (requested > 0 && !halfClosed && !closed.get()) {
-        Q request = requests.next();
+        Q request = requests == null ? null : requests.next();
         if (request != null) {
           pass(request);
         } else if (webSocket) {
+          dropRequests();
           exchange.requestMessage();
           return;
         } else if (method.takesOneRequest()) {
@@ -127,9 +128,16 @@ final class GatewayCall<Q extends Message, R extends Message> extends ServerCall
     }
   }
 
+  private void dropRequests() {
+    if (requests != null) {
+      requests.close();
+      requests = null; // a closed parser still keeps its input
+    }
+  }
+
   private void halfClose() {
     halfClosed = true;
-    requests.close();
+    dropRequests();
     service.onHalfClose();
   }
 
@@ -150,7 +158,7 @@ final class GatewayCall<Q extends Message, R extends Message> extends ServerCall
       service.onComplete();
     } else {
       cancelled = true;
-      requests.close();
+      dropRequests();
       service.onCancel();
     }
   }
@@ -205,6 +213,7 @@ final class GatewayCall<Q extends Message, R extends Message> extends ServerCall
       return; // the request was refused before
     }
     R message = response;
+    response = null; // only the JSON waits for a slow client
     HttpStream begun = stream;
     if (begun != null) {
       if (!status.isOk()) {

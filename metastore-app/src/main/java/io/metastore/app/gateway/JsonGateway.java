@@ -67,7 +67,7 @@ public final class JsonGateway implements Endpoint {
 
   private <Q extends Message, R extends Message> void serve(
       HttpExchange exchange, GatewayMethod<Q, R> method) {
-    JsonRequests<Q> requests = new JsonRequests<>(method.prototype(), exchange.call().body());
+    JsonRequests<Q> requests = new JsonRequests<>(method.prototype(), exchange.call().takeBody());
     new GatewayCall<>(method, exchange, requests).start(CallMetadata.of(exchange.call()));
   }
 

@@ -63,6 +63,7 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
       return new ServerCall.Listener<>() {};
     }
     Call active = new Call(store.watch(receiver), receiver, call.getAttributes(), headers);
+    IncomingRequests.receivedBy(() -> active.end(ErrorCode.REQUEST_TOO_MANY_REQUESTS));
     open.add(active.stream);
     if (RequestHeaders.demandsLeader(headers)) {
       leaders.add(active);

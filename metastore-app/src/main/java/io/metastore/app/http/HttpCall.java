@@ -20,7 +20,7 @@ public final class HttpCall {
   private final String method;
   private final QueryStringDecoder target;
   private final HttpHeaders headers;
-  private final byte[] body;
+  private byte[] body;
   private final Client client;
 
   /**
@@ -90,6 +90,13 @@ public final class HttpCall {
   /** Returns the body. The caller may keep the array, but must not change it. */
   public byte[] body() {
     return body;
+  }
+
+  /** Returns the body and forgets it, so that a long response does not keep it in memory. */
+  public byte[] takeBody() {
+    byte[] taken = body;
+    body = new byte[0];
+    return taken;
   }
 
   /** Returns the sender. */

@@ -9,13 +9,17 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.metastore.api.Bytes;
 import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.app.auth.CertificateUser;
+import io.metastore.app.http.Backpressure;
 import io.metastore.app.http.HttpCall;
 import io.metastore.app.http.HttpExchange;
 import io.metastore.app.http.HttpListener;
 import io.metastore.app.http.HttpReply;
 import io.metastore.app.http.HttpStream;
 import io.metastore.app.port.Disconnection;
+import io.metastore.core.message.RangeResponse;
+import io.metastore.core.reply.OpenResponse;
 import io.metastore.core.task.Failures;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.nio.charset.StandardCharsets;
@@ -111,6 +115,20 @@ final class ApiRequest implements HttpListener {
     OneResponse<R> receiver = new OneResponse<>();
     open(method, receiver).sendLast(request);
     return receiver.response;
+  }
+
+  /**
+   * Reads a large response into memory. Blocks.
+   *
+   * @throws MetastoreException with {@code REPLY_TOO_LARGE} for a list that does not fit
+   */
+  Object whole(OpenResponse<?> response) {
+    if (response.outline() instanceof RangeResponse range
+        && range.getCount() > 1
+        && response.size() > services.workers().listBytesMax()) {
+      throw MetastoreException.of(ErrorCode.REPLY_TOO_LARGE);
+    }
+    return response.whole().join();
   }
 
   /** Starts a call with any number of requests and responses. */
@@ -248,7 +266,7 @@ final class ApiRequest implements HttpListener {
   }
 
   /** Receiver of the only response of a call. */
-  private static final class OneResponse<R> implements ServiceCall.Receiver<R> {
+  private final class OneResponse<R> implements ServiceCall.Receiver<R> {
     final CompletableFuture<R> response = new CompletableFuture<>();
     // Belongs to the thread that responds.
     private @Nullable R message;
@@ -256,6 +274,12 @@ final class ApiRequest implements HttpListener {
     @Override
     public void message(R received) {
       message = received;
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // it is the response of this call
+    public void large(OpenResponse<?> large, Backpressure client) {
+      message((R) whole(large));
     }
 
     @Override

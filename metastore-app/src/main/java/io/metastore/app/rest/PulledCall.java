@@ -4,6 +4,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.app.http.Backpressure;
+import io.metastore.core.reply.OpenResponse;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Queue;
@@ -83,6 +85,12 @@ final class PulledCall<R> implements ServiceCall.Receiver<R> {
       lock.unlock();
     }
     deliver();
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // it is the response of this call
+  public void large(OpenResponse<?> large, Backpressure client) {
+    message((R) request.whole(large));
   }
 
   @Override

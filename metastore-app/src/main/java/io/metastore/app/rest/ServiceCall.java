@@ -27,9 +27,8 @@ final class ServiceCall<Q, R> extends ServerCall<Q, R> {
     void message(R message);
 
     /** Takes a response that is not in memory, on a thread that may block. */
-    @SuppressWarnings("unchecked") // it is the response of this call
     default void large(OpenResponse<?> response, Backpressure client) throws IOException {
-      message((R) response.whole().join());
+      throw new IllegalStateException("a stream has no large responses");
     }
 
     /** Called after the last response. */

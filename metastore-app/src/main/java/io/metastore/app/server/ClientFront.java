@@ -173,8 +173,10 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
               : services.definitions();
       int messageBytesMax = EtcdServices.messageBytesMax(limits.requestBytesMax());
       int textBytesMax = JSON_BYTES_PER_BYTE * messageBytesMax;
-      long bodiesBytesMax = new MemoryBudget(node.memoryBytes()).bytes(MemoryShare.HTTP_BODIES);
-      all.putAll(data(definitions, addresses.clients(), limits, textBytesMax, timer));
+      MemoryBudget memory = new MemoryBudget(node.memoryBytes());
+      Workers workers = new Workers(timer, limits.requestTimeout(), memory);
+      long bodiesBytesMax = memory.bytes(MemoryShare.HTTP_BODIES);
+      all.putAll(data(definitions, addresses.clients(), limits, textBytesMax, workers, timer));
       AccessRules rules =
           new AccessRules(limits.http().hosts(), limits.http().origins(), new Router(all));
       HttpPort metrics =
@@ -217,10 +219,11 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       PortAddresses clients,
       Limits limits,
       int textBytesMax,
+      Workers workers,
       ScopeTimer timer) {
     Map<String, Endpoint> endpoints = new HashMap<>();
     if (limits.http().data()) {
-      Workers workers = new Workers(timer, limits.requestTimeout());
+
       endpoints.putAll(new JsonGateway(definitions, textBytesMax).endpoints());
       endpoints.putAll(new RestApi(definitions, clients::certificateUser, workers).endpoints());
     }

@@ -41,6 +41,7 @@ record Client(Cluster cluster, Member member, ManagedChannel channel, String use
           Status.Code.INTERNAL,
           Status.Code.UNKNOWN);
 
+  private static final long PAUSE_MILLIS_MIN = 250;
   private static final long PAUSE_MILLIS_MAX = 2000;
 
   /** Put outside all workloads. */
@@ -100,7 +101,9 @@ record Client(Cluster cluster, Member member, ManagedChannel channel, String use
 
   <T> T retry(Attempt<T> attempt) throws Exception {
     long start = System.nanoTime();
-    for (long pauseMillis = 100; ; pauseMillis = Math.min(2 * pauseMillis, PAUSE_MILLIS_MAX)) {
+    for (long pauseMillis = PAUSE_MILLIS_MIN;
+        ;
+        pauseMillis = Math.min(2 * pauseMillis, PAUSE_MILLIS_MAX)) {
       String token = "";
       try {
         token = cluster.users().token(member, user);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 final class ExtremesIT {
   private static final String PROPERTY = "metastore.extremes.";
 
-  /** The first two rounds have both sizes of a cluster and both states of authentication. */
+  /** The first two rounds have both sizes of a cluster and every kind of shape. */
   private static final int ROUNDS_MIN = 2;
 
   private final long seed = Seed.of("ExtremesIT");

@@ -37,6 +37,8 @@ final class Growth {
   }
 
   void check() throws Exception {
+    // The first large requests also pay for what a member does once, such as building an index.
+    costs(1);
     Map<String, String> suspects = excesses();
     for (int attempt = 1; attempt < ATTEMPTS && !suspects.isEmpty(); attempt++) {
       System.out.println("  measuring again: " + suspects);

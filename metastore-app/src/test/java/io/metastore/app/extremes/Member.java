@@ -20,6 +20,8 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /** Member at the smallest memory limit. Thread-safe. */
 final class Member implements AutoCloseable {
+  static final long HEAP_BYTES = (384L << 20) * 2 / 5;
+
   private static final int LOG_LINES = 30;
   private static final long PAUSE_MILLIS = 300;
 

@@ -24,8 +24,7 @@ final class Requests {
       case Command.Delete delete -> delete(delete);
       case Command.Txn txn -> txn(txn);
       case Command.Revoke revoke -> LeaseRevokeRequest.newBuilder().setID(revoke.id()).build();
-      case Command.LeaseKeys lease ->
-          LeaseTimeToLiveRequest.newBuilder().setID(lease.id()).setKeys(true).build();
+      case Command.LeaseKeys lease -> leaseKeys(lease.id());
       default -> throw new IllegalArgumentException("no request for " + command);
     };
   }
@@ -69,6 +68,10 @@ final class Requests {
           });
     }
     return request.build();
+  }
+
+  static LeaseTimeToLiveRequest leaseKeys(long lease) {
+    return LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build();
   }
 
   static WatchRequest watch(Command.Watch watch, boolean fragments) {

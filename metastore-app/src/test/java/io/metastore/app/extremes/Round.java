@@ -21,23 +21,32 @@ record Round(
   /** Three members need three times the processor time, so most of their rounds have less data. */
   private static final List<Integer> CLUSTER_BYTES = List.of(20 << 20, 40 << 20, ABOVE_HEAP_BYTES);
 
+  private static final List<Shape.Kind> LARGE =
+      List.of(
+          Shape.Kind.LARGE_VALUES,
+          Shape.Kind.LONG_KEYS,
+          Shape.Kind.LONG_KEYS,
+          Shape.Kind.LARGE_VALUES);
+
   /** Returns the endless rounds of a seed, with one member and with three in turn. */
   static Stream<Round> of(long seed) {
     Decks single = new Decks(seed);
     Decks cluster = new Decks(~seed);
     Decks both = new Decks(seed + 1);
-    return Stream.iterate(true, alone -> !alone)
-        .map(
-            alone ->
-                alone
-                    ? draw(single, 1, ABOVE_HEAP_BYTES, both.either("auth"))
-                    : draw(cluster, 3, cluster.deal("volume", CLUSTER_BYTES), both.either("auth")));
+    return Stream.iterate(0, i -> i + 1)
+        .map(i -> draw(i % 2 == 0 ? single : cluster, i, both.either("auth")));
   }
 
-  private static Round draw(Decks decks, int members, int volumeBytes, boolean auth) {
+  /**
+   * The index decides what costs most, so that the first rounds of all seeds take a similar time.
+   */
+  private static Round draw(Decks decks, int index, boolean auth) {
+    int members = index % 2 == 0 ? 1 : 3;
+    int volumeBytes =
+        members == 1 ? ABOVE_HEAP_BYTES : CLUSTER_BYTES.get(index / 2 % CLUSTER_BYTES.size());
+    Shape.Kind large = LARGE.get(index % LARGE.size());
     List<Flags> first = flags(decks, "first", members);
     Flags widest = Collections.max(first, Comparator.comparingInt(Flags::requestBytesMax));
-    Shape.Kind large = decks.deal("large", List.of(Shape.Kind.LONG_KEYS, Shape.Kind.LARGE_VALUES));
     List<Workload> workloads =
         List.of(
             Workload.draw(decks, large, volumeBytes, widest, auth),

@@ -1,10 +1,13 @@
 package io.metastore.app.extremes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.metastore.api.error.ErrorCode;
 import io.metastore.app.grpc.stub.LeaseGrpc;
 import io.metastore.core.message.LeaseKeepAliveRequest;
+import io.metastore.core.message.LeaseTimeToLiveRequest;
 import io.metastore.testkit.model.Answer;
 import io.metastore.testkit.model.Command;
 import java.time.Duration;
@@ -121,7 +124,7 @@ final class WorkloadRun {
       case SORTED_BY_KEY -> ask(crowd, records.sorted(keys, Command.Target.KEY));
       case SORTED_BY_VALUE -> ask(crowd, records.sorted(keys, Command.Target.VALUE));
       case TXN_OF_GETS -> ask(crowd, records.gets(keys));
-      case LEASE_KEYS -> ask(crowd, new Command.LeaseKeys(records.lease()));
+      case LEASE_KEYS -> askForLeaseKeys(crowd);
       case RENEWAL ->
           repeat(crowd, cluster.members(), this::renew, ttl -> assertEquals(LEASE_SECONDS, ttl));
       case LOGIN ->
@@ -131,6 +134,24 @@ final class WorkloadRun {
               to -> Users.logIn(to, Users.APP),
               token -> assertNotEquals("", token));
     }
+  }
+
+  /** The manual limits this reply to an eighth of the heap, and says how a key counts. */
+  private void askForLeaseKeys(Crowd crowd) throws Exception {
+    Shape shape = records.shape();
+    if (shape.keys() * (3L * shape.keyBytes() + 200) <= Member.HEAP_BYTES / 8) {
+      ask(crowd, new Command.LeaseKeys(records.lease()));
+      return;
+    }
+    LeaseTimeToLiveRequest request = Requests.leaseKeys(records.lease());
+    List<Boolean> refused =
+        crowd.run(
+            cluster,
+            cluster.members(),
+            client ->
+                client.failsWith(
+                    LeaseGrpc.getLeaseTimeToLiveMethod(), request, ErrorCode.REPLY_TOO_LARGE));
+    assertFalse(refused.contains(false), "a reply has more keys of a lease than its limit allows");
   }
 
   private long renew(Connection to) throws InterruptedException {

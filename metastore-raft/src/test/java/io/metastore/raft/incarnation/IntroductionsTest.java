@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.net.ProtocolException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -281,5 +282,19 @@ class IntroductionsTest {
     sole.introductions.forks().checkLeader(2, 2);
     assertThrows(IOException.class, () -> sole.introductions.forks().checkLeader(2, 3));
     assertFalse(sole.incarnation.isAdmitted());
+  }
+
+  @Test
+  void anOnlyVoterDoesNotStandWhileACallerHasNotIntroducedItself() throws Exception {
+    ForkGuard guard = new Run(1).with(10, 1L).introductions.forks();
+    List<Boolean> permits = new ArrayList<>();
+    guard.listen(
+        () -> {
+          permits.add(guard.permitCandidacy());
+          return permits.size() < 3;
+        },
+        Duration.ofMinutes(1));
+    assertEquals(List.of(false, false, false), permits);
+    assertTrue(guard.permitCandidacy());
   }
 }

@@ -248,7 +248,14 @@ final class CrowdsIT {
     }
 
     List<String> paths =
-        List.of("/leases/" + Long.toHexString(id) + "?keys", "/locks/long", "/tree/long/");
+        List.of(
+            "/leases/" + Long.toHexString(id) + "?keys",
+            "/locks/long",
+            "/tree/long/",
+            "/search/long/?text=long",
+            "/changes/long/",
+            "/diff/long/?prefix&from=1",
+            "/restore/long/?prefix&revision=1");
     List<String> refused = new ArrayList<>();
     for (String path : paths) {
       if (TestServer.http(server.clientPort(), "GET", path)

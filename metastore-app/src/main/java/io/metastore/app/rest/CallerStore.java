@@ -21,10 +21,15 @@ import java.util.concurrent.CompletionException;
  * {@link MetastoreException}.
  */
 final class CallerStore implements AutoCloseable {
+  /** Shorter keys are not counted, because a response has a limited number of keys. */
+  private static final int LONG_KEY_BYTES_MIN = 1024;
+
   private final CallerPort port;
   private final Metastore typed;
+  private long keyBytesLeft;
 
-  CallerStore(CallerPort port, Duration timeout) {
+  CallerStore(CallerPort port, Duration timeout, long keyBytesMax) {
+    this.keyBytesLeft = keyBytesMax;
     this.port = port;
     typed = new TypedMetastore(port, timeout, List.of(), new CompletableFuture<>(), () -> {});
   }
@@ -32,6 +37,15 @@ final class CallerStore implements AutoCloseable {
   /** Returns the typed API. */
   Metastore typed() {
     return typed;
+  }
+
+  /** Counts a key that is kept for the response, and returns it. Refuses too many long ones. */
+  Bytes keep(Bytes key) {
+    keyBytesLeft -= key.size() < LONG_KEY_BYTES_MIN ? 0 : key.size();
+    if (keyBytesLeft < 0) {
+      throw MetastoreException.of(ErrorCode.REPLY_TOO_LARGE);
+    }
+    return key;
   }
 
   /** Calls a method. The wait ends with the server's request timeout, or with the request. */

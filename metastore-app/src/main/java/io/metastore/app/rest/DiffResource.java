@@ -79,7 +79,7 @@ final class DiffResource {
   private static HttpReply keys(CallerStore store, Keys keys, long from, long to, int limit) {
     List<Differing> found =
         KeyDifference.between(store.typed(), keys, from, to)
-            .map(difference -> new Differing(difference.key(), difference.kind()))
+            .map(difference -> new Differing(store.keep(difference.key()), difference.kind()))
             .limit(limit + 1L)
             .toList();
     return ResponseJson.object(

@@ -53,8 +53,7 @@ final class HistoryResource {
     int limit = parameters.limit();
     request.work(
         store -> {
-          PrefixChanges found =
-              PrefixChanges.read(store.typed(), Keys.prefix(request.key()), from, limit);
+          PrefixChanges found = PrefixChanges.read(store, Keys.prefix(request.key()), from, limit);
           return ResponseJson.object(
               json -> {
                 ResponseJson.objects(json, "changes", found.changes(), HistoryResource::write);

@@ -41,7 +41,7 @@ final class LeaseSurvey {
     request.work(
         store -> {
           List<ResponseJson.Content> rows = new ArrayList<>();
-          boolean complete = visit(store, limit, lease -> rows.add(row(lease)));
+          boolean complete = visit(store, limit, lease -> rows.add(row(store, lease)));
           return mark(ResponseJson.list(rows, (json, row) -> row.write(json)), complete);
         });
   }
@@ -51,10 +51,10 @@ final class LeaseSurvey {
     return complete ? list : list.with(INCOMPLETE);
   }
 
-  private static ResponseJson.Content row(Found lease) {
+  private static ResponseJson.Content row(CallerStore store, Found lease) {
     LeaseTimeToLiveResponse times = lease.times();
     int count = lease.keys().size();
-    List<Bytes> shown = lease.keys().stream().limit(KEYS_SHOWN_MAX).toList();
+    List<Bytes> shown = lease.keys().stream().limit(KEYS_SHOWN_MAX).map(store::keep).toList();
     return json -> write(json, times, count, shown);
   }
 

@@ -42,7 +42,11 @@ final class LockSurvey {
             lease ->
                 lease
                     .keys()
-                    .forEach(key -> name(key, lease.times().getID()).ifPresent(names::add)));
+                    .forEach(
+                        key ->
+                            name(key, lease.times().getID())
+                                .map(store::keep)
+                                .ifPresent(names::add)));
     List<Map.Entry<Bytes, List<Place>>> locks = new ArrayList<>();
     for (Bytes name : names.stream().limit(limit).toList()) {
       List<Place> queue = queue(store, name);

@@ -47,7 +47,8 @@ record PrefixChanges(List<Change> changes, long next, long oldestRevision) {
    *
    * @param from the revision to look back from, included; 0 for the current one
    */
-  static PrefixChanges read(Metastore store, Keys keys, long from, int limit) {
+  static PrefixChanges read(CallerStore caller, Keys keys, long from, int limit) {
+    Metastore store = caller.typed();
     long now = store.range(Range.of(keys).keysOnly().limit(1)).revision();
     if (from > now) {
       throw MetastoreException.of(ErrorCode.FUTURE_REV);
@@ -61,7 +62,7 @@ record PrefixChanges(List<Change> changes, long next, long oldestRevision) {
         window *= 2) {
       long first = Math.max(oldest, to - window + 1);
       try (Watch watch = store.watch(WatchOptions.of(keys).from(first))) {
-        collect(watch, to, found, limit + 1);
+        collect(caller, watch, to, found, limit + 1);
       }
       to = first - 1;
     }
@@ -73,7 +74,8 @@ record PrefixChanges(List<Change> changes, long next, long oldestRevision) {
   }
 
   /** Adds the changes up to a revision, and keeps the newest ones. */
-  private static void collect(Watch watch, long to, NavigableMap<Long, Change> found, int keep) {
+  private static void collect(
+      CallerStore caller, Watch watch, long to, NavigableMap<Long, Change> found, int keep) {
     long deadline = System.nanoTime() + WINDOW_TIME_MAX.toNanos();
     while (true) {
       // Read before the poll: if that finds nothing, no event up to this revision is left.
@@ -83,6 +85,9 @@ record PrefixChanges(List<Change> changes, long next, long oldestRevision) {
         return;
       }
       if (event.isPresent()) {
+        if (!found.containsKey(event.get().revision())) {
+          caller.keep(event.get().key());
+        }
         found.merge(event.get().revision(), Change.of(event.get()), Change::plus);
         if (found.size() > keep) {
           found.pollFirstEntry();

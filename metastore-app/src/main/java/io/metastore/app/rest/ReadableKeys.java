@@ -82,20 +82,21 @@ record ReadableKeys(List<Keys> parts, long revision) {
   }
 
   /** Returns a page of the children of a prefix, as if the store had only these keys. */
-  KeyTree tree(Metastore store, Bytes prefix, Bytes from, int limit) {
+  KeyTree tree(CallerStore store, Bytes prefix, Bytes from, int limit) {
     return KeyTree.readBy(range -> read(store, range), prefix, from, revision, limit);
   }
 
   /** Reads the parts of a range with a limit, and joins the results. */
-  private RangeResult read(Metastore store, Range range) {
+  private RangeResult read(CallerStore store, Range range) {
     List<KeyValue> entries = new ArrayList<>();
     long count = 0;
     for (Keys part : between(first(range.keys()), end(range.keys())).parts) {
       // A linearizable read has found the revision on this member, so no further barrier is needed.
-      RangeResult found = store.range(range.keys(part).at(revision).serializable());
+      RangeResult found = store.typed().range(range.keys(part).at(revision).serializable());
       found.entries().stream().limit(range.limit() - entries.size()).forEach(entries::add);
       count += found.count();
     }
+    entries.forEach(entry -> store.keep(entry.key()));
     return new RangeResult(revision, entries, count > entries.size(), count);
   }
 

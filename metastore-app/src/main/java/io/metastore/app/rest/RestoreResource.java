@@ -49,7 +49,7 @@ final class RestoreResource {
             store.typed(),
             step -> {
               if (shown.size() < limit) {
-                shown.add(Map.entry(step.difference().key(), step.effect()));
+                shown.add(Map.entry(store.keep(step.difference().key()), step.effect()));
               }
             });
     return ResponseJson.object(

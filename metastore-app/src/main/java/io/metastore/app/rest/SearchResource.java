@@ -41,15 +41,18 @@ final class SearchResource {
 
   private HttpReply run(CallerStore store, ReadableKeys keys) {
     boolean complete =
-        keys.scan(store.typed(), range -> values ? range : range.keysOnly(), this::visit);
+        keys.scan(
+            store.typed(),
+            range -> values ? range : range.keysOnly(),
+            entry -> visit(store, entry));
     return ResponseJson.object(json -> write(json, keys.revision(), complete));
   }
 
-  private boolean visit(KeyValue entry) {
+  private boolean visit(CallerStore store, KeyValue entry) {
     budget.spend(entry);
     last = entry.key();
     if (contains(entry.key()) || contains(entry.value())) {
-      found.add(entry.key());
+      found.add(store.keep(entry.key()));
     }
     return found.size() < limit && budget.hasRoom();
   }

@@ -23,7 +23,7 @@ final class TreeResource {
     long revision = parameters.number("revision");
     request.work(
         store -> {
-          KeyTree tree = store.readable(prefix, revision).tree(store.typed(), prefix, from, limit);
+          KeyTree tree = store.readable(prefix, revision).tree(store, prefix, from, limit);
           return ResponseJson.object(json -> write(json, tree));
         });
   }

@@ -2,7 +2,6 @@ package io.metastore.app.rest;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.api.Bytes;
-import io.metastore.api.Metastore;
 import io.metastore.app.http.HttpReply;
 import io.metastore.core.history.KeyTree;
 import java.io.IOException;
@@ -23,7 +22,7 @@ final class UsageResource {
   private static final int DEPTH_MAX = 3;
   private static final int SAMPLE_KEYS_MAX = 100;
 
-  private final Metastore store;
+  private final CallerStore store;
   private final ReadableKeys keys;
   private final ScanBudget budget = new ScanBudget();
 
@@ -34,7 +33,7 @@ final class UsageResource {
    */
   private record Measured(KeyTree.Child folder, long sampled, long bytes) {}
 
-  private UsageResource(Metastore store, ReadableKeys keys) {
+  private UsageResource(CallerStore store, ReadableKeys keys) {
     this.store = store;
     this.keys = keys;
   }
@@ -43,7 +42,7 @@ final class UsageResource {
   static void read(ApiRequest request) {
     request.parameters().only();
     Bytes prefix = request.key();
-    request.work(store -> new UsageResource(store.typed(), store.readable(prefix, 0)).of(prefix));
+    request.work(store -> new UsageResource(store, store.readable(prefix, 0)).of(prefix));
   }
 
   private KeyTree children(Bytes prefix) {
@@ -86,7 +85,7 @@ final class UsageResource {
     if (budget.hasRoom()) {
       keys.below(folder.path())
           .scan(
-              store,
+              store.typed(),
               range -> range.limit(SAMPLE_KEYS_MAX),
               entry -> {
                 budget.spend(entry);

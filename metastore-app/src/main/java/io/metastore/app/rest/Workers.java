@@ -55,7 +55,8 @@ public final class Workers {
     return CompletableFuture.supplyAsync(
         () -> {
           turns.acquireUninterruptibly(); // the running requests end with their connections
-          try (CallerStore store = new CallerStore(new CallerPort(request), timeout)) {
+          try (CallerStore store =
+              new CallerStore(new CallerPort(request), timeout, listBytesMax)) {
             return work.apply(store);
           } catch (MetastoreException e) {
             throw ProblemException.of(

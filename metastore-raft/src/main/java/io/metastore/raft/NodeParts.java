@@ -179,7 +179,7 @@ final class NodeParts {
 
     readers = new Readers(options.member().name(), memory);
     snapshots = newSnapshotSender();
-    contents = new ContentSize(views::acquire, this::readersHoldViews);
+    contents = new ContentSize(views::acquire, this::readersHoldViews, System::nanoTime);
     quota = newQuota();
     storeSnapshots =
         new StoreSnapshots(engine, directory.folders().snapshots(), StoreSnapshots.IDLE_MAX);

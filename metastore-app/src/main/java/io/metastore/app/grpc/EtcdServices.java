@@ -115,8 +115,8 @@ public final class EtcdServices implements AutoCloseable {
             new Callers(stores.logins(), stores.store(), stores.currency()),
             learner,
             leaderKnown,
-            ReceiveLimit.of(limits.requestBytesMax()),
-            new HeldMessages(memory.bytes(MemoryShare.MESSAGES)),
+            ReceiveLimit.of(
+                limits.requestBytesMax(), new HeldMessages(memory.bytes(MemoryShare.MESSAGES))),
             new Deliveries(memory.bytes(MemoryShare.UNSENT_REPLIES)),
             limits.requestTimeout(),
             metrics);
@@ -142,7 +142,7 @@ public final class EtcdServices implements AutoCloseable {
    * of the services, so that they can refuse a message with etcd's error text.
    */
   public static int messageBytesMax(int requestBytesMax) {
-    return ReceiveLimit.of(requestBytesMax).bytesMax() + ReceiveLimit.ROOM_BYTES;
+    return ReceiveLimit.portBytesMax(requestBytesMax);
   }
 
   /** Returns the limit for partly received requests, to be registered with the port. */
@@ -155,7 +155,7 @@ public final class EtcdServices implements AutoCloseable {
     return List.of(
         open.backlog(),
         incoming.backlog(),
-        methods.held().backlog(),
+        methods.limit().held().backlog(),
         methods.deliveries().backlog(),
         untaken.backlog());
   }

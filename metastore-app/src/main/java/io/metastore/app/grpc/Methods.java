@@ -17,8 +17,7 @@ import java.util.function.BooleanSupplier;
  * @param callers identifies the clients
  * @param learner true while this member is a learner
  * @param leaderKnown true while the cluster has a leader
- * @param limit largest request
- * @param held memory of the messages of all calls
+ * @param limit limits of one request and of all together
  * @param deliveries sends the responses of all unary methods
  * @param requestTimeout longest time for the response to a request, unless its client sets a
  *     shorter one
@@ -29,7 +28,6 @@ record Methods(
     BooleanSupplier learner,
     BooleanSupplier leaderKnown,
     ReceiveLimit limit,
-    HeldMessages held,
     Deliveries deliveries,
     Duration requestTimeout,
     CallMetrics metrics) {
@@ -48,7 +46,6 @@ record Methods(
         learner,
         leaderKnown,
         limit,
-        held,
         deliveries,
         requestTimeout,
         metrics);
@@ -57,14 +54,7 @@ record Methods(
   /** Returns a factory of methods that answer while the store is not current. */
   Methods admittedAtOnce() {
     return new Methods(
-        callers.admittedAtOnce(),
-        learner,
-        leaderKnown,
-        limit,
-        held,
-        deliveries,
-        requestTimeout,
-        metrics);
+        callers.admittedAtOnce(), learner, leaderKnown, limit, deliveries, requestTimeout, metrics);
   }
 
   /** Returns the common part of a method. To be called once for each method. */
@@ -75,7 +65,6 @@ record Methods(
         learner,
         leaderKnown,
         limit,
-        held,
         requestTimeout,
         metrics.method(method));
   }

@@ -8,16 +8,21 @@ import io.grpc.Status;
  * grpc-java refuses a request before it is read, with an error text of its own.
  *
  * @param bytesMax size of the largest request
+ * @param held memory of the messages of all calls
  */
-record ReceiveLimit(int bytesMax) {
+record ReceiveLimit(int bytesMax, HeldMessages held) {
   /** As large as the flow control window, which a client may fill in any case. */
   static final int ROOM_BYTES = 4 << 20;
 
   /** Overhead of the encoding that is added to the operator's limit, as in etcd. */
   private static final int OVERHEAD_BYTES = 512 * 1024;
 
-  static ReceiveLimit of(int requestBytesMax) {
-    return new ReceiveLimit(requestBytesMax + OVERHEAD_BYTES);
+  static ReceiveLimit of(int requestBytesMax, HeldMessages held) {
+    return new ReceiveLimit(requestBytesMax + OVERHEAD_BYTES, held);
+  }
+
+  static int portBytesMax(int requestBytesMax) {
+    return requestBytesMax + OVERHEAD_BYTES + ROOM_BYTES;
   }
 
   boolean admits(int messageBytes) {

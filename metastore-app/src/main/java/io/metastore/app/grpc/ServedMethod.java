@@ -26,8 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param callers identifies the clients
  * @param learner true while this member is a learner, which serves few requests
  * @param leaderKnown true while the cluster has a leader
- * @param limit largest request
- * @param held memory of the messages of all calls
+ * @param limit limits of one request and of all together
  * @param requestTimeout longest time for the response to a request
  * @param counters counters of the method
  */
@@ -37,7 +36,6 @@ record ServedMethod(
     BooleanSupplier learner,
     BooleanSupplier leaderKnown,
     ReceiveLimit limit,
-    HeldMessages held,
     Duration requestTimeout,
     CallMetrics.Method counters) {
   /** Refusal of a second request in a call that takes one. */
@@ -120,5 +118,9 @@ record ServedMethod(
   /** Counts the end of a call that its client cancelled. */
   void cancelled() {
     counters.handled(Status.Code.CANCELLED);
+  }
+
+  HeldMessages held() {
+    return limit.held();
   }
 }

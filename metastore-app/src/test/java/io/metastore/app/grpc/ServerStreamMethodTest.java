@@ -58,8 +58,7 @@ final class ServerStreamMethodTest {
               callers,
               () -> false,
               () -> true,
-              ReceiveLimit.of(BYTES),
-              held,
+              ReceiveLimit.of(BYTES, held),
               Duration.ofMinutes(1),
               new CallMetrics(new PrometheusRegistry()).method(getMethodDescriptor()));
       listener =

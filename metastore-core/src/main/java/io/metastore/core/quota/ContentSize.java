@@ -10,6 +10,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -28,6 +29,7 @@ public final class ContentSize implements Quota.Contents {
 
   private final Supplier<PublishedView> views;
   private final BooleanSupplier readersHoldViews;
+  private final LongSupplier nanoTime;
   private final Semaphore wanted = new Semaphore(0);
 
   // Size of the writes that were admitted since the begin of the last scan.
@@ -36,16 +38,19 @@ public final class ContentSize implements Quota.Contents {
   // Only the task writes these fields.
   private volatile boolean inflated;
   private volatile long measuredBytes;
-  private volatile long validUntilNanos = System.nanoTime();
+  private volatile long validUntilNanos;
 
   /**
    * Creates the size. It is measured only while {@link #run} runs.
    *
    * @param readersHoldViews true while a view is held for a client
    */
-  public ContentSize(Supplier<PublishedView> views, BooleanSupplier readersHoldViews) {
+  public ContentSize(
+      Supplier<PublishedView> views, BooleanSupplier readersHoldViews, LongSupplier nanoTime) {
     this.views = views;
     this.readersHoldViews = readersHoldViews;
+    this.nanoTime = nanoTime;
+    this.validUntilNanos = nanoTime.getAsLong();
   }
 
   @Override
@@ -55,7 +60,7 @@ public final class ContentSize implements Quota.Contents {
     }
     long measured = measuredBytes;
     if (measured + addedBytes.addAndGet(cost) >= quotaBytes
-        || System.nanoTime() - validUntilNanos >= 0) {
+        || nanoTime.getAsLong() - validUntilNanos >= 0) {
       wanted.release();
     }
     return measured + cost < quotaBytes;
@@ -71,11 +76,11 @@ public final class ContentSize implements Quota.Contents {
   private void step(Quota quota) throws InterruptedException {
     if (wanted.tryAcquire(1, TimeUnit.SECONDS)) {
       inflated = true;
-      long begin = System.nanoTime();
+      long begin = nanoTime.getAsLong();
       addedBytes.set(0);
       measuredBytes = scan();
-      long took = System.nanoTime() - begin;
-      validUntilNanos = System.nanoTime() + Math.max(VALID_NANOS, 10 * took);
+      long took = nanoTime.getAsLong() - begin;
+      validUntilNanos = nanoTime.getAsLong() + Math.max(VALID_NANOS, 10 * took);
       wanted.drainPermits();
       TaskScope.pause(took);
     } else if (readersHoldViews.getAsBoolean()) {

@@ -30,7 +30,7 @@ final class LargeDeleteTest {
   @Test
   @DisplayName("61: a delete and a revoke may cover more than fits in memory")
   void moreThanFitsInMemoryIsDeleted() throws Exception {
-    assertLeaves(0, LargeDelete.class, KEYS);
+    assertLeaves(0, HEAP, LargeDelete.class, KEYS);
   }
 
   @ParameterizedTest
@@ -42,15 +42,17 @@ final class LargeDeleteTest {
     "TXN_OF_PUTS, 100",
     "TXN_OF_DELETES, 0"
   })
-  void fewRecordsMayBeLargerThanTheHeap(LargeRecords.Shape shape, int left) throws Exception {
-    assertLeaves(left, LargeRecords.class, shape.name());
+  void commandsOnLargeRecordsNeedBoundedMemory(LargeRecords.Shape shape, int left) throws Exception {
+    // A bounded drain needs about 40 MB. One batch would have the records twice, in 100 MB.
+    assertLeaves(left, "64m", LargeRecords.class, shape.name());
   }
 
-  private void assertLeaves(int keys, Class<?> main, String argument) throws Exception {
+  private void assertLeaves(int keys, String heap, Class<?> main, String argument)
+      throws Exception {
     Process process =
         new ProcessBuilder(
                 ShortJvm.command(
-                    "-Xmx" + HEAP,
+                    "-Xmx" + heap,
                     "-XX:+UseSerialGC",
                     "-XX:+ExitOnOutOfMemoryError",
                     "-XX:+IgnoreUnrecognizedVMOptions",

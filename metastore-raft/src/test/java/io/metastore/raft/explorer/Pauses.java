@@ -51,10 +51,13 @@ final class Pauses {
   }
 
   /**
-   * Called instead by a thread that has left a monitor with a request whose term is about to end.
+   * Called by a thread with a request whose term is about to end. An early pause leaves nothing to
+   * race for, so most come right before the change.
+   *
+   * @param changing true before a change of the log; false after a monitor
    */
-  void overtaken(String place) {
-    pause(place, MONITOR_RATE, 60);
+  void overtaken(String place, boolean changing) {
+    pause(place, changing ? 0.9 : 0.15, 60);
   }
 
   /** Called before a file is synced. */

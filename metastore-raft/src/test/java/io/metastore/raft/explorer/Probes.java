@@ -29,6 +29,15 @@ public final class Probes {
       return term < termAtStart;
     }
 
+    void appending(Position entry) {
+      if (!changes.contains("log") && isOvertaken()) {
+        run.pauses().overtaken("append", /* changing= */ true);
+      }
+      if (run.isOn()) {
+        run.promises().appends(term, entry);
+      }
+    }
+
     /** Returns true if the request came in time, and one of a later term is on its way. */
     boolean isOvertaken() {
       return !isStale() && term < run.stage().links.term(run.name());
@@ -72,7 +81,7 @@ public final class Probes {
   public static void lockLeft(String place, boolean monitor) {
     Optional<Pauses> pauses = CURRENT.get().filter(Run::isOn).map(Run::pauses);
     if (monitor && HANDLING.get().filter(Handling::isOvertaken).isPresent()) {
-      pauses.ifPresent(own -> own.overtaken(place));
+      pauses.ifPresent(own -> own.overtaken(place, /* changing= */ false));
     } else {
       pauses.ifPresent(own -> own.lockLeft(place, monitor));
     }
@@ -128,16 +137,10 @@ public final class Probes {
 
   /** Precedes the addition of an entry to a log. */
   public static void appending(Object log, Object entry) {
+
+    HANDLING.get().ifPresent(request -> request.appending(Position.of((LogEntryProto) entry)));
+
     changing("log");
-    HANDLING
-        .get()
-        .filter(request -> request.run().isOn())
-        .ifPresent(
-            request ->
-                request
-                    .run()
-                    .promises()
-                    .appends(request.term(), Position.of((LogEntryProto) entry)));
     owner(log).ifPresent(run -> new LogEvents(run).appending((RaftLog) log, (LogEntryProto) entry));
   }
 

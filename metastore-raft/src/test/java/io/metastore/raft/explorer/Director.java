@@ -51,6 +51,8 @@ final class Director implements Moment.Listener {
   private final AtomicInteger reactions = new AtomicInteger();
   // Length of the isolation that waits for the next entries; 0 if there is none.
   private final AtomicLong deposingMillis = new AtomicLong();
+  // The same for the next append of a follower.
+  private final AtomicLong suspendingMillis = new AtomicLong();
 
   Director(Stage stage, Cluster cluster) {
     this.stage = stage;
@@ -84,6 +86,10 @@ final class Director implements Moment.Listener {
 
   @Override
   public void at(Moment moment, String member) {
+    if (moment == Moment.APPENDING) {
+      suspend(member);
+      return;
+    }
     if (moment == Moment.ENTRIES) {
       depose(named(member));
       return;
@@ -111,6 +117,18 @@ final class Director implements Moment.Listener {
     }
   }
 
+  private void suspend(String follower) {
+    long millis = suspendingMillis.getAndSet(0);
+    if (millis > 0 && stage.choices.isOpen()) {
+      named(follower)
+          .forEach(member -> member.run().ifPresent(run -> run.pauses().suspend(millis)));
+      stage
+          .logs
+          .latestLeader()
+          .ifPresent(leader -> take(Decision.of(Fault.ISOLATE.verb(), leader, millis)));
+    }
+  }
+
   private String victim(Dice dice) {
     String any = anyone(dice);
     return dice.chance(0.5) ? stage.logs.latestLeader().orElse(any) : any;
@@ -132,7 +150,7 @@ final class Director implements Moment.Listener {
     String group = dice.chance(0.3) && !other.equals(member) ? member + "," + other : member;
     return switch (fault) {
       case ISOLATE -> Decision.of(verb, group, millis + 2 * Plan.ELECTION.toMillis());
-      case DEPOSE -> Decision.of(verb, millis + 2 * Plan.ELECTION.toMillis());
+      case DEPOSE, SUSPEND -> Decision.of(verb, millis + 4 * Plan.ELECTION.toMillis());
       case SHIFT ->
           Decision.of(
               verb, other, dice.oneOf(AT_PIVOT).verb(), millis + 4 * Plan.ELECTION.toMillis());
@@ -174,6 +192,7 @@ final class Director implements Moment.Listener {
       case ADD_VOTER, ADD_LEARNER ->
           stage.tasks.fork(() -> operator.add(fault == Fault.ADD_LEARNER));
       case DEPOSE -> deposingMillis.set(step.millis());
+      case SUSPEND -> suspendingMillis.set(step.millis());
       case PURGE -> cluster.serving().forEach(run -> stage.tasks.fork(() -> purge(run)));
       default -> named(step.word(1)).forEach(member -> take(fault, member, step));
     }
@@ -214,7 +233,7 @@ final class Director implements Moment.Listener {
       case REMOVE -> stage.tasks.fork(() -> operator.remove(member));
       case TRANSFER -> stage.tasks.fork(() -> operator.transferTo(member));
       case REVIVE -> cluster.start(member);
-      case ADD_VOTER, ADD_LEARNER, DEPOSE, PURGE ->
+      case ADD_VOTER, ADD_LEARNER, DEPOSE, SUSPEND, PURGE ->
           throw new IllegalArgumentException(step.toString());
     }
   }

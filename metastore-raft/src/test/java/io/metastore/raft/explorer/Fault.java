@@ -9,6 +9,10 @@ enum Fault {
   /** Isolates the next leader that sends entries, so that these are the first requests cut off. */
   DEPOSE,
   /**
+   * Stops the next thread that appends for a leader until the next term, and isolates the leader.
+   */
+  SUSPEND,
+  /**
    * A partition moves: the leader commits with a bare majority, and then one member of it changes
    * sides. That member is all that the old and the new majority have in common.
    */

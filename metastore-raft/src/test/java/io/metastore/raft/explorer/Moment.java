@@ -8,7 +8,9 @@ enum Moment {
   CONFIGURATION,
   SNAPSHOT,
   /** A leader sends entries. That is frequent, so only a fault that waits for it follows. */
-  ENTRIES;
+  ENTRIES,
+  /** A follower is about to append entries, which is as frequent. */
+  APPENDING;
 
   /** Receiver of moments. It runs on the thread of the event and must not block. */
   @FunctionalInterface

@@ -1,6 +1,7 @@
 package io.metastore.raft.explorer;
 
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Pauses of the threads and of the disk of one run of a member. Threads pass thousands of places
@@ -18,6 +19,7 @@ final class Pauses {
 
   private final Stage stage;
   private final String member;
+  private final AtomicLong suspensionMillis = new AtomicLong();
   private volatile long shakenUntilNanos = System.nanoTime();
   private volatile long stalledUntilNanos = System.nanoTime();
 
@@ -35,6 +37,24 @@ final class Pauses {
 
   void stall(long millis) {
     stalledUntilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis * stage.tempo);
+  }
+
+  /** Makes the next append wait for a later term, for a limited time. */
+  void suspend(long millis) {
+    suspensionMillis.set(millis);
+  }
+
+  /** Called before the entries of the leader of a term are appended. */
+  void appending(long term) {
+    stage.moment(Moment.APPENDING, member);
+    long millis = suspensionMillis.getAndSet(0);
+    try {
+      if (millis > 0) {
+        stage.links.awaitTermAfter(member, term, millis);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /** Ends the shaking and the stall. */
@@ -57,7 +77,7 @@ final class Pauses {
    * @param changing true before a change of the log; false after a monitor
    */
   void overtaken(String place, boolean changing) {
-    pause(place, changing ? 0.9 : 0.15, 60);
+    pause(place, changing ? 0.9 : 0.15, 100);
   }
 
   /** Called before a file is synced. */

@@ -57,6 +57,7 @@ record Plan(
         new ArrayList<>(List.of(Fault.ISOLATE, Fault.ISOLATE, Fault.DEPOSE, Fault.DEPOSE));
     faults.addAll(Collections.nCopies(5, Fault.SEVER));
     faults.addAll(Collections.nCopies(3, Fault.SHIFT));
+    faults.addAll(Collections.nCopies(3, Fault.SUSPEND));
     for (Fault fault : Fault.values()) {
       if (dice.chance(0.6)) {
         faults.addAll(Collections.nCopies((int) dice.between(1, 4), fault));

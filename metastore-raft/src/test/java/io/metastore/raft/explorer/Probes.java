@@ -30,8 +30,11 @@ public final class Probes {
     }
 
     void appending(Position entry) {
-      if (!changes.contains("log") && isOvertaken()) {
-        run.pauses().overtaken("append", /* changing= */ true);
+      if (run.isOn() && !changes.contains("log")) {
+        run.pauses().appending(term);
+        if (isOvertaken()) {
+          run.pauses().overtaken("append", /* changing= */ true);
+        }
       }
       if (run.isOn()) {
         run.promises().appends(term, entry);

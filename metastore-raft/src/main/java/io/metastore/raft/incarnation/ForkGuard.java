@@ -152,9 +152,9 @@ public final class ForkGuard {
       // In each run an only voter leads. The present one must be the first that the peer has
       // missed.
       long missedRuns = own.getRunsList().stream().filter(run -> run > knownRun).count();
-      if (incarnation.isAdmitted()
-          && (isOnlyVoter(now) || leadOneTerm(now, witness))
-          && (stood || now.getLeads() || missedRuns != 1)) {
+      boolean mayHaveLed = stood || now.getLeads() || missedRuns != 1 || goesBeyond(now, witness);
+      boolean ownQuorum = isOnlyVoter(now) || leadOneTerm(now, witness);
+      if (incarnation.isForked() || (incarnation.isAdmitted() && ownQuorum && mayHaveLed)) {
         throw fork();
       }
       incarnation.renounce(own.getIncarnation(), knownRun);
@@ -170,6 +170,12 @@ public final class ForkGuard {
       forked.run();
     }
     return new IOException("this member has an older copy of its directory");
+  }
+
+  /** Returns true if a log cannot be a prefix of another one. */
+  private static boolean goesBeyond(LogStanding one, LogStanding other) {
+    return one.getLast().getTerm() > other.getLast().getTerm()
+        || one.getLast().getIndex() > other.getLast().getIndex();
   }
 
   private static boolean leadOneTerm(LogStanding one, LogStanding other) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.ConfirmedEntries;
+import io.metastore.core.message.IncarnationState;
 import io.metastore.core.message.LastEntry;
 import io.metastore.core.message.LogStanding;
 import io.metastore.core.message.PeerRequest;
@@ -26,6 +27,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Members with real records, which introduce themselves without a network. */
 class IntroductionsTest {
@@ -249,6 +252,29 @@ class IntroductionsTest {
     peer.connect(first);
     assertFalse(first.incarnation.isAdmitted());
     assertFalse(first.incarnation.isForked());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4, 10, true", "2, 30, true", "2, 10, false"})
+  void aCopyOfAnOnlyVoterStopsIfItsLogGoesBeyondThatOfTheWitness(
+      long term, long index, boolean forked) throws Exception {
+    var unused = new Run(1);
+    Run copy = new Run(1).with(index, 1L);
+    copy.log.getLastBuilder().setTerm(term);
+    IncarnationState own = copy.incarnation.state();
+    // The original has restarted after the earlier run of the copy, so the runs prove nothing.
+    long knownRun = own.getRunsList().getLast() - 1;
+    LogStanding witness = new Run(2).with(20, 1L, 2L).standing();
+    ForkGuard guard = copy.introductions.forks();
+
+    if (forked) {
+      assertThrows(IOException.class, () -> guard.renounce(own, knownRun, witness));
+      // The call of a further peer does not announce a rejoin.
+      assertThrows(IOException.class, () -> guard.renounce(own, knownRun, witness));
+    } else {
+      guard.renounce(own, knownRun, witness);
+    }
+    assertEquals(forked, copy.incarnation.isForked());
   }
 
   @Test

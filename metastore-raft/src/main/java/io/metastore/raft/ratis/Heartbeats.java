@@ -166,6 +166,7 @@ final class Heartbeats {
     }
     // Any other answer is one to the leader of the term, also of a follower that lacks entries.
     sender.getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
+    peers.requests().contact().answered(reply);
     accepted = new Accepted(sentNanos, LeaderContact.isOneWay(reply));
     return true;
   }

@@ -25,7 +25,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>The leader calls, but cannot be called.</b> This member then cannot forward requests. If it
  * can connect to a majority instead, its answers to heartbeats say that the contact is
- * <i>one-way</i>. A leader that hears this from a majority transfers the leadership.
+ * <i>one-way</i>. A leader that hears this from a majority transfers the leadership. No heartbeat
+ * of its successor reaches it, so it abstains from elections for a while. It would otherwise depose
+ * a successor that is slow to send its first entry.
  *
  * <p>Thread-safe; one task runs {@link #run}.
  */
@@ -35,7 +37,7 @@ final class LeaderContact {
   /** Number of the field, unknown to Ratis and to earlier releases, that marks an answer. */
   private static final int ONE_WAY_FIELD = 1001;
 
-  private static final UnknownFieldSet ONE_WAY =
+  static final UnknownFieldSet ONE_WAY =
       UnknownFieldSet.newBuilder()
           .addField(ONE_WAY_FIELD, UnknownFieldSet.Field.newBuilder().addVarint(1).build())
           .build();
@@ -47,6 +49,8 @@ final class LeaderContact {
   private long suspectTerm = NO_TERM;
   // Written by the task: the same, if that was also so at the look before. A proxy may restart.
   private volatile long oneWayTerm = NO_TERM;
+  // Written by the tasks of the heartbeats.
+  private volatile long abstentionEndNanos = System.nanoTime();
 
   LeaderContact(PeerServer peers) {
     this.peers = peers;
@@ -55,6 +59,18 @@ final class LeaderContact {
   /** Returns true if the sender of an answer cannot connect to its leader. */
   static boolean isOneWay(AppendEntriesReplyProto reply) {
     return reply.getUnknownFields().hasField(ONE_WAY_FIELD);
+  }
+
+  /** Records the answer of a follower to this member's heartbeat. */
+  void answered(AppendEntriesReplyProto reply) {
+    if (isOneWay(reply)) {
+      abstentionEndNanos = System.nanoTime() + 2 * peers.settings().silenceMax().toNanos();
+    }
+  }
+
+  /** Returns true while this member must not stand by itself. */
+  boolean abstains() {
+    return System.nanoTime() - abstentionEndNanos < 0;
   }
 
   /** Returns the answer to a leader, with the mark if the contact is one-way. */

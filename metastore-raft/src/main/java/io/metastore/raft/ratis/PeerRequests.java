@@ -110,6 +110,10 @@ final class PeerRequests {
     retired = true;
   }
 
+  LeaderContact contact() {
+    return contact;
+  }
+
   boolean isRetired() {
     return retired;
   }

@@ -331,6 +331,7 @@ final class PeerServer implements RaftServerRpc, Candidacy.Permit {
   public boolean mayCampaign() {
     try {
       return lock.isFree()
+          && !contact.abstains()
           && requests.isEligible(division())
           && (settings.listen().isEmpty() || admission.forks().permitCandidacy());
     } catch (IOException stopping) {

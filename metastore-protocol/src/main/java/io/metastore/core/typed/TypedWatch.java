@@ -6,6 +6,7 @@ import io.metastore.api.WatchOptions;
 import io.metastore.api.WatchOutcome;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.core.message.Event;
 import io.metastore.core.message.WatchProgressRequest;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
@@ -29,6 +30,9 @@ final class TypedWatch implements Watch {
    */
   private static final int WAITING_MAX = 1000;
 
+  /** Likewise for their size. */
+  private static final long WAITING_BYTES_MAX = 4L << 20;
+
   private static final String ETCD = "etcdserver: ";
 
   private final ReentrantLock lock = new ReentrantLock();
@@ -40,6 +44,8 @@ final class TypedWatch implements Watch {
   private long revision;
   // Revision up to which every event has arrived in the queue.
   private long received;
+  // Size of the events that have arrived since the queue was empty.
+  private long arrivedBytes;
 
   private final boolean fromNow;
   private final Consumer<TypedWatch> onEnd;
@@ -116,10 +122,10 @@ final class TypedWatch implements Watch {
         return Optional.empty();
       }
       emptied = waiting.isEmpty();
-      // All events of a revision arrive in one response, so a revision is complete when its last
-      // event is taken.
+      // A revision is complete when the last event of its last fragment is taken.
       if (emptied) {
         revision = received;
+        arrivedBytes = 0;
       } else if (waiting.getFirst().revision() > event.revision()) {
         revision = event.revision();
       }
@@ -194,7 +200,10 @@ final class TypedWatch implements Watch {
         // The response was on its way when the watch was closed.
         return;
       }
-      response.getEventsList().forEach(event -> waiting.add(FromMessages.event(event)));
+      for (Event event : response.getEventsList()) {
+        waiting.add(FromMessages.event(event));
+        arrivedBytes += event.getSerializedSize();
+      }
       if (!response.getFragment()) {
         received = Math.max(received, completeThrough(response));
       }
@@ -240,7 +249,7 @@ final class TypedWatch implements Watch {
     public boolean isReady() {
       lock.lock();
       try {
-        return waiting.size() < WAITING_MAX && outcome == null;
+        return waiting.size() < WAITING_MAX && arrivedBytes < WAITING_BYTES_MAX && outcome == null;
       } finally {
         lock.unlock();
       }

@@ -2,6 +2,7 @@ package io.metastore.core.typed;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.metastore.api.Keys;
@@ -73,6 +74,17 @@ final class TypedWatchTest {
     assertEquals(List.of("request"), said);
     assertEquals(3, watch.next().revision());
     assertEquals(List.of("request", "ready"), said);
+  }
+
+  @Test
+  void aFewLargeEventsFillTheQueue() {
+    TypedWatch watch = open();
+    WatchResponse.Builder large = put(2).toBuilder();
+    large.getEventsBuilder(0).getKvBuilder().setValue(ByteString.copyFrom(new byte[4 << 20]));
+    receivers.getFirst().send(large.build());
+    assertFalse(receivers.getFirst().isReady());
+    assertEquals(2, watch.next().revision());
+    assertTrue(receivers.getFirst().isReady());
   }
 
   @Test

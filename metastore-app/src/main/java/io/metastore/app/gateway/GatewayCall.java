@@ -16,6 +16,7 @@ import io.metastore.app.http.HttpStream;
 import io.metastore.app.port.Disconnection;
 import io.metastore.core.reply.OpenResponse;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
@@ -37,6 +38,12 @@ final class GatewayCall<Q extends Message, R extends Message> extends ServerCall
     implements HttpListener {
   /** Larger responses are encoded by the service's thread, so that the event loop is free. */
   private static final int LARGE_BYTES_MIN = 64 << 10;
+
+  /**
+   * Largest message of a stream that is sent as one chunk, which some clients rely on. That takes
+   * more than three times its size on the heap.
+   */
+  private static final int WHOLE_LINE_BYTES_MAX = 4 << 20;
 
   private final GatewayMethod<Q, R> method;
   private final HttpExchange exchange;
@@ -183,12 +190,18 @@ final class GatewayCall<Q extends Message, R extends Message> extends ServerCall
       response = message;
       return;
     }
-    byte[] line = JsonWriter.result(message);
     sending.lock();
     try {
-      if (!closed.get()) {
-        begin().write(line);
+      if (closed.get()) {
+        return;
       }
+      if (message.getSerializedSize() <= WHOLE_LINE_BYTES_MAX) {
+        begin().write(JsonWriter.result(message));
+      } else {
+        begin().write(out -> JsonWriter.result(message, out), () -> {});
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot write a message of a stream as JSON", e);
     } finally {
       sending.unlock();
     }

@@ -38,6 +38,11 @@ public final class JsonWriter {
     return encode(message, true);
   }
 
+  /** Writes a message of a stream as a line. */
+  static void result(Message message, OutputStream out) throws IOException {
+    encode(message, true, out);
+  }
+
   /** Writes a response of any size as a JSON object. Blocks while it reads the records. */
   static void message(OpenResponse<?> response, OutputStream out) throws IOException {
     try (JsonGenerator json = FACTORY.createGenerator(out)) {
@@ -48,7 +53,16 @@ public final class JsonWriter {
   private static byte[] encode(Message message, boolean line) {
     ByteArrayOutputStream bytes =
         new ByteArrayOutputStream(2 * message.getSerializedSize() + OVERHEAD_BYTES);
-    try (JsonGenerator json = FACTORY.createGenerator(bytes)) {
+    try {
+      encode(message, line, bytes);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot write JSON to a byte array", e);
+    }
+    return bytes.toByteArray();
+  }
+
+  private static void encode(Message message, boolean line, OutputStream out) throws IOException {
+    try (JsonGenerator json = FACTORY.createGenerator(out)) {
       if (line) {
         json.writeStartObject();
         json.writeFieldName("result");
@@ -58,10 +72,7 @@ public final class JsonWriter {
         json.writeEndObject();
         json.writeRaw('\n');
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot write JSON to a byte array", e);
     }
-    return bytes.toByteArray();
   }
 
   /**

@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * so, and then all later changes.
  */
 final class KeyWatch implements ServiceCall.Receiver<WatchResponse> {
+  /** Length at which text is sent, so that a large response is not copied as a whole. */
+  private static final int PART_CHARS = 64 << 10;
+
   /** Many proxies end a connection after a minute without data. */
   private static final long SILENCE_SECONDS_MAX = 15;
 
@@ -122,7 +125,7 @@ final class KeyWatch implements ServiceCall.Receiver<WatchResponse> {
         call().send(create(0));
       }
     } else if (response.getEventsCount() > 0) {
-      write(events(response.getEventsList(), response.getFragment()));
+      writeEvents(response.getEventsList(), response.getFragment());
     } else if (compactRevision == 0) {
       write(": all changes so far have been sent\nid: " + revision + "\n\n");
     }
@@ -176,7 +179,7 @@ final class KeyWatch implements ServiceCall.Receiver<WatchResponse> {
     Objects.requireNonNull(stream, "stream").write(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  private static String events(List<Event> events, boolean fragment) {
+  private void writeEvents(List<Event> events, boolean fragment) {
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < events.size(); i++) {
       Event event = events.get(i);
@@ -193,8 +196,11 @@ final class KeyWatch implements ServiceCall.Receiver<WatchResponse> {
                 json.writeStringField("type", put ? "put" : "delete");
                 ResponseJson.key(json, event.getKv(), put);
               }));
+      if (text.length() >= PART_CHARS || i + 1 == events.size()) {
+        write(text.toString());
+        text.setLength(0);
+      }
     }
-    return text.toString();
   }
 
   private static String event(String id, ResponseJson.Content members) {

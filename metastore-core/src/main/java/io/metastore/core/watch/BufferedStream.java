@@ -155,10 +155,6 @@ final class BufferedStream implements ServedWatchStream {
         });
   }
 
-  boolean isReady() {
-    return receiver.isReady();
-  }
-
   private boolean hasRoom(int charge) {
     return !stalled && !isEnded() && outbox.hasRoom(charge, receiver);
   }
@@ -253,7 +249,7 @@ final class BufferedStream implements ServedWatchStream {
   private void schedule() {
     if (!scheduled && !closed) {
       scheduled = true;
-      hub.scheduleSend(this);
+      hub.senders().add(this);
     }
   }
 
@@ -264,10 +260,29 @@ final class BufferedStream implements ServedWatchStream {
       if (out == null) {
         return;
       }
-      out.send(hub, receiver::send);
-      hub.eventsSent(out.eventCount());
+      send(out);
     }
-    hub.scheduleSend(this);
+    hub.senders().add(this);
+  }
+
+  void send(Outgoing out) {
+    out.send(hub, receiver::send);
+    hub.eventsSent(out.eventCount());
+  }
+
+  /** Returns the next response of any size, or null. A large revision stays in the outbox. */
+  @Nullable Outgoing pollLarge() {
+    lock.lock();
+    try {
+      return !isEnded() && receiver.isReady() ? take(requests.peekPermitted()) : null;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private @Nullable Outgoing take(@Nullable Outgoing first) {
+    sent++;
+    return first instanceof LargeRevision ? first : outbox.poll();
   }
 
   /** Returns the next response; null if this turn is over. */
@@ -287,12 +302,9 @@ final class BufferedStream implements ServedWatchStream {
         askedForMore = true;
         receiver.readyForRequest();
       }
-      if (receiver.isReady()) {
-        Outgoing out = requests.nextPermitted();
-        if (out != null) {
-          sent++;
-          return out;
-        }
+      Outgoing next = receiver.isReady() ? requests.peekPermitted() : null;
+      if (next != null) {
+        return hub.senders().addIfLarge(this, next) ? null : take(next);
       }
       endTurn();
       return null;
@@ -343,23 +355,10 @@ final class BufferedStream implements ServedWatchStream {
       }
       checkedForStall = false;
       stalled = true;
-      outbox.dropAllEvents(events -> rewind(events, unsynced));
+      outbox.dropAllEvents(events -> watches.rewind(events, unsynced));
       return -1;
     } finally {
       lock.unlock();
-    }
-  }
-
-  private void rewind(Outgoing.Events events, List<Watcher> unsynced) {
-    Watcher watch = events.watch();
-    switch (watch.state) {
-      case SYNCED -> {
-        watch.next = events.from();
-        watches.park(watch);
-        unsynced.add(watch);
-      }
-      case LAGGING, PARKED -> watch.next = Math.min(watch.next, events.from());
-      case CANCELED -> {}
     }
   }
 

@@ -29,26 +29,23 @@ import java.util.concurrent.TimeUnit;
  * </pre>
  */
 final class CatchUp {
-  /** Element of the queue. */
-  sealed interface Work permits Watcher, LargeRevision {}
-
   private static final int ROUND_MAX = 1024;
 
-  /** Time between two looks at a mirror that lacks a part of a revision. */
-  private static final long PARTIAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  /** Time between two looks at a mirror that lacks a part of a revision, or at the senders. */
+  static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final PublishedViews views;
   private final WatchHub hub;
-  private final BlockingQueue<Work> queue = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Watcher> queue = new LinkedBlockingQueue<>();
 
   CatchUp(PublishedViews views, WatchHub hub) {
     this.views = views;
     this.hub = hub;
   }
 
-  /** Adds a lagging watcher, or a revision whose next fragment is due, to the queue. */
-  void add(Work work) {
-    queue.add(work);
+  /** Adds a lagging watcher to the queue. */
+  void add(Watcher watch) {
+    queue.add(watch);
   }
 
   /** Returns the number of watchers in the queue, including those that have ended meanwhile. */
@@ -58,22 +55,17 @@ final class CatchUp {
 
   /** Runs until interrupted. */
   void run() throws InterruptedException {
-    List<Work> round = new ArrayList<>();
+    List<Watcher> round = new ArrayList<>();
     while (true) {
       round.clear();
       round.add(queue.take());
       queue.drainTo(round, ROUND_MAX - 1);
       hub.resumeRequests();
       List<LaggingWatcher> behind = new ArrayList<>(round.size());
-      for (Work work : round) {
-        switch (work) {
-          case LargeRevision large -> readFragment(large);
-          case Watcher watch -> {
-            long at = watch.stream().positionOf(watch);
-            if (at >= 0) {
-              behind.add(new LaggingWatcher(watch, at));
-            }
-          }
+      for (Watcher watch : round) {
+        long at = watch.stream().positionOf(watch);
+        if (at >= 0) {
+          behind.add(new LaggingWatcher(watch, at));
         }
       }
       behind.sort(Comparator.comparingLong(b -> b.at));
@@ -89,20 +81,18 @@ final class CatchUp {
     PublishedView view = views.acquire();
     while (view.state().isPartial()) {
       view.close();
-      TaskScope.pause(PARTIAL_NANOS);
+      TaskScope.pause(PAUSE_NANOS);
       view = views.acquire();
     }
     return view;
   }
 
-  private void readFragment(LargeRevision large) throws InterruptedException {
-    try (PublishedView view = completeView()) {
-      large.read(view, Math.min(hub.options().responseBytesMax(), Matching.SECTION_BYTES));
-    }
-  }
-
   /** Serves the first watchers of a sorted list. Returns their number. */
   private int step(List<LaggingWatcher> behind) throws InterruptedException {
+    // A ready client is offered events beyond the limit, so reading must not outrun sending.
+    while (!hub.hasRoom(0) && hub.senders().areBehind()) {
+      TaskScope.pause(PAUSE_NANOS);
+    }
     try (PublishedView view = completeView()) {
       LaggingWatcher first = behind.getFirst();
       if (first.at < view.compactedRevision()) {

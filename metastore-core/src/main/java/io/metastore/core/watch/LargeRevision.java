@@ -12,21 +12,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Revision whose events for one watcher do not fit in memory. It keeps their place in the stream's
- * outbox. When it is the first there and the client is ready, the catch-up thread reads the next
- * fragment. No other response comes between two fragments, because etcd's client would lose it.
+ * Revision whose events for one watcher do not fit into a batch. It keeps their place in the
+ * stream's outbox. When it is the first there and the client is ready, {@link Senders} reads and
+ * sends the next fragment. No other response comes between two fragments, because etcd's client
+ * would lose it.
  *
  * <p>It holds no view, so a slow client keeps no files. A compaction ends its watcher instead.
  *
- * <p>Guarded by the stream's lock, except that the catch-up thread owns it from {@link #request} to
- * the end of {@link #read}.
+ * <p>Belongs to the task that has the stream's turn.
  */
-final class LargeRevision implements Outgoing, CatchUp.Work {
+final class LargeRevision implements Outgoing {
   private final Watcher watch;
   private Revision next;
-  private Outgoing.@Nullable Fragment fragment;
   private long compactedRevision;
-  private volatile boolean reading;
+  private boolean complete;
 
   LargeRevision(Watcher watch, long revision) {
     this.watch = watch;
@@ -41,9 +40,9 @@ final class LargeRevision implements Outgoing, CatchUp.Work {
     return next.main();
   }
 
-  /** Returns true while the catch-up thread owns this object. */
-  boolean isReading() {
-    return reading;
+  /** Returns true after the last fragment was read. */
+  boolean isComplete() {
+    return complete;
   }
 
   /** Returns the compaction mark that the last read has seen. */
@@ -51,25 +50,27 @@ final class LargeRevision implements Outgoing, CatchUp.Work {
     return compactedRevision;
   }
 
-  /** Has the next fragment read. */
-  void request(CatchUp reader) {
-    reading = true;
-    reader.add(this);
-  }
-
   /**
-   * Reads the next fragment, unless it is compacted or would have to wait, and wakes the stream.
+   * Reads the next fragment; null if the revision is compacted.
+   *
+   * @param wholeBytes size up to which a watcher that has not requested fragments gets only one
    */
-  void read(PublishedView view, int bytesMax) {
+  Outgoing.@Nullable Fragment read(PublishedView view, long wholeBytes, int fragmentBytes) {
     compactedRevision = view.compactedRevision();
-    if (revision() >= compactedRevision && watch.stream().isReady()) {
-      fragment = nextFragment(view, bytesMax);
+    if (revision() < compactedRevision) {
+      return null;
     }
-    reading = false;
-    watch.stream().ready();
+    if (next.sub() == 0 && !watch.fragments()) {
+      Outgoing.Fragment whole = nextFragment(view, wholeBytes);
+      if (complete) {
+        return whole;
+      }
+      next = new Revision(revision(), 0);
+    }
+    return nextFragment(view, fragmentBytes);
   }
 
-  private Outgoing.Fragment nextFragment(PublishedView view, int bytesMax) {
+  private Outgoing.Fragment nextFragment(PublishedView view, long bytesMax) {
     List<Event> events = new ArrayList<>();
     long bytes = 0;
     try (ChangeLog log = ChangeLog.open(view, next)) {
@@ -87,14 +88,13 @@ final class LargeRevision implements Outgoing, CatchUp.Work {
         }
       }
     }
+    complete = true;
     return new Outgoing.Fragment(watch.id(), view.revisionToRead(), events, true);
   }
 
-  /** Takes the fragment that was read; null if there is none. */
-  Outgoing.@Nullable Fragment take() {
-    Outgoing.Fragment taken = fragment;
-    fragment = null;
-    return taken;
+  @Override
+  public boolean exceeds(long bytes) {
+    return true;
   }
 
   @Override

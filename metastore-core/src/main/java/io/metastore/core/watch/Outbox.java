@@ -1,7 +1,6 @@
 package io.metastore.core.watch;
 
 import java.util.ArrayDeque;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.function.Consumer;
@@ -56,28 +55,31 @@ final class Outbox {
     return queue == null ? null : queue.peekFirst();
   }
 
-  /** Takes the response that ends a watcher, ahead of its turn; null if there is none. */
-  @Nullable Outgoing pollEndOf(Watcher watch) {
+  /** Makes the response that ends a watcher the first one. */
+  void moveEndToFront(Watcher watch) {
     Deque<Outgoing> queue = waiting;
-    Iterator<Outgoing> all = queue == null ? Collections.emptyIterator() : queue.iterator();
-    while (all.hasNext()) {
+    if (queue == null) {
+      return;
+    }
+    for (Iterator<Outgoing> all = queue.iterator(); all.hasNext(); ) {
       if (all.next() instanceof Outgoing.Control control
           && control.response().getCanceled()
           && control.response().getWatchId() == watch.id()) {
         all.remove();
-        return control;
+        queue.addFirst(control);
+        return;
       }
     }
-    return null;
   }
 
   /** Takes the first response; null if there is none. */
   @Nullable Outgoing poll() {
     Deque<Outgoing> queue = waiting;
     Outgoing out = queue == null ? null : queue.pollFirst();
-    if (out == null) {
+    if (size() == 0) {
       waiting = null;
-    } else {
+    }
+    if (out != null) {
       charge(-out.charge(), -out.eventCount());
     }
     return out;

@@ -9,6 +9,11 @@ import java.util.function.Consumer;
 /** Waiting response. It is turned into a message when it is sent. */
 sealed interface Outgoing
     permits Outgoing.Control, Outgoing.Progress, Outgoing.Fragment, Outgoing.Events, LargeRevision {
+  /** Returns true if the events may be larger than a number of bytes. */
+  default boolean exceeds(long bytes) {
+    return false;
+  }
+
   /** Returns the size that counts towards the limits for waiting responses, in bytes. */
   default int charge() {
     return 0;
@@ -80,6 +85,15 @@ sealed interface Outgoing
    */
   record Events(Watcher watch, long from, long revision, List<Event> events, int charge)
       implements Outgoing {
+    @Override
+    public boolean exceeds(long bytes) {
+      long size = 0;
+      for (Event event : events) {
+        size += Matching.heapBytes(event);
+      }
+      return size > bytes;
+    }
+
     @Override
     public int eventCount() {
       return events.size();

@@ -37,23 +37,19 @@ final class StreamRequests {
     permissions.restrictTo(caller);
   }
 
-  /** Returns the next response that the caller may receive; null if there is none. */
-  @Nullable Outgoing nextPermitted() {
+  /** Returns the next response that the caller may receive, which stays in the outbox, or null. */
+  @Nullable Outgoing peekPermitted() {
     permissions.enforce(watches, this);
     while (outbox.peek() instanceof LargeRevision large) {
-      if (large.isReading()) {
-        return null;
-      }
-      Outgoing next = advance(large);
-      if (next != null) {
-        return next;
+      if (!removeIfEnded(large)) {
+        break;
       }
     }
-    return outbox.poll();
+    return outbox.peek();
   }
 
-  /** Takes one step with the large revision at the front. Returns a response if one is due. */
-  private @Nullable Outgoing advance(LargeRevision large) {
+  /** Removes the large revision at the front. Returns false if another fragment is due instead. */
+  private boolean removeIfEnded(LargeRevision large) {
     Watcher watch = large.watch();
     if (watch.state == Watcher.State.LAGGING && large.revision() < large.compactedRevision()) {
       cancelCompacted(watch, large.compactedRevision());
@@ -61,21 +57,20 @@ final class StreamRequests {
     if (watch.state == Watcher.State.CANCELED) {
       outbox.poll();
       // Only this response makes etcd's client give up the fragments that it has.
-      return outbox.pollEndOf(watch);
+      outbox.moveEndToFront(watch);
+      return true;
     }
-    Outgoing.Fragment fragment = large.take();
-    if (fragment != null && fragment.last()) {
+    if (large.isComplete()) {
       watch.advance(large.revision());
       watch.markBusy();
     }
-    if (watch.next != large.revision()) {
-      // The revision is complete, or earlier events were dropped before it began.
-      outbox.poll();
-      hub.catchUp().add(watch);
-    } else if (fragment == null) {
-      large.request(hub.catchUp());
+    if (watch.next == large.revision()) {
+      return false;
     }
-    return fragment;
+    // The revision is complete, or earlier events were dropped before it began.
+    outbox.poll();
+    hub.catchUp().add(watch);
+    return true;
   }
 
   /**

@@ -147,4 +147,18 @@ final class StreamWatches {
         });
     return gone;
   }
+
+  /** Takes a watcher back to before dropped events. Adds it to a list if it was synced. */
+  void rewind(Outgoing.Events events, List<Watcher> unsynced) {
+    Watcher watch = events.watch();
+    switch (watch.state) {
+      case SYNCED -> {
+        watch.next = events.from();
+        park(watch);
+        unsynced.add(watch);
+      }
+      case LAGGING, PARKED -> watch.next = Math.min(watch.next, events.from());
+      case CANCELED -> {}
+    }
+  }
 }

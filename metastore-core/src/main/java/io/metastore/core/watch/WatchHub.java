@@ -7,7 +7,6 @@ import io.metastore.core.apply.PublicationListener;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.auth.AuthState;
 import io.metastore.core.consensus.Backlog;
-import io.metastore.core.logging.LogLine;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.mvcc.Change;
 import io.metastore.core.mvcc.PublishedView;
@@ -21,8 +20,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongFunction;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Hub for all watches of a node. Thread-safe.
@@ -32,14 +29,11 @@ import org.slf4j.LoggerFactory;
  * never waits for a watcher.
  */
 public final class WatchHub implements PublicationListener, AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(WatchHub.class);
 
   /**
    * Largest size of the changes in the mailbox, in bytes. Further changes are read from the store.
    */
   private static final long MAILBOX_BYTES_MAX = 16L << 20;
-
-  private static final int SENDERS = Math.max(2, Runtime.getRuntime().availableProcessors());
 
   private final PublishedViews views;
   private final LongFunction<ResponseHeader> headers;
@@ -49,14 +43,13 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
   // The hub stops taking requests at the limit. The messages above it are at most two for each
   // stream, which has one request under way, and one for each watcher that has caught up.
   private final BlockingQueue<HubMessage> mailbox = new LinkedBlockingQueue<>();
-  // Each stream is in it at most once.
-  private final BlockingQueue<BufferedStream> toSend = new LinkedBlockingQueue<>();
   private final Set<BufferedStream> streams = ConcurrentHashMap.newKeySet();
   private final AtomicLong watches = new AtomicLong();
   private final AtomicLong mailboxBytes = new AtomicLong();
   private final AtomicLong waitingBytes = new AtomicLong();
   private final AtomicLong waitingEvents = new AtomicLong();
   private final LongAdder eventsSent = new LongAdder();
+  private final Senders senders;
   private final CatchUp catchUp;
   private final Dispatcher dispatcher;
   private volatile long latest;
@@ -76,6 +69,7 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
     this.memory = memory;
     this.limits = limits;
     latest = views.state().revision();
+    senders = new Senders(views, this);
     catchUp = new CatchUp(views, this);
     dispatcher = new Dispatcher(this, catchUp, views, latest);
   }
@@ -118,9 +112,7 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
     scope.forkPlatform("watch-hub", dispatcher::run);
     // This thread reads the history, too.
     scope.forkPlatform("watch-catch-up", catchUp::run);
-    for (int i = 0; i < SENDERS; i++) {
-      scope.fork("watch-send-" + i, this::sendLoop);
-    }
+    senders.start(scope);
   }
 
   /**
@@ -158,20 +150,6 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
       }
     }
     latest = through;
-  }
-
-  private void sendLoop() throws InterruptedException {
-    while (true) {
-      BufferedStream stream = toSend.take();
-      try {
-        stream.drain();
-      } catch (RuntimeException e) {
-        LogLine.warn(LOG)
-            .addKeyValue("because", e.toString())
-            .log("watch stream closed after a failure");
-        stream.close();
-      }
-    }
   }
 
   /** Returns the sizes of what waits for watches, and of the watches themselves. */
@@ -280,9 +258,8 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
     mailboxBytes.addAndGet(-published.bytes());
   }
 
-  /** Adds a stream to the queue of the sender tasks. */
-  void scheduleSend(BufferedStream stream) {
-    toSend.add(stream);
+  Senders senders() {
+    return senders;
   }
 
   void watchAdded() {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * makes a watcher {@link State#SYNCED} or ends that state, so it may read the next revision of a
  * synced watcher without the lock.
  */
-final class Watcher extends Subscriber implements CatchUp.Work {
+final class Watcher extends Subscriber {
   /** State of a watcher, which determines the component that is responsible for it. */
   enum State {
     /**

@@ -59,6 +59,21 @@ final class LargeRevisionTest {
     assertEquals(KEYS.subList(0, keys), keys(whole).subList(0, keys));
   }
 
+  /** A client that does not join fragments would lose the rest if its stream broke. */
+  @Test
+  void eventsOfOtherWatchersCauseNoFragments() {
+    Client other = store.client();
+    other.create(Client.range("k2", "k3").setPrevKv(true));
+    client.create(Client.range("k1", "k2").setPrevKv(true));
+    client.create(Client.range("k3", "k4").setPrevKv(true));
+    store.apply(WatchedStore.deleting("k", "l"));
+    for (Client receiver : List.of(other, client, client)) {
+      WatchResponse whole = receiver.next();
+      assertFalse(whole.getFragment());
+      assertEquals(10, whole.getEventsCount());
+    }
+  }
+
   @Test
   void anEarlierRevisionComesWholeAndFirst() {
     long before = store.put("k-before", "v");

@@ -51,6 +51,7 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.util.ProtoUtils;
@@ -89,6 +90,9 @@ final class LoneFollower implements AutoCloseable {
   /** Number of rounds of pre-votes and votes that have begun with an empty log. */
   final AtomicInteger rounds = new AtomicInteger();
 
+  /** The fetch of a snapshot ends with this future. */
+  final CompletableFuture<TermIndex> fetched = new CompletableFuture<>();
+
   final List<Long> failures = new CopyOnWriteArrayList<>();
   final Set<Long> removed = ConcurrentHashMap.newKeySet();
 
@@ -99,6 +103,8 @@ final class LoneFollower implements AutoCloseable {
 
   /** State machine whose flush is part of each write to the log. */
   private final class Hooks extends BaseStateMachine implements StateMachine.DataApi {
+    private volatile @Nullable SnapshotInfo installed;
+
     @Override
     public DataApi data() {
       return this;
@@ -117,7 +123,12 @@ final class LoneFollower implements AutoCloseable {
     @Override
     public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
         RoleInfoProto role, TermIndex first) {
-      return new CompletableFuture<>();
+      return fetched;
+    }
+
+    @Override
+    public void reinitialize() {
+      installed = new FileListSnapshotInfo(List.of(), fetched.join());
     }
 
     @Override
@@ -133,7 +144,7 @@ final class LoneFollower implements AutoCloseable {
         campaigns.complete(null);
         electionGoesOn.join();
       }
-      return null;
+      return installed;
     }
 
     /** Says that nothing is applied. */

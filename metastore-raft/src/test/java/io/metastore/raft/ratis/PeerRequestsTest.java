@@ -222,6 +222,19 @@ class PeerRequestsTest {
     assertEquals(List.of(1L, 3L, 4L), follower.voters());
   }
 
+  @Test
+  void aSnapshotDiscardsALongerLogThatConflictsWithIt() throws Exception {
+    append(entries(2, 1, entry(1, 0), entry(1, 1), entry(1, 2), entry(1, 3)));
+    follower.fetched.complete(TermIndex.valueOf(2, 2));
+    Await.until(
+        "the snapshot is installed",
+        () -> assertDoesNotThrow(() -> notice(3, 2)) == InstallSnapshotResult.SNAPSHOT_INSTALLED);
+    append(entries(3, 2, entry(2, 3)).setPreviousLog(TermIndex.valueOf(2, 2).toProto()));
+
+    assertEquals(3, follower.division().getRaftLog().getStartIndex());
+    assertEquals(TermIndex.valueOf(2, 3), follower.division().getRaftLog().getLastEntryTermIndex());
+  }
+
   private CompletableFuture<byte[]> takeOver() throws IOException {
     return follower.handle(
         2,

@@ -1,5 +1,7 @@
 package io.metastore.app.http;
 
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
@@ -53,7 +55,7 @@ final class BodyAggregator extends HttpObjectAggregator {
       start = request;
     }
     if (message instanceof HttpContent part && !refused && !admits(part)) {
-      refuse(ctx, start, "too many large requests are arriving");
+      refuse(ctx, start, MetastoreException.of(ErrorCode.REQUEST_TOO_MANY_REQUESTS));
     }
     if (refused) {
       // The connection closes after the refusal. Nothing else of the client counts.
@@ -91,10 +93,13 @@ final class BodyAggregator extends HttpObjectAggregator {
 
   @Override
   protected void handleOversizedMessage(ChannelHandlerContext ctx, HttpMessage oversized) {
-    refuse(ctx, (HttpRequest) oversized, "body is longer than " + maxContentLength() + " bytes");
+    refuse(
+        ctx,
+        (HttpRequest) oversized,
+        new TooLongHttpContentException("body is longer than " + maxContentLength() + " bytes"));
   }
 
-  private void refuse(ChannelHandlerContext ctx, @Nullable HttpRequest request, String reason) {
+  private void refuse(ChannelHandlerContext ctx, @Nullable HttpRequest request, Exception reason) {
     refused = true;
     if (request == null) {
       throw new IllegalStateException("a body without a request");
@@ -107,7 +112,7 @@ final class BodyAggregator extends HttpObjectAggregator {
             Unpooled.EMPTY_BUFFER,
             request.headers(),
             EmptyHttpHeaders.INSTANCE);
-    marked.setDecoderResult(DecoderResult.failure(new TooLongHttpContentException(reason)));
+    marked.setDecoderResult(DecoderResult.failure(reason));
     ctx.fireChannelRead(marked);
   }
 

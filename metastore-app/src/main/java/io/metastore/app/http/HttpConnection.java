@@ -1,6 +1,7 @@
 package io.metastore.app.http;
 
 import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.core.logging.LogLine;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
@@ -159,6 +160,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
       case TooLongHttpHeaderException tooLong -> problem(431, "headers are too long");
       case TooLongHttpContentException tooLong ->
           problem(413, String.valueOf(tooLong.getMessage()));
+      case MetastoreException overload -> problem(429, overload.code().text());
       default ->
           HttpReply.problem(
               400, ErrorCode.Status.INVALID_ARGUMENT.value(), "malformed HTTP request");

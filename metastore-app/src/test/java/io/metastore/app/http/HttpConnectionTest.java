@@ -97,6 +97,16 @@ final class HttpConnectionTest {
   }
 
   @Test
+  void aLegalBodyWithoutMemoryIsRefusedAsOneToRepeat() {
+    EmbeddedChannel channel = new EmbeddedChannel();
+    new HttpConnections(new Router(Map.of()), 1_000_000, 100_000, Duration.ofSeconds(9))
+        .configure(channel.pipeline());
+    send(channel, "PUT /x" + HEAD + "content-length: 200000\r\n\r\n" + "a".repeat(150_000));
+    String response = received(channel);
+    assertTrue(response.startsWith("HTTP/1.1 429 "), response);
+  }
+
+  @Test
   void partsAreChunksAndTheConnectionContinues() {
     List<HttpStream> streams = new ArrayList<>();
     EmbeddedChannel channel =

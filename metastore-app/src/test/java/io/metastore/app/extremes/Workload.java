@@ -18,12 +18,17 @@ record Workload(Shape shape, List<Step> steps) {
   /** The model copies all keys at each write. */
   private static final int WRITES_MAX = 2000;
 
+  private static final int STREAM_RACES = 6;
+
   static Workload draw(Decks decks, Shape.Kind kind, int volumeBytes, Flags limits, boolean auth) {
     Shape shape = Shape.draw(decks, kind, volumeBytes, limits);
     Dealer dealer = new Dealer(decks, kind, shape, limits);
     List<Step> steps = new ArrayList<>();
     steps.add(dealer.fill());
-    steps.add(dealer.race(Step.Query.STREAM));
+    // Several threads share a stream, and small records allow the most attempts.
+    for (int i = 0; i < (kind == Shape.Kind.MANY_KEYS ? STREAM_RACES : 1); i++) {
+      steps.add(dealer.race(Step.Query.STREAM));
+    }
     steps.add(dealer.race(decks.deal("unary race", List.of(Step.Query.GET, Step.Query.RANGE))));
     steps.add(dealer.read(Step.Query.GET));
     steps.add(dealer.read(Step.Query.STREAM));

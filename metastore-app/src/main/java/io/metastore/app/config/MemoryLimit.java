@@ -21,6 +21,9 @@ public final class MemoryLimit {
 
   private static final long BYTES_MAX = 1L << 40;
 
+  /** The log, the store, watches and replies each hold copies of a large write. */
+  private static final int LIMIT_PER_REQUEST = 64;
+
   /** Heap above which the rocksdb engine's default stops growing. */
   private static final long LARGE_HEAP_BYTES = 1L << 30;
 
@@ -65,6 +68,19 @@ public final class MemoryLimit {
                         found.value(MEMORY_LIMIT).spelled(),
                         heapBytes >> 20,
                         (limit * 2 / 5) >> 20));
+  }
+
+  /** Returns a warning if the copies of the largest request may not fit into the heap. */
+  static Optional<String> requestWarning(Resolution found, long heapBytes) throws ConfigException {
+    long limitBytes = (long) LIMIT_PER_REQUEST * found.get(Settings.MAX_REQUEST_BYTES);
+    return limitBytes <= Math.max(BYTES_MIN, heapBytes * 5 / 2)
+        ? Optional.empty()
+        : Optional.of(
+            "%s can exhaust the heap of %d MiB: give every member --memory-limit=%dMiB"
+                .formatted(
+                    found.value(Settings.MAX_REQUEST_BYTES).spelled(),
+                    heapBytes >> 20,
+                    Math.ceilDiv(limitBytes, 1 << 20)));
   }
 
   /** Returns the engine's settings. Under a large limit, RocksDB's caches grow with the heap. */

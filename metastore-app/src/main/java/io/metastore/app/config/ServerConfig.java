@@ -289,6 +289,7 @@ public record ServerConfig(
     List<String> warnings = new ArrayList<>(ignored.warnings());
     warnings.addAll(ofUrls);
     MemoryLimit.warning(found, MemoryLimit.heapBytes()).ifPresent(warnings::add);
+    MemoryLimit.requestWarning(found, MemoryLimit.heapBytes()).ifPresent(warnings::add);
     if (found.get(RaftLogSettings.UNSAFE_NO_FSYNC)) {
       warnings.add(
           found.value(RaftLogSettings.UNSAFE_NO_FSYNC).spelled() + ": " + RaftLogSettings.UNSAFE);

@@ -57,6 +57,14 @@ final class MemoryLimitTest {
   }
 
   @Test
+  void aRequestLimitThatDoesNotFitIsReported() throws Exception {
+    Resolution found = Resolution.of(Map.of("max-request-bytes", List.of("10485760")), Map.of());
+    assertEquals(Optional.empty(), MemoryLimit.requestWarning(found, 256L << 20));
+    String warning = MemoryLimit.requestWarning(found, 204L << 20).orElseThrow();
+    assertTrue(warning.endsWith("--memory-limit=640MiB"), warning);
+  }
+
+  @Test
   void aHeapThatDoesNotFitIsReported() throws Exception {
     Resolution found = Resolution.of(flag("1GiB"), Map.of());
     assertEquals(Optional.empty(), MemoryLimit.warning(found, 412L << 20));

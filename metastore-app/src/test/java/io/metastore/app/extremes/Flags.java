@@ -10,9 +10,12 @@ record Flags(int requestBytesMax, int txnOpsMax, List<String> others) {
   /** Room in a request for everything but its keys and values. */
   private static final int FRAMING_BYTES = 256;
 
+  /** The manual asks for a memory limit of 64 times the largest request. */
+  private static final int REQUEST_BYTES_MAX = 6 << 20;
+
   static Flags draw(Decks decks, String deck) {
     return new Flags(
-        decks.deal(deck + " request", List.of(512 << 10, 1536 << 10, 10 << 20)),
+        decks.deal(deck + " request", List.of(512 << 10, 1536 << 10, REQUEST_BYTES_MAX)),
         decks.deal(deck + " operations", List.of(128, 1000, 10_000)),
         List.of(
             "--read-leases=" + decks.either("read leases"),

@@ -7,6 +7,9 @@ record Shape(int keys, int keyBytes, int valueBytes) {
 
   private static final int SHORT_BYTES = 16;
 
+  /** The manual asks for a memory limit of 256 times the longest key. */
+  private static final int KEY_BYTES_MAX = 1536 << 10;
+
   /** Room in a transaction for the encoding of one operation. */
   private static final int OPERATION_BYTES = 48;
 
@@ -28,8 +31,9 @@ record Shape(int keys, int keyBytes, int valueBytes) {
     }
     int wanted = decks.deal(kind + " size", List.of(300 << 10, 1 << 20, Integer.MAX_VALUE));
     int bytes = Math.min(wanted, limits.payloadBytesMax() - SHORT_BYTES);
+    int keyBytes = Math.min(bytes, KEY_BYTES_MAX);
     return kind == Kind.LONG_KEYS
-        ? new Shape(volumeBytes / bytes, bytes, SHORT_BYTES)
+        ? new Shape(volumeBytes / keyBytes, keyBytes, SHORT_BYTES)
         : new Shape(volumeBytes / bytes, SHORT_BYTES, bytes);
   }
 

@@ -57,7 +57,7 @@ import java.util.Optional;
  */
 public record PurgeStep(WriteBatch batch, PurgeProgress progress, int entries) {
   /** Size of the batch after which no further page is examined. Only long keys reach it. */
-  private static final long BYTES_MAX = 16L << 20;
+  private static final long BYTES_MAX = 4L << 20;
 
   /**
    * Computes the next step.

@@ -42,7 +42,8 @@ final class LargeDeleteTest {
     "TXN_OF_PUTS, 100",
     "TXN_OF_DELETES, 0"
   })
-  void commandsOnLargeRecordsNeedBoundedMemory(LargeRecords.Shape shape, int left) throws Exception {
+  void commandsOnLargeRecordsNeedBoundedMemory(LargeRecords.Shape shape, int left)
+      throws Exception {
     // A bounded drain needs about 40 MB. One batch would have the records twice, in 100 MB.
     assertLeaves(left, "64m", LargeRecords.class, shape.name());
   }

@@ -55,12 +55,15 @@ final class CrowdsIT {
 
   private static ServerProcess server;
 
-  private final ManagedChannel channel =
-      NettyChannelBuilder.forAddress("127.0.0.1", server.clientPort())
-          .usePlaintext()
-          .maxInboundMessageSize(Integer.MAX_VALUE)
-          .build();
+  private final ManagedChannel channel = connect();
   private final KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
+
+  private static ManagedChannel connect() {
+    return NettyChannelBuilder.forAddress("127.0.0.1", server.clientPort())
+        .usePlaintext()
+        .maxInboundMessageSize(Integer.MAX_VALUE)
+        .build();
+  }
 
   @BeforeAll
   static void start(@TempDir Path folder) throws Exception {

@@ -11,8 +11,8 @@ final class MemoryBudgetTest {
   void sumCountsEveryHolderOfAShare() {
     MemoryBudget budget = new MemoryBudget(64 << 20);
     assertEquals(
-        "proposals 8 + entries 8 + watches 16 + calls 16 + record-cache 4 + log-cache 1"
-            + " + reply 3*8 + list-records 8 + range-sort 3*4 + snapshot-sort 4*4 + count-step 2 = 115",
+        "proposals 8 + entries 8 + watches 16 + calls 16 + messages 16 + record-cache 4 + log-cache 1"
+            + " + reply 3*8 + list-records 8 + range-sort 3*4 + snapshot-sort 4*4 + count-step 2 = 131",
         budget.describe(Area.HEAP));
     assertEquals(56 << 20, budget.sum(Area.NETWORK));
     assertEquals(16 << 20, budget.sum(Area.ENGINE));

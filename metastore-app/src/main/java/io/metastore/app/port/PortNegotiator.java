@@ -132,6 +132,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
     private void useGrpc(ChannelHandlerContext ctx) {
       ChannelPipeline pipeline = ctx.pipeline();
       pipeline.addAfter(ctx.name(), null, InternalProtocolNegotiators.grpcNegotiationHandler(grpc));
+      pipeline.addAfter(ctx.name(), null, new DataFrameCopier());
       if (security == null) {
         pipeline.addBefore(ctx.name(), null, new WriteCoalescer());
       }

@@ -1,6 +1,7 @@
 package io.metastore.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -127,6 +128,26 @@ final class CrowdsIT {
   void getsWaitForTheirTurn() throws Exception {
     RangeRequest get = put("get");
     assertAllGetTheValue(client -> kv.range(get).getKvs(0).getValue());
+  }
+
+  @Test
+  void refusedRequestsOfOneConnectionFreeTheirBuffers() throws Exception {
+    ByteString key = VALUE.concat(VALUE.substring(0, 500_000));
+    var unused = kv.put(PutRequest.newBuilder().setKey(key).build());
+    RangeRequest get = RangeRequest.newBuilder().setKey(key).build();
+    assertAllGetTheValue(
+        client -> {
+          for (int i = 0; i < 3; i++) {
+            try {
+              assertEquals(1, kv.range(get).getCount());
+            } catch (StatusRuntimeException e) {
+              assertEquals(
+                  ErrorCode.REQUEST_TOO_MANY_REQUESTS, FailoverClient.code(e), e::toString);
+            }
+          }
+          return VALUE;
+        });
+    assertFalse(server.errors().contains("Exception"), server.errors());
   }
 
   @Test

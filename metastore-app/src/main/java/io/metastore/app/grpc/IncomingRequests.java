@@ -52,6 +52,15 @@ final class IncomingRequests extends ServerStreamTracer.Factory {
     return new Incoming();
   }
 
+  /** Makes gRPC free the received part of a request at once. ExpectedRefusals has this name. */
+  static final class DiscardedRequest extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    DiscardedRequest() {
+      super("too many large requests are arriving", null, false, false);
+    }
+  }
+
   private final class Incoming extends ServerStreamTracer {
     // All fields belong to the event loop.
     private long bytes;
@@ -71,6 +80,8 @@ final class IncomingRequests extends ServerStreamTracer.Factory {
         counted = bytes;
         if (largeBytes.addAndGet(uncounted) > largeBytesMax && receiver != null) {
           receiver.refuse();
+          // gRPC would go on collecting the request until the refusal has left through the socket.
+          throw new DiscardedRequest();
         }
       }
     }

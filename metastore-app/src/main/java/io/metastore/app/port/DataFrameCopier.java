@@ -1,9 +1,11 @@
 package io.metastore.app.port;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.ByteToMessageDecoder;
-import java.util.List;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.util.ReferenceCountUtil;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handler that gives each large DATA frame of HTTP/2 a buffer of its own.
@@ -15,7 +17,7 @@ import java.util.List;
  *
  * <p>The event loop owns all state.
  */
-final class DataFrameCopier extends ByteToMessageDecoder {
+final class DataFrameCopier extends ChannelInboundHandlerAdapter {
   // The layout of a frame is that of RFC 9113, section 4.1.
   private static final int PREFACE_BYTES = 24;
   private static final int HEADER_BYTES = 9;
@@ -25,29 +27,79 @@ final class DataFrameCopier extends ByteToMessageDecoder {
 
   private static final int COPIED_BYTES_MIN = 4 << 10;
 
-  // Bytes from the reader's position on that are passed on as they arrive.
+  private final ByteBuf header = Unpooled.wrappedBuffer(new byte[HEADER_BYTES]).clear();
+
+  // Number of the next bytes that are passed on as they arrive.
   private int passing = PREFACE_BYTES;
+  // The frame that is being copied.
+  private @Nullable ByteBuf copy;
 
   @Override
-  protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-    while (in.readableBytes() - passing >= HEADER_BYTES) {
-      int at = in.readerIndex() + passing;
-      int payload = in.getUnsignedMedium(at);
-      // A frame above the limit is passed on, so that gRPC ends the connection.
-      if (in.getByte(at + TYPE_OFFSET) == DATA
-          && payload >= COPIED_BYTES_MIN
-          && payload <= PAYLOAD_BYTES_MAX) {
-        if (passing == 0 && in.readableBytes() >= HEADER_BYTES + payload) {
-          out.add(in.readBytes(HEADER_BYTES + payload));
+  public void channelRead(ChannelHandlerContext ctx, Object message) {
+    ByteBuf in = (ByteBuf) message;
+    try {
+      while (in.isReadable() && !ctx.isRemoved()) {
+        ByteBuf out = next(ctx, in);
+        if (out != null) {
+          ctx.fireChannelRead(out);
         }
-        break;
       }
-      passing += HEADER_BYTES + payload;
+    } finally {
+      in.release();
     }
-    int bytes = Math.min(passing, in.readableBytes());
-    if (bytes > 0) {
+  }
+
+  /** Consumes some bytes. Returns those that can be passed on now; null if there are none. */
+  private @Nullable ByteBuf next(ChannelHandlerContext ctx, ByteBuf in) {
+    ByteBuf frame = copy;
+    if (frame != null) {
+      copy = fill(frame, in) ? null : frame;
+      return copy == null ? frame : null;
+    }
+    while (!header.isReadable()
+        && in.readableBytes() - passing >= HEADER_BYTES
+        && !isCopied(in, in.readerIndex() + passing)) {
+      passing += HEADER_BYTES + in.getUnsignedMedium(in.readerIndex() + passing);
+    }
+    if (passing > 0) {
+      int bytes = Math.min(passing, in.readableBytes());
       passing -= bytes;
-      out.add(in.readRetainedSlice(bytes));
+      return in.readRetainedSlice(bytes);
     }
+    if (!fill(header, in)) {
+      return null;
+    }
+    int payload = header.getUnsignedMedium(0);
+    boolean copied = isCopied(header, 0);
+    int bytes = HEADER_BYTES + (copied ? payload : 0);
+    ByteBuf begun = ctx.alloc().buffer(bytes, bytes).writeBytes(header);
+    header.clear();
+    if (copied) {
+      copy = begun;
+      return null;
+    }
+    passing = payload;
+    return begun;
+  }
+
+  /** Returns true if the target is full afterwards. */
+  private static boolean fill(ByteBuf target, ByteBuf in) {
+    return !target
+        .writeBytes(in, Math.min(target.writableBytes(), in.readableBytes()))
+        .isWritable();
+  }
+
+  /** A frame above the limit is passed on, so that gRPC ends the connection. */
+  private static boolean isCopied(ByteBuf bytes, int headerAt) {
+    int payload = bytes.getUnsignedMedium(headerAt);
+    return bytes.getByte(headerAt + TYPE_OFFSET) == DATA
+        && payload >= COPIED_BYTES_MIN
+        && payload <= PAYLOAD_BYTES_MAX;
+  }
+
+  @Override
+  public void handlerRemoved(ChannelHandlerContext ctx) {
+    ReferenceCountUtil.release(copy);
+    copy = null;
   }
 }

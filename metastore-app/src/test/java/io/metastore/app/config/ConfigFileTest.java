@@ -132,7 +132,11 @@ final class ConfigFileTest {
   void unwiseFileStartsWithAWarning(String text, String flags, String warning) throws Exception {
     ServerConfig config = read(file(text));
     assertEquals(meaning(ofFlags(flags)), meaning(config));
-    List<String> warnings = config.remarks().warnings();
+    // Whether a request fits into the heap depends on the machine; see MemoryLimitTest.
+    List<String> warnings =
+        config.remarks().warnings().stream()
+            .filter(line -> !line.contains("can exhaust the heap"))
+            .toList();
     assertEquals(1, warnings.size(), warnings::toString);
     assertTrue(withoutFolder(warnings).contains(warning), warnings::toString);
   }

@@ -1,6 +1,7 @@
 package io.metastore.app.grpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.grpc.Context;
 import io.grpc.Metadata;
@@ -32,14 +33,14 @@ final class IncomingRequestsTest {
     call().inboundWireSize(1000);
     assertEquals(0, refused, "a small one passes");
     ServerStreamTracer third = call();
-    third.inboundWireSize(LARGE);
+    assertThrows(IncomingRequests.DiscardedRequest.class, () -> third.inboundWireSize(LARGE));
     assertEquals(1, refused);
     third.streamClosed(Status.UNKNOWN);
     first.inboundMessageRead(0, 2 * LARGE, 2 * LARGE);
     first.streamClosed(Status.OK);
     call().inboundWireSize(2 * LARGE);
     assertEquals(1, refused, "there is room for what is whole or closed");
-    second.inboundWireSize(1);
+    assertThrows(IncomingRequests.DiscardedRequest.class, () -> second.inboundWireSize(1));
     assertEquals(2, refused);
   }
 }

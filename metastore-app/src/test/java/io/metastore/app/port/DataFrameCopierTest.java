@@ -38,7 +38,7 @@ final class DataFrameCopierTest {
     ByteBuf received = Unpooled.buffer();
     List<Integer> copies = new ArrayList<>();
     for (ByteBuf part = channel.readInbound(); part != null; part = channel.readInbound()) {
-      if (part.unwrap() == null) {
+      if (part.unwrap() == null && part.capacity() > 9) {
         copies.add(part.capacity());
       }
       received.writeBytes(part);

@@ -91,7 +91,8 @@ final class Senders {
   private static void closeOnFailure(BufferedStream stream, Runnable sending) {
     try {
       sending.run();
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | OutOfMemoryError e) {
+      // Netty's error for a lack of direct memory too, which passes when clients have read.
       LogLine.warn(LOG)
           .addKeyValue("because", e.toString())
           .log("watch stream closed after a failure");

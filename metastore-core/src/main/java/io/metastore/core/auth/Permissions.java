@@ -15,6 +15,8 @@ import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.mvcc.KeyRanges;
 import io.metastore.core.mvcc.LeaseTable;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -155,20 +157,28 @@ public final class Permissions {
 
   /** Checks a transaction: its conditions, and the operations of both branches. */
   public void check(TxnRequest request, StorageView view) {
+    check(request, view, new TreeSet<>());
+  }
+
+  private void check(TxnRequest request, StorageView view, Set<Long> checkedLeases) {
     for (Compare compare : request.getCompareList()) {
       requireRead(compare.getKey(), compare.getRangeEnd());
     }
-    check(request.getSuccessList(), view);
-    check(request.getFailureList(), view);
+    check(request.getSuccessList(), view, checkedLeases);
+    check(request.getFailureList(), view, checkedLeases);
   }
 
-  private void check(List<RequestOp> operations, StorageView view) {
+  private void check(List<RequestOp> operations, StorageView view, Set<Long> checkedLeases) {
     for (RequestOp op : operations) {
       switch (op.getRequestCase()) {
         case REQUEST_RANGE -> check(op.getRequestRange());
-        case REQUEST_PUT -> check(op.getRequestPut(), view);
+        case REQUEST_PUT -> {
+          PutRequest put = op.getRequestPut();
+          boolean checked = put.getLease() != 0 && !checkedLeases.add(put.getLease());
+          check(checked ? put.toBuilder().clearLease().build() : put, view);
+        }
         case REQUEST_DELETE_RANGE -> check(op.getRequestDeleteRange());
-        case REQUEST_TXN -> check(op.getRequestTxn(), view);
+        case REQUEST_TXN -> check(op.getRequestTxn(), view, checkedLeases);
         case REQUEST_NOT_SET -> {}
       }
     }
@@ -191,6 +201,10 @@ public final class Permissions {
   }
 
   private static void checkKeys(KeySet granted, long id, StorageView view) {
+    // Most leases lie within one permission. Each put would otherwise read all keys of its lease.
+    if (LeaseTable.span(view, id).map(granted::covers).orElse(true)) {
+      return;
+    }
     LeaseTable.forEachKey(
         view, id, key -> require(granted, ByteString.copyFrom(key), ByteString.EMPTY));
   }

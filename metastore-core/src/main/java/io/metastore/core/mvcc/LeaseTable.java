@@ -63,8 +63,24 @@ public final class LeaseTable {
 
   /** Returns true if any key is attached to a lease. */
   static boolean hasKeys(StorageView view, long id) {
-    try (Cursor cursor = view.scan(Keyspace.LEASE, attachments(id), ScanDirection.FORWARD)) {
-      return cursor.next();
+    return firstKey(view, id, ScanDirection.FORWARD).isPresent();
+  }
+
+  /** Returns the smallest range that has all keys of a lease; empty if there are none. */
+  public static Optional<KeyRange> span(StorageView view, long id) {
+    return firstKey(view, id, ScanDirection.FORWARD)
+        .map(
+            first -> {
+              byte[] last = firstKey(view, id, ScanDirection.BACKWARD).orElseThrow();
+              return KeyRange.of(first, Arrays.copyOf(last, last.length + 1));
+            });
+  }
+
+  private static Optional<byte[]> firstKey(StorageView view, long id, ScanDirection direction) {
+    try (Cursor rows = view.scan(Keyspace.LEASE, attachments(id), direction)) {
+      return rows.next()
+          ? Optional.of(Arrays.copyOfRange(rows.key(), KEY_OFFSET, rows.key().length))
+          : Optional.empty();
     }
   }
 

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 
 /**
  * List of a checkpoint's files, in its file {@code CHECKPOINT}. The list is written last: a
@@ -84,12 +83,12 @@ final class CheckpointFiles {
 
   private static String line(Path file) throws IOException {
     String name = String.valueOf(file.getFileName());
-    String checksum = isData(name) ? UNCHECKED : checksum(Files.readAllBytes(file));
+    String checksum = isData(name) ? UNCHECKED : Checksums.of(file, Files.size(file));
     return name + " " + Files.size(file) + " " + checksum;
   }
 
   private static byte[] seal(String text) {
-    String checksum = checksum(text.getBytes(StandardCharsets.UTF_8));
+    String checksum = Checksums.of(text.getBytes(StandardCharsets.UTF_8));
     return (text + checksum + "\n").getBytes(StandardCharsets.UTF_8);
   }
 
@@ -103,11 +102,5 @@ final class CheckpointFiles {
     }
     List<String> lines = body.lines().toList();
     return lines.subList(1, lines.size());
-  }
-
-  private static String checksum(byte[] content) {
-    CRC32C crc = new CRC32C();
-    crc.update(content);
-    return Long.toHexString(crc.getValue());
   }
 }

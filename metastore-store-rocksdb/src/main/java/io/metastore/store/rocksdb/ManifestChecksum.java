@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /**
  * Checksum of the manifest, RocksDB's list of its data files, as of the last flush. The file {@code
@@ -41,9 +40,9 @@ final class ManifestChecksum {
     for (int attempt = 1; ; attempt++) {
       try {
         Path manifest = directory.resolve(current(directory));
-        byte[] content = Files.readAllBytes(manifest);
+        long length = Files.size(manifest);
         StoreMarkers.sync(manifest);
-        return seal(manifest.getFileName() + " " + content.length + " " + checksum(content));
+        return seal(manifest.getFileName() + " " + length + " " + Checksums.of(manifest, length));
       } catch (NoSuchFileException e) {
         if (attempt == ATTEMPTS) {
           throw e;
@@ -72,9 +71,8 @@ final class ManifestChecksum {
     if (!words.get(0).equals(current(directory)) || !Files.exists(manifest)) {
       return;
     }
-    byte[] content = Files.readAllBytes(manifest);
-    int length = Integer.parseInt(words.get(1));
-    if (content.length < length || !checksum(Arrays.copyOf(content, length)).equals(words.get(2))) {
+    long length = Long.parseLong(words.get(1));
+    if (Files.size(manifest) < length || !Checksums.of(manifest, length).equals(words.get(2))) {
       throw damaged(manifest);
     }
   }
@@ -88,13 +86,7 @@ final class ManifestChecksum {
   }
 
   private static byte[] seal(String text) {
-    String checksum = checksum(text.getBytes(StandardCharsets.UTF_8));
+    String checksum = Checksums.of(text.getBytes(StandardCharsets.UTF_8));
     return (text + " " + checksum + "\n").getBytes(StandardCharsets.UTF_8);
-  }
-
-  private static String checksum(byte[] content) {
-    CRC32C crc = new CRC32C();
-    crc.update(content);
-    return Long.toHexString(crc.getValue());
   }
 }

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.storage.StorageException;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +46,18 @@ final class ManifestChecksumTest {
                   .getMessage());
       assertTrue(message.startsWith(file + " is damaged"), message);
     }
+  }
+
+  @Test
+  @Tag("long")
+  void aManifestLargerThanAnyArrayIsChecked() throws IOException {
+    try (var manifest = new RandomAccessFile(directory.resolve("MANIFEST-000005").toFile(), "rw")) {
+      manifest.setLength(1L << 31);
+      ManifestChecksum.write(directory);
+      manifest.seek(manifest.length() - 1);
+      manifest.write(1);
+    }
+    assertThrows(StorageException.class, () -> ManifestChecksum.check(directory));
   }
 
   @Test

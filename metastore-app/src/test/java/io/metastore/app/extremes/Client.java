@@ -41,8 +41,10 @@ record Client(Cluster cluster, Member member, ManagedChannel channel, String use
           Status.Code.INTERNAL,
           Status.Code.UNKNOWN);
 
-  private static final long PAUSE_MILLIS_MIN = 250;
-  private static final long PAUSE_MILLIS_MAX = 2000;
+  private static final long PAUSE_MILLIS_MIN = 1000;
+
+  /** With shorter pauses, the retries of large requests keep the test from reading its replies. */
+  private static final long PAUSE_MILLIS_MAX = 8000;
 
   /** Put outside all workloads. */
   static final Command.Put SMALL_PUT = new Command.Put("/small", "", 0, false, false, false);
@@ -109,7 +111,12 @@ record Client(Cluster cluster, Member member, ManagedChannel channel, String use
         token = cluster.users().token(member, user);
         return attempt.on(new Connection(channel, token, slow));
       } catch (StatusRuntimeException e) {
-        TimeUnit.MILLISECONDS.sleep(ThreadLocalRandom.current().nextLong(pauseMillis));
+        TimeUnit.MILLISECONDS.sleep(
+            ThreadLocalRandom.current()
+                .nextLong(
+                    code(e) == ErrorCode.REQUEST_TOO_MANY_REQUESTS
+                        ? pauseMillis
+                        : pauseMillis / 4));
         cluster.checkAlive();
         if (!isDocumented(e)) {
           throw new AssertionError(member + " fails a legal request: " + e.getMessage(), e);

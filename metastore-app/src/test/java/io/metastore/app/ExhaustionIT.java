@@ -188,7 +188,8 @@ final class ExhaustionIT {
           call.halfClose();
           // Requests no message, so that the reply stays in the server.
         }
-        Await.until("some are refused", () -> refusals.count.get() > 0);
+        server.awaitLine("it has not received its reply in time");
+        assertEquals(0, refusals.count.get(), "gets wait for their turn");
         assertEquals("1", other.value("a").orElseThrow());
       } finally {
         channel.shutdownNow();

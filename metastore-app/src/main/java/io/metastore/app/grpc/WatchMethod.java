@@ -19,6 +19,7 @@ import io.metastore.core.watch.WatchStream;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +64,8 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
       return new ServerCall.Listener<>() {};
     }
     Call active = new Call(store.watch(receiver), receiver, call.getAttributes(), headers);
-    IncomingRequests.receivedBy(() -> active.end(ErrorCode.REQUEST_TOO_MANY_REQUESTS));
+    // Not through the store: the status must precede the reset that discards the request.
+    IncomingRequests.receivedBy(() -> receiver.end(ErrorCode.REQUEST_TOO_MANY_REQUESTS));
     open.add(active.stream);
     if (RequestHeaders.demandsLeader(headers)) {
       leaders.add(active);
@@ -197,6 +199,10 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
   /** Client's end of a watch stream. The store uses it from one thread at a time. */
   private final class Receiver implements WatchReceiver {
     private final ServerCall<WatchRequest, WatchResponse> call;
+    // The event loop may end the call while the store sends.
+    private final ReentrantLock lock = new ReentrantLock();
+    // Guarded by lock, like the field below.
+    private boolean ended;
     private boolean begun;
     // Takes precedence over the reason with which the stream ends.
     private volatile @Nullable Status refusal;
@@ -212,6 +218,17 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
 
     @Override
     public void send(WatchResponse response) {
+      lock.lock();
+      try {
+        if (!ended) {
+          write(response);
+        }
+      } finally {
+        lock.unlock();
+      }
+    }
+
+    private void write(WatchResponse response) {
       if (!begun) {
         begun = true;
         call.sendHeaders(new Metadata());
@@ -228,8 +245,14 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
     @Override
     public void end(ErrorCode reason) {
       Status refused = refusal;
-      if (!call.isCancelled()) {
-        method.close(call, refused == null ? Statuses.of(reason) : refused);
+      lock.lock();
+      try {
+        if (!ended && !call.isCancelled()) {
+          method.close(call, refused == null ? Statuses.of(reason) : refused);
+        }
+        ended = true;
+      } finally {
+        lock.unlock();
       }
     }
   }

@@ -118,6 +118,8 @@ final class ExhaustionIT {
   private static ManagedChannel channel(ServerProcess server) {
     return NettyChannelBuilder.forAddress("127.0.0.1", server.clientPort())
         .usePlaintext()
+        // The default window would take a whole value that nobody has asked for.
+        .flowControlWindow(64 << 10)
         .maxInboundMessageSize(Integer.MAX_VALUE)
         .build();
   }

@@ -5,6 +5,9 @@ import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.WriteBatch;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+import org.rocksdb.RocksDBException;
 
 /**
  * Encoder of a batch into RocksDB's own serialized form. The encoded batch needs one native call,
@@ -21,6 +24,12 @@ import java.nio.ByteOrder;
 final class BatchEncoder implements WriteBatch.Visitor {
   private static final int HEADER_BYTES = 12;
   private static final int COUNT_OFFSET = 8;
+
+  /**
+   * Mean size from which a call for each operation costs less than the copies of the whole form.
+   */
+  private static final int LARGE_OPERATION_BYTES = 16 << 10;
+
   // Tags of operations with a family id; those without are for the unused default family.
   private static final byte DELETE = 0x4;
   private static final byte PUT = 0x5;
@@ -34,16 +43,55 @@ final class BatchEncoder implements WriteBatch.Visitor {
     this.bytes = bytes;
   }
 
+  /** Returns RocksDB's batch, which the caller closes. */
+  static org.rocksdb.WriteBatch toNative(WriteBatch batch, Database database)
+      throws RocksDBException {
+    if (batch.bytes() < (long) batch.size() * LARGE_OPERATION_BYTES) {
+      return new org.rocksdb.WriteBatch(encode(batch, database));
+    }
+    List<Operation> operations = new ArrayList<>();
+    batch.forEach(
+        new WriteBatch.Visitor() {
+          @Override
+          public void put(Keyspace keyspace, byte[] key, byte[] value) {
+            operations.add(to -> to.put(database.family(keyspace), key, value));
+          }
+
+          @Override
+          public void delete(Keyspace keyspace, byte[] key) {
+            operations.add(to -> to.delete(database.family(keyspace), key));
+          }
+        });
+    org.rocksdb.WriteBatch target = new org.rocksdb.WriteBatch(length(batch, database));
+    try {
+      for (Operation operation : operations) {
+        operation.addTo(target);
+      }
+      return target;
+    } catch (RocksDBException e) {
+      target.close();
+      throw e;
+    }
+  }
+
+  private interface Operation {
+    void addTo(org.rocksdb.WriteBatch batch) throws RocksDBException;
+  }
+
+  private static int length(WriteBatch batch, Database database) {
+    Size counted = new Size(database);
+    batch.forEach(counted);
+    if (counted.bytes > Integer.MAX_VALUE - 8) {
+      throw new StorageException("a batch of " + counted.bytes + " bytes is too large for RocksDB");
+    }
+    return (int) counted.bytes;
+  }
+
   /** Returns the serialized form of a batch. */
   static byte[] encode(WriteBatch batch, Database database) {
     // The array must have the exact length. A first pass that only counts bytes is cheaper than a
     // copy at the end.
-    Size size = new Size(database);
-    batch.forEach(size);
-    if (size.bytes > Integer.MAX_VALUE - 8) {
-      throw new StorageException("a batch of " + size.bytes + " bytes is too large for RocksDB");
-    }
-    BatchEncoder encoder = new BatchEncoder(database, new byte[(int) size.bytes]);
+    BatchEncoder encoder = new BatchEncoder(database, new byte[length(batch, database)]);
     ByteBuffer.wrap(encoder.bytes)
         .order(ByteOrder.LITTLE_ENDIAN)
         .putInt(COUNT_OFFSET, batch.size());

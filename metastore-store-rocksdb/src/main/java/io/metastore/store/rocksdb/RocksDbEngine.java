@@ -83,8 +83,7 @@ final class RocksDbEngine implements StorageEngine {
     }
     enter();
 
-    try (org.rocksdb.WriteBatch encoded =
-        new org.rocksdb.WriteBatch(BatchEncoder.encode(batch, database))) {
+    try (org.rocksdb.WriteBatch encoded = BatchEncoder.toNative(batch, database)) {
       fileRate.addCommit(batch.bytes());
       database.rocks().write(database.options().write(), encoded);
     } catch (RocksDBException e) {

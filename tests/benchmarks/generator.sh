@@ -29,9 +29,9 @@ generate() { # json-file command-with-options [last-arguments]
   local line
   : >"$1"
   # In a subshell, which SIGPIPE ends if the generator is gone.
-  # shellcheck disable=SC2046,SC2086  # the members are meant to be split into words
+  # shellcheck disable=SC2046,SC2086,SC2154  # the members are meant to be split into words; servers.sh sets client_tls
   (echo "${2//$'\n'/ } --json --endpoints $(endpoints ${AT:-$(members)})" \
-    "${TLS:+--cacert \"$WORK/server.crt\"} ${3:-}" >&4) || true
+    "${TLS:+$(printf '"%s" ' "${client_tls[@]}")}${3:-}" >&4) || true
   while read -r line <&5; do
     case $line in
       'exit '*) return "${line#exit }" ;;

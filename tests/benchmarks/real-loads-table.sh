@@ -55,6 +55,12 @@ lines() { # row
       ;;
     cas) line "$far$n clients compare and put, with watches: per s" "$1" rate 0 cpu ;;
     put) line "$far$n clients only put: per s" "$1" rate 0 cpu ;;
+    large) line "puts and gets of $((LARGE_SIZE / 1024)) KiB, $n at a time: per s" "$1" rate 0 cpu ;;
+    connect) line "connect, get and close, $n at a time: per s" "$1" rate 0 cpu ;;
+    kube)
+      line "kube-apiserver on one new member, $n ConfigMaps of 4 KiB by 8 clients: per s" "$1" rate 0
+      line "the same: the store's CPU time, s" "$1" seconds 1
+      ;;
     kill) line "first put after \`kill -9\` of the leader, ms" "$1" millis 0 ;;
     silent) line "first put after the leader falls silent, ms" "$1" millis 0 ;;
     stop) line "longest pause at an orderly stop of the leader, ms" "$1" millis 0 ;;
@@ -65,7 +71,7 @@ lines() { # row
 # Prints the table and the failures. Fails if there are any.
 table() {
   local row server status=0
-  echo "$(machine). Members: $MEMBERS. Rounds: $ROUNDS. Mix: \`$MIX\`. Compare and put: \`$CAS\`."
+  echo "$(machine). Members: $MEMBERS${TLS:+, with mutual TLS}. Rounds: $ROUNDS. Mix: \`$MIX\`. Compare and put: \`$CAS\`."
   echo
   echo "| load |$(printf ' %s |' "${servers[@]}") ratio | CPU ms per request |"
   echo "|---|$(printf -- '--:|%.0s' "${servers[@]}")--:|--:|"

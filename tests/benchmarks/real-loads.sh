@@ -13,10 +13,15 @@
 #     mix:C            C clients that mix linearizable gets and puts
 #     cas:C            C clients that compare and put watched keys
 #     put:C            C clients that only put
+#     large:C          C clients that put and get values of LARGE_SIZE
+#     connect:C        C clients that connect, get and close
+#     kube:N           a kube-apiserver on one new member, until it has created N ConfigMaps
 #     far-random:R, far-mix:C, far-cas:C, far-put:C    the same with ROUND_TRIP between members
 #     kill, silent     the first put after SIGKILL or SIGSTOP of the leader
 #     stop             the longest pause of puts at SIGTERM of the leader
 #     idle             processor time without requests
+#   TLS              0 for plain text (1)
+#   KUBE_APISERVER   the program (kube-apiserver)
 #   ROUNDS           an odd number gives true medians (3)
 #   DURATION         of a row with clients (6)
 #   RANDOM_DURATION  of a row with random times (12)
@@ -27,7 +32,7 @@
 #   REST             before the rows idle and random of each round; etcd removes old logs every 30 s (30)
 #   TIMES            leaders lost in each round, for each signal (2)
 #   ROUND_TRIP       (20ms)
-#   KEYS, VALUE_SIZE of all rows but cas (10000, 256)
+#   KEYS, VALUE_SIZE of most rows (10000, 256); LARGE_SIZE (524288)
 #   MIX, CAS         options of bench mix (--gets 9 --puts 1) and of bench compare-and-put
 #                    (--val-size 2048 --watchers 20 --ranges 10)
 #   MEMBERS          at most 5 (3). Each server takes 20 ports from PORT on.
@@ -39,24 +44,28 @@
 # ROUNDS=1 WARMUP=2 DURATION=1 ROWS='mix:8 kill' TIMES=1 tries it in a minute.
 set -euo pipefail
 export LC_NUMERIC=C
-MEMBERS=${MEMBERS:-3}
+MEMBERS=${MEMBERS:-3} TLS=${TLS-1}
 # shellcheck source=tests/benchmarks/servers.sh
 . "$(dirname "$0")/servers.sh"
 # shellcheck source=tests/benchmarks/generator.sh
 . "$(dirname "$0")/generator.sh"
+# shellcheck source=tests/benchmarks/api-server.sh
+. "$(dirname "$0")/api-server.sh"
 # shellcheck source=tests/benchmarks/real-loads-table.sh
 . "$(dirname "$0")/real-loads-table.sh"
 : "${SERVERS:=etcd rocksdb}" "${ROUNDS:=3}" "${TIMES:=2}" "${ROUND_TRIP:=20ms}" "${TABLE_ONLY:=}"
-: "${ROWS:=start:100 random:100 mix:8 mix:100 cas:8 cas:100 put:8 put:100 put:1000
-  far-random:100 far-cas:100 kill silent stop idle}"
+: "${ROWS:=start:100 random:100 mix:8 mix:100 cas:8 cas:100 put:8 put:100 put:1000 large:1 connect:1
+  far-random:100 far-cas:100 kill silent stop idle kube:6000 kube:60000}"
 : "${DURATION:=6}" "${RANDOM_DURATION:=12}" "${START_DURATION:=20}" "${IDLE:=8}" "${REST:=30}"
-: "${WARMUP:=49}" "${FAR_WARMUP:=28}" "${SETTLE:=5}" "${KEYS:=10000}" "${VALUE_SIZE:=256}"
+: "${WARMUP:=49}" "${FAR_WARMUP:=28}" "${SETTLE:=5}" "${KEYS:=10000}" "${VALUE_SIZE:=256}" "${LARGE_SIZE:=524288}"
 : "${MIX:=--gets 9 --puts 1}" "${CAS:=--val-size 2048 --watchers 20 --ranges 10}"
 
 read -rd '' -a servers <<<"${SERVERS//,/ }" || true
 read -rd '' -a rows <<<"${ROWS//,/ }" || true
 warmup_loads=(put:1000 cas:100 mix:100 put:100 mix:8 put:8 random:1000)
 first_port=$PORT
+# The history of all rounds exceeds the default quota.
+export ETCD_QUOTA_BACKEND_BYTES=${ETCD_QUOTA_BACKEND_BYTES:-8000000000}
 # The process groups of each running cluster.
 declare -A clusters=()
 proxy='' stage=''
@@ -72,13 +81,13 @@ check_settings() {
     [[ ${!name} =~ ^([0-9]+(\.[0-9]+)?)s?$ ]] || refuse "$name must be seconds, such as 10 or 0.5, not '${!name}'"
     printf -v "$name" %s "${BASH_REMATCH[1]}"
   done
-  for name in ROUNDS TIMES KEYS VALUE_SIZE MEMBERS; do
+  for name in ROUNDS TIMES KEYS VALUE_SIZE LARGE_SIZE MEMBERS; do
     [[ ${!name} =~ ^[1-9][0-9]*$ ]] || refuse "$name must be a whole number above 0, not '${!name}'"
   done
   ((MEMBERS <= 5)) || refuse "MEMBERS must be at most 5, not $MEMBERS"
   [[ $ROUND_TRIP =~ ^[0-9]+m?s$ ]] || refuse "ROUND_TRIP must be a time such as 20ms, not '$ROUND_TRIP'"
   for row in "${rows[@]}"; do
-    [[ $row =~ ^((start|(far-)?(random|mix|cas|put)):[1-9][0-9]*|kill|silent|stop|idle)$ ]] ||
+    [[ $row =~ ^((start|large|connect|kube|(far-)?(random|mix|cas|put)):[1-9][0-9]*|kill|silent|stop|idle)$ ]] ||
       refuse "ROWS has the unknown row '$row': the top of $0 lists the rows"
     [[ $MEMBERS -ge 3 || ! $row =~ ^(kill|silent|stop)$ ]] || refuse "the row $row needs at least 3 MEMBERS"
   done
@@ -165,6 +174,8 @@ load() { # row seconds
   case ${kind%:*} in
     start | random) echo -n "put $keys --arrivals random --rate $n --conns $MEMBERS" ;;
     mix) echo -n "mix $keys $MIX $in_turns" ;;
+    large) echo -n "mix --gets 1 --puts 1 --prefill --key-prefix large/ --key-size 16 --key-space 20 --val-size $LARGE_SIZE $in_turns" ;;
+    connect) echo -n "range $keys --reconnect $in_turns" ;;
     cas) echo -n "compare-and-put $CAS $in_turns" ;;
     put) if ((conns > n)); then echo -n "put $keys $in_turns"; else echo -n "put $keys --clients $n --conns $conns"; fi ;;
   esac
@@ -350,8 +361,38 @@ fresh_rows() {
   done
 }
 
+# The rows share a member and an API server: each goes on where the smaller one has ended.
+measure_kube() { # server round row...
+  local server=$1 round=$2 row began before made=0
+  shift 2
+  start_cluster "$server" "$@" || return 0
+  start_api_server || made=''
+  began=$EPOCHREALTIME before=$(server_cpu)
+  for row in $(printf '%s\n' "$@" | sort -u -t : -k 2n); do
+    say "round $round, $server, $row"
+    if [ -n "$made" ] && create_config_maps $((${row#*:} - made)); then
+      made=${row#*:}
+      record "$server" "$row" rate "$(calculate "$made / ($EPOCHREALTIME - $began)")"
+      record "$server" "$row" seconds "$(calculate "$(server_cpu) - $before")"
+    else
+      made=''
+      failed "$server" "$row" "round $round: see $WORK/api-server.log"
+    fi
+  done
+  stop_api_server
+  end_cluster "$server"
+}
+
+kube_rows() { # row...
+  local MEMBERS=1 round server
+  for round in $(seq "$ROUNDS"); do
+    for server in "${servers[@]}"; do measure_kube "$server" "$round" "$@"; done
+  done
+}
+
 end_stage() {
   local server
+  stop_api_server
   for server in "${!clusters[@]}"; do end_cluster "$server"; done
   if [ -n "$proxy" ]; then end_group "$proxy"; fi
 }
@@ -389,9 +430,10 @@ if [ -z "$TABLE_ONLY" ]; then
   say "results go to $results"
   trap end_run EXIT
   start_generator
-  run_stage near_rows 'random|mix|cas|put|idle'
+  run_stage near_rows 'random|mix|cas|put|large|connect|idle'
   run_stage far_rows far-
   run_stage fresh_rows 'start|kill|silent|stop'
+  run_stage kube_rows kube
   say "done after $SECONDS s"
 fi
 table

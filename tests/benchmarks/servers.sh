@@ -9,7 +9,7 @@
 #                  Results stay in WORK/results.
 #   PORT           client port of every server's first member, the next one is its peer port (23790);
 #                  the other members' ports follow
-#   TLS            1 to connect clients by TLS, with a certificate that openssl makes
+#   TLS            1 for mutual TLS with clients and between members, 0 for none (0)
 # shellcheck shell=bash
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
@@ -23,7 +23,9 @@ WORK=${WORK:-$(mktemp -d "${TMPDIR:-/tmp}/$(basename "$0" .sh).XXXXXX")}
 PORT=${PORT:-23790}
 START_SECONDS_MAX=${START_SECONDS_MAX:-120}
 MEMBERS=${MEMBERS:-1}
-TLS=${TLS:-}
+TLS=${TLS:-0}
+TLS=${TLS#0}
+client_tls=(--cacert "$WORK/ca.crt" --cert "$WORK/member.crt" --key "$WORK/member.key")
 # With a proxy on the peer ports, members listen so many ports higher.
 PEER_LISTEN_OFFSET=0
 
@@ -42,11 +44,11 @@ client_port() { # member
 
 # Health and metrics without TLS, beside a client port with it.
 metrics_port() { # member
-  echo $((PORT + 100 + $1))
+  echo $(($(client_port "$1") + 10))
 }
 
 peer_url() { # member [offset]
-  echo "http://127.0.0.1:$((PORT + 2 * ($1 - 1) + 1 + ${2:-0}))"
+  echo "http${TLS:+s}://127.0.0.1:$((PORT + 2 * ($1 - 1) + 1 + ${2:-0}))"
 }
 
 # Puts commas between words.
@@ -61,12 +63,16 @@ endpoints() { # member...
   joined "${urls[@]}"
 }
 
-# The certificate, which is its own authority.
-certificate() {
-  if [ ! -f "$WORK/server.crt" ]; then
-    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 30 -subj /CN=bench \
-      -addext subjectAltName=IP:127.0.0.1 -keyout "$WORK/server.key" -out "$WORK/server.crt" 2>/dev/null
-  fi
+# An authority, and one certificate for members and clients. The keys are those of kubeadm: RSA with 2048 bits.
+certificates() {
+  local request=(openssl req -config /dev/null -x509 -newkey rsa:2048 -nodes -days 30)
+  [ ! -f "$WORK/member.crt" ] || return 0
+  "${request[@]}" -subj /CN=authority -addext basicConstraints=critical,CA:TRUE \
+    -keyout "$WORK/ca.key" -out "$WORK/ca.crt" 2>"$WORK/openssl.log" &&
+    "${request[@]}" -subj /CN=bench -addext subjectAltName=IP:127.0.0.1 -CA "$WORK/ca.crt" -CAkey "$WORK/ca.key" \
+      -keyout "$WORK/member.key" -out "$WORK/member.crt" 2>"$WORK/openssl.log" && return
+  say "no certificates, which need OpenSSL 3: $(tail -n 1 "$WORK/openssl.log")"
+  exit 1
 }
 
 # A member runs in a process group of its own, since a launcher may put a child in its place.
@@ -79,8 +85,9 @@ launch() { # name member
   for m in $(members); do cluster+=("m$m=$(peer_url "$m")"); done
   mkdir -p "$WORK/data-$1"
   if [ -n "$TLS" ]; then
-    certificate
-    secure=(--cert-file "$WORK/server.crt" --key-file "$WORK/server.key"
+    certificates
+    secure=(--{,peer-}cert-file="$WORK/member.crt" --{,peer-}key-file="$WORK/member.key"
+      --{,peer-}trusted-ca-file="$WORK/ca.crt" --{,peer-}client-cert-auth
       --listen-metrics-urls "http://127.0.0.1:$(metrics_port "$2")")
   fi
   # shellcheck disable=SC2086  # the command is meant to be split into words
@@ -176,7 +183,7 @@ trap 'exit 1' INT TERM
 # At all members, or at those that AT names.
 bench() { # operation option...
   # shellcheck disable=SC2046,SC2086  # these are meant to be split into words
-  $BENCH "$@" --endpoints "$(endpoints ${AT:-$(members)})" ${TLS:+--cacert "$WORK/server.crt"}
+  $BENCH "$@" --endpoints "$(endpoints ${AT:-$(members)})" ${TLS:+"${client_tls[@]}"}
 }
 
 # The same in the background, as the process $!: a function would be a shell with a child.
@@ -185,7 +192,7 @@ bench_in_background() { # log operation option...
     exec >/dev/null 2>"$1"
     shift
     # shellcheck disable=SC2046,SC2086  # these are meant to be split into words
-    exec $BENCH "$@" --endpoints "$(endpoints ${AT:-$(members)})" ${TLS:+--cacert "$WORK/server.crt"}
+    exec $BENCH "$@" --endpoints "$(endpoints ${AT:-$(members)})" ${TLS:+"${client_tls[@]}"}
   ) &
 }
 

@@ -22,7 +22,7 @@ final class RealLoadsScriptIT {
       Path.of("../tests/benchmarks/real-loads.sh").toAbsolutePath().toString();
 
   /** Ports of the script for one server. */
-  private static final int PORTS = 12;
+  private static final int PORTS = 20;
 
   @TempDir private Path folder;
 
@@ -59,7 +59,9 @@ final class RealLoadsScriptIT {
             "PORT=" + firstOfConsecutivePorts(),
             "MEMBERS=1",
             "ROUNDS=1",
-            "ROWS=far-mix:2000000 far-mix:8 far-cas:8 far-random:100",
+            "ROWS=far-mix:2000000 far-mix:8 far-cas:8 far-random:100 large:1 connect:1 kube:20",
+            "KUBE_APISERVER=" + Programs.require("kube-apiserver"),
+            "WARMUP=0",
             "KEYS=50",
             "FAR_WARMUP=0",
             "SETTLE=0",
@@ -68,10 +70,15 @@ final class RealLoadsScriptIT {
             "RANDOM_DURATION=0.2s");
 
     assertEquals(1, run.exitCode(), run::toString);
-    for (String row : new String[] {" 8 clients mix", " 8 clients compare", " 100 puts/s"}) {
+    for (String row :
+        new String[] {
+          " 8 clients mix", " 8 clients compare", " 100 puts/s", "512 KiB", "connect, get"
+        }) {
       Pattern measured = Pattern.compile(row + "[^|]*\\| [0-9.]+ \\| 1.00 \\| [0-9.]+ \\|");
       assertTrue(measured.matcher(run.output()).find(), run::toString);
     }
+    assertTrue(
+        Pattern.compile("20 ConfigMaps.* 1.00 ").matcher(run.output()).find(), run::toString);
     assertTrue(run.output().contains("requests per s | none (failed) |"), run::toString);
     assertTrue(
         run.output()

@@ -1,5 +1,6 @@
 package io.metastore.bench;
 
+import io.metastore.bench.http2.Connection;
 import io.metastore.bench.http2.Requester;
 import io.metastore.bench.load.Arrivals;
 import io.metastore.bench.load.ClosedLoop;
@@ -51,6 +52,9 @@ final class LoadOptions implements CheckedOptions {
               + " connection).")
   private boolean roundRobin;
 
+  @Option(names = "--reconnect", description = "Open and close a connection for each request.")
+  private boolean reconnect;
+
   @Override
   public void check(OptionChecks checks) {
     checks.between("--clients", clients, 1, CLIENTS_MAX);
@@ -67,7 +71,9 @@ final class LoadOptions implements CheckedOptions {
   }
 
   /** Returns a run of a workload by these clients or with these arrivals. */
-  Loop loop(Workload workload, Limits limits, List<? extends Requester> connections) {
+  Loop loop(Workload workload, Limits limits, List<? extends Connection> open) {
+    List<? extends Requester> connections =
+        reconnect ? open.stream().map(Connection::reconnecting).toList() : open;
     Requester inTurns = Requester.inTurns(connections);
     return arrivals == null
         ? new ClosedLoop(
@@ -99,6 +105,9 @@ final class LoadOptions implements CheckedOptions {
     }
     if (roundRobin) {
       settings.put("roundRobin", true);
+    }
+    if (reconnect) {
+      settings.put("reconnect", true);
     }
     rate.describe(settings);
   }

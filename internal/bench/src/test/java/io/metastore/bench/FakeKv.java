@@ -1,8 +1,10 @@
 package io.metastore.bench;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Attributes;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
@@ -43,6 +45,7 @@ final class FakeKv implements AutoCloseable {
   final Map<ByteString, ByteString> stored = new ConcurrentHashMap<>();
   final AtomicInteger puts = new AtomicInteger();
   final AtomicInteger ranges = new AtomicInteger();
+  final AtomicInteger connections = new AtomicInteger();
   final AtomicInteger txns = new AtomicInteger();
   final FakeWatches watches = new FakeWatches();
   final FakeLists lists = new FakeLists();
@@ -81,6 +84,14 @@ final class FakeKv implements AutoCloseable {
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .maxConcurrentCallsPerConnection(streamsMax)
+            .addTransportFilter(
+                new ServerTransportFilter() {
+                  @Override
+                  public Attributes transportReady(Attributes attributes) {
+                    connections.incrementAndGet();
+                    return attributes;
+                  }
+                })
             .addService(keys())
             .addService(watches.service())
             .addService(leases.service())

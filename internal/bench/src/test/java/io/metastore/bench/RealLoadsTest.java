@@ -74,6 +74,16 @@ final class RealLoadsTest {
   }
 
   @Test
+  void withReconnectEachRequestHasAConnectionOfItsOwn() throws Exception {
+    try (FakeKv server = new FakeKv()) {
+      Bench bench = run(server, "put --total 10 --reconnect");
+      assertEquals(0, bench.exitCode(), bench.out() + bench.err());
+      assertEquals(10, server.puts.get());
+      assertTrue(server.connections.get() >= 10, server.connections::toString);
+    }
+  }
+
+  @Test
   void aConflictIsNoErrorAndHasNoEvent() throws Exception {
     try (FakeKv server = new FakeKv()) {
       Bench bench =

@@ -14,6 +14,9 @@ public interface Connection extends Requester, AutoCloseable {
   /** Sends one request, whose answer is passed on in pieces as it arrives, and returns at once. */
   void fetch(EtcdMethod method, byte[] message, LargeReply reply);
 
+  /** Returns a requester that opens another connection to the same server for each request. */
+  Requester reconnecting();
+
   /** Closes the connection; requests and streams in flight fail. */
   @Override
   void close();

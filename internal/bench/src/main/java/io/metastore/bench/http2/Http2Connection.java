@@ -84,7 +84,39 @@ final class Http2Connection implements Connection {
   }
 
   private SSLEngine engine() {
-    return servers.tls().orElseThrow().engine(endpoint.host(), endpoint.port(), "h2");
+    // Without a port the JDK resumes no session, and neither does etcd's Go client.
+    return servers.tls().orElseThrow().engine(endpoint.host(), -1, "h2");
+  }
+
+  @Override
+  public Requester reconnecting() {
+    return (method, message, reply) -> {
+      Http2Connection once = new Http2Connection(endpoint, servers, loop);
+      Reply closing =
+          new Reply() {
+            @Override
+            public void onMessage(byte[] answer) {
+              once.close();
+              reply.onMessage(answer);
+            }
+
+            @Override
+            public void onError(String text) {
+              once.close();
+              reply.onError(text);
+            }
+          };
+      var unused =
+          once.open()
+              .whenComplete(
+                  (made, failure) -> {
+                    if (failure == null) {
+                      once.send(method, message, closing);
+                    } else {
+                      closing.onError("UNAVAILABLE: not connected to " + endpoint);
+                    }
+                  });
+    };
   }
 
   @Override

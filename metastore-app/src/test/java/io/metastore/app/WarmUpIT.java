@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.metastore.testkit.Await;
+import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -27,6 +28,8 @@ class WarmUpIT {
           "org.apache.ratis.proto.RaftProtos$AppendEntriesRequestProto",
           "org.apache.ratis.proto.RaftProtos$AppendEntriesReplyProto");
 
+  private static final String TLS_RECORDS = "sun.security.ssl.SSLSocketInputRecord";
+
   @TempDir private Path folder;
 
   @Test
@@ -42,6 +45,20 @@ class WarmUpIT {
       for (String name : UNUSED) {
         Await.until(name + " is compiled", () -> text(compiled).contains(name));
       }
+      assertFalse(text(compiled).contains(TLS_RECORDS));
+    }
+  }
+
+  @Test
+  void tlsIsCompiledWithoutAConnectionIfTheMemberUsesIt() throws Exception {
+    assumeTrue(Files.exists(Command.home().resolve("cache/start.aot")), "needs the start cache");
+    Path compiled = folder.resolve("compiled");
+    Map<String, String> options =
+        Map.of("METASTORE_JAVA_OPTS", "-Xlog:jit+compilation=debug:file=" + compiled);
+    String url = "--listen-metrics-urls=https://127.0.0.1:" + FreePorts.next();
+    try (ServerProcess server = ServerProcess.start(folder, options, "--auto-tls", url)) {
+      server.awaitLine("ready to serve client requests");
+      Await.until("TLS is compiled", () -> text(compiled).contains(TLS_RECORDS));
     }
   }
 

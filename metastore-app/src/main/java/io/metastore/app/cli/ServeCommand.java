@@ -194,7 +194,9 @@ final class ServeCommand implements Callable<Integer> {
         options -> {
           // The node is first, so that it votes and replicates during the warm-up.
           Node node = Node.start(options);
-          warmUp.initializeClasses();
+          ServerConfig.Tls tls = config.service().tls();
+          warmUp.initializeClasses(
+              tls.clients().tls().isPresent() || tls.peers().port().options().isPresent());
           return node;
         };
     try {

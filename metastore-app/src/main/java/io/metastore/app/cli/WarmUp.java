@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 import javax.management.JMException;
 import javax.management.JMRuntimeException;
 import javax.management.ObjectName;
@@ -43,6 +44,10 @@ final class WarmUp {
 
   /** Quiet intervals in a row that end the wait. One can also be a pause of the process. */
   private static final int QUIET_LOOKS = 2;
+
+  private static final Pattern TLS_CLASS =
+      Pattern.compile(
+          "sun.security|com.sun.crypto|javax.crypto|javax.net.ssl|io.netty.handler.ssl");
 
   /** The JVM's compilers. */
   interface Compilers {
@@ -118,11 +123,16 @@ final class WarmUp {
   /**
    * Initialises the classes, in the order of the training. Call this before the client port opens:
    * two threads that initialise a library's classes in different orders can deadlock.
+   *
+   * @param tls false to leave out the classes of TLS, and with them its methods
    */
-  void initializeClasses() {
+  void initializeClasses(boolean tls) {
     for (String name : classes) {
       if (Thread.currentThread().isInterrupted()) {
         return; // a signal stops the server
+      }
+      if (!tls && TLS_CLASS.matcher(name).lookingAt()) {
+        continue;
       }
       try {
         var unused = Class.forName(name);

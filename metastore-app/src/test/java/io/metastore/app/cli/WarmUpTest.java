@@ -78,10 +78,10 @@ class WarmUpTest {
             cache("jdk.proxy1.$Proxy999", "", Listed.class.getName()),
             new FakeCompilers(Duration.ZERO));
     Thread.currentThread().interrupt();
-    warmUp.initializeClasses();
+    warmUp.initializeClasses(false);
     assertTrue(Thread.interrupted());
     assertFalse(INITIALIZED.get(), "a signal does not wait for the warm-up");
-    warmUp.initializeClasses();
+    warmUp.initializeClasses(false);
     assertTrue(INITIALIZED.get());
   }
 

@@ -4,9 +4,11 @@ import io.metastore.core.tls.CertificateRequest.Usage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPair;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Certificates for trials on one machine: a new authority, a certificate for all members, and one
@@ -26,16 +28,26 @@ public record TrialCertificates(Path authority, KeyFiles member, KeyFiles client
    * @param user common name of the client: the user that it is for servers with authentication
    */
   public static TrialCertificates create(Path folder, String user) throws IOException {
+    return create(folder, user, CertifiedKey::newKey);
+  }
+
+  /** Like {@link #create(Path, String)}, with keys of another kind. */
+  public static TrialCertificates create(Path folder, String user, Supplier<KeyPair> keys)
+      throws IOException {
     CertifiedKey authority =
-        CertifiedKey.selfSigned(
-            CertifiedKey.newKey(), request("MetaStore trial", List.of(), Usage.AUTHORITY));
+        CertifiedKey.selfSigned(keys.get(), request("MetaStore trial", List.of(), Usage.AUTHORITY));
     Files.createDirectories(folder);
     KeyFiles files = files(folder, "ca");
     authority.write(files);
     return new TrialCertificates(
         files.certificate(),
-        issue(authority, folder, "member", request("member", HOSTS, Usage.SERVER, Usage.CLIENT)),
-        issue(authority, folder, "client", request(user, List.of(), Usage.CLIENT)));
+        issue(
+            authority,
+            keys.get(),
+            folder,
+            "member",
+            request("member", HOSTS, Usage.SERVER, Usage.CLIENT)),
+        issue(authority, keys.get(), folder, "client", request(user, List.of(), Usage.CLIENT)));
   }
 
   private static KeyFiles files(Path folder, String name) {
@@ -47,10 +59,10 @@ public record TrialCertificates(Path authority, KeyFiles member, KeyFiles client
   }
 
   private static KeyFiles issue(
-      CertifiedKey authority, Path folder, String name, CertificateRequest request)
+      CertifiedKey authority, KeyPair key, Path folder, String name, CertificateRequest request)
       throws IOException {
     KeyFiles files = files(folder, name);
-    authority.issue(CertifiedKey.newKey(), request).write(files);
+    authority.issue(key, request).write(files);
     return files;
   }
 }

@@ -37,7 +37,7 @@ final class RealLoadsScriptIT {
     return Command.run(folder, environment, SCRIPT);
   }
 
-  private static int firstOfConsecutivePorts() {
+  static int firstOfConsecutivePorts() {
     int first = FreePorts.next();
     for (int count = 1; count < PORTS; count++) {
       int next = FreePorts.next();

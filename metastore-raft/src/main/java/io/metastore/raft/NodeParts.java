@@ -145,7 +145,8 @@ final class NodeParts {
             options.metrics(),
             disks.store());
     closing.add("engine", engine::close);
-    views = PublishedStore.open(engine);
+    readers = new Readers(options, memory, engine);
+    views = PublishedStore.open(engine, readers.disk);
     closing.add("state machine", views::close);
     flusher = new Flusher(engine, views);
     timer = startTimer(closing);
@@ -181,7 +182,6 @@ final class NodeParts {
 
     // The API for clients.
 
-    readers = new Readers(options.member().name(), memory);
     snapshots = newSnapshotSender();
     contents = new ContentSize(views::acquire, this::readersHoldViews, System::nanoTime);
     quota = newQuota();

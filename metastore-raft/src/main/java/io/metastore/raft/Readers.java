@@ -1,27 +1,56 @@
 package io.metastore.raft;
 
 import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.storage.StorageEngine;
+import io.metastore.core.mvcc.DiskReaders;
 import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.task.ThreadPool;
+import io.metastore.raft.options.NodeOptions;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 
-/** Threads and memory with which a member reads ranges for its clients. Thread-safe. */
+/** Threads and memory with which a member reads its store. Thread-safe. */
 final class Readers implements AutoCloseable {
   /** Largest number of reads that wait at one place. */
   static final int WAITING_MAX = 1 << 16;
 
   private static final int THREADS = 2;
 
+  private static final int DISK_THREADS_MIN = 4;
+  private static final int DISK_THREADS_MAX = 64;
+
+  /** The largest records of all threads of a pool for the disk fit this often into the budget. */
+  private static final int DISK_SHARE = 4;
+
   final ExecutorService scans;
   final LargeReplies replies;
+  final DiskReaders disk;
   private final ExecutorService lists;
+  private final List<ThreadPool> diskPools = new ArrayList<>();
 
-  Readers(String member, MemoryBudget memory) {
+  Readers(NodeOptions options, MemoryBudget memory, StorageEngine engine) {
+    String member = options.member().name();
     // Platform threads, because a scan is a long native call.
     scans = new ThreadPool(member + "/scan", THREADS, WAITING_MAX);
     // Other threads read the pieces of large replies, so that no scan waits for them.
     lists = new ThreadPool(member + "/list", THREADS, WAITING_MAX);
     replies = new LargeReplies(lists, LargeReplies.Limits.of(memory));
+    long records = memory.bytes() / DISK_SHARE / options.tuning().limits().requestBytesMax();
+    int threads = Math.clamp(records, DISK_THREADS_MIN, DISK_THREADS_MAX);
+    disk =
+        new DiskReaders(
+            engine::hasSlowReads,
+            diskPool(member + "/disk-get", threads),
+            diskPool(member + "/disk-scan", threads / 2),
+            diskPool(member + "/disk-drain", threads),
+            threads);
+  }
+
+  private ThreadPool diskPool(String name, int threads) {
+    // Platform threads, because they wait for the disk in native calls.
+    diskPools.add(new ThreadPool(name, threads, WAITING_MAX));
+    return diskPools.getLast();
   }
 
   /** Drops the open replies, and waits for the running reads. */
@@ -30,5 +59,6 @@ final class Readers implements AutoCloseable {
     replies.close();
     scans.close();
     lists.close();
+    diskPools.forEach(ThreadPool::close);
   }
 }

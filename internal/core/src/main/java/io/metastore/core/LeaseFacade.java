@@ -120,8 +120,7 @@ final class LeaseFacade {
           .await()
           .thenCompose(
               passed ->
-                  reads.runOnScanThread(
-                      () -> checked(request.getID(), Permissions::checkLeaseWrite)))
+                  reads.runSmallScan(() -> checked(request.getID(), Permissions::checkLeaseWrite)))
           .thenCompose(permitted -> renew(request, timeout));
     }
     return renew(request, timeout);
@@ -160,7 +159,9 @@ final class LeaseFacade {
               }
               return request.getKeys()
                   ? reads.runOnScanThread(() -> describe(request, left.getAsLong()))
-                  : CompletableFuture.completedFuture(describe(request, left.getAsLong()));
+                  : reads.runGet(
+                      view -> LeaseTable.isCached(view, request.getID()),
+                      () -> describe(request, left.getAsLong()));
             });
   }
 

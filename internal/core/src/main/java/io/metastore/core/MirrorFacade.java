@@ -12,10 +12,13 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** Façade for the commands that make this cluster a mirror of another one, and feed it. */
-record MirrorFacade(Consensus consensus, WritePath writes, PublishedViews views) {
+record MirrorFacade(Consensus consensus, WritePath writes, ReadPath reads, PublishedViews views) {
   CompletableFuture<MirrorStatus> request(MirrorCommand command, Duration timeout) {
     if (command.getChangeCase() == MirrorCommand.ChangeCase.CHANGE_NOT_SET) {
-      return consensus.readBarrier().await().thenApply(passed -> status());
+      return consensus
+          .readBarrier()
+          .await()
+          .thenCompose(passed -> reads.runGet(view -> false, this::status));
     }
     return writes.propose(
         () -> MirrorCheck.check(command),

@@ -2,6 +2,8 @@ package io.metastore.core;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.storage.Keyspace;
+import io.metastore.api.storage.StorageView;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.consensus.Consensus;
 import io.metastore.core.hash.StoreHash;
@@ -14,10 +16,13 @@ import io.metastore.core.message.HashResponse;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.RangeStreamResponse;
+import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
+import io.metastore.core.mvcc.DiskReaders;
+import io.metastore.core.mvcc.Prefetch;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.ReplyRoom;
 import io.metastore.core.mvcc.range.RangeChunks;
@@ -25,14 +30,18 @@ import io.metastore.core.mvcc.range.RangeCollector;
 import io.metastore.core.mvcc.range.RangeReader;
 import io.metastore.core.quota.Admission;
 import io.metastore.core.quota.Alarms;
+import io.metastore.core.reply.ReplyCollector;
 import io.metastore.core.task.ThreadPool;
+import io.metastore.core.txn.TxnRecords;
 import io.metastore.core.txn.Txns;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Path of a read: through the read barrier, unless the read is serializable, then to one published
@@ -40,7 +49,8 @@ import java.util.function.Supplier;
  *
  * <p>Thread-safe; no method blocks. Reads of one key run on the calling thread, or on the thread
  * that passes the read barrier. Longer reads run on the scan executor, whose threads may be blocked
- * by native calls.
+ * by native calls. While the disk is slow, the {@link DiskReaders} take the keys that are not
+ * cached, and the longer reads that need little memory.
  */
 final class ReadPath {
   private final PublishedViews views;
@@ -72,15 +82,48 @@ final class ReadPath {
     if (views.isDistrusted()) {
       return distrusted(); // its read barrier would wait
     }
-    if (request.getSerializable()) {
-      return RangeReader.isSingleKey(request)
-          ? completed(() -> read(request, ranges))
-          : runOnScanThread(() -> read(request, ranges));
+    return request.getSerializable()
+        ? start(request, ranges)
+        : consensus.readBarrier().await().thenCompose(passed -> start(request, ranges));
+  }
+
+  private CompletableFuture<RangeResponse> start(RangeRequest request, RangeCollector ranges) {
+    Supplier<RangeResponse> read = () -> read(request, ranges);
+    if (RangeReader.isSingleKey(request)) {
+      // An older version is found by a scan, for which the engine has no hint.
+      return runGet(
+          view ->
+              request.getRevision() <= 0
+                  && view.isCached(Keyspace.CURRENT, request.getKey().toByteArray()),
+          read);
     }
-    CompletableFuture<Void> barrier = consensus.readBarrier().await();
-    return RangeReader.isSingleKey(request)
-        ? barrier.thenApply(passed -> read(request, ranges))
-        : barrier.thenCompose(passed -> runOnScanThread(() -> read(request, ranges)));
+    return isSmall(List.of(request), ranges) ? runSmallScan(read) : runOnScanThread(read);
+  }
+
+  private CompletableFuture<TxnResponse> start(TxnRequest request, RangeCollector ranges) {
+    Supplier<TxnResponse> read = () -> read(request, ranges);
+    boolean small =
+        views.diskReaders().areNeeded()
+            && Stream.of(request.getSuccessList(), request.getFailureList())
+                .allMatch(
+                    branch ->
+                        isSmall(branch.stream().map(RequestOp::getRequestRange).toList(), ranges));
+    return small ? runSmallScan(read) : runOnScanThread(read);
+  }
+
+  /**
+   * Returns true if a reply needs about one record's memory beyond what its collector has reserved.
+   * Sorts and whole replies need a share of the memory budget, which only the scan threads have.
+   */
+  private static boolean isSmall(List<RangeRequest> requests, RangeCollector ranges) {
+    boolean reserves = ranges instanceof ReplyCollector;
+    for (RangeRequest request : requests) {
+      boolean oneRecord = RangeReader.isSingleKey(request) || request.getLimit() == 1;
+      if (!oneRecord && !(reserves && request.getSortTarget() == RangeRequest.SortTarget.KEY)) {
+        return false;
+      }
+    }
+    return reserves || requests.size() <= 1;
   }
 
   /** Runs a transaction that only reads, into one message. The request must have been checked. */
@@ -94,11 +137,8 @@ final class ReadPath {
       return distrusted();
     }
     return Txns.isSerializable(request)
-        ? runOnScanThread(() -> read(request, ranges))
-        : consensus
-            .readBarrier()
-            .await()
-            .thenCompose(passed -> runOnScanThread(() -> read(request, ranges)));
+        ? start(request, ranges)
+        : consensus.readBarrier().await().thenCompose(passed -> start(request, ranges));
   }
 
   /** Returns a collector that refuses a reply above the limit. */
@@ -122,6 +162,7 @@ final class ReadPath {
             if (caller.isChecked()) {
               caller.permissions().check(write, view.view());
             }
+            prefetch(write, view);
             return read.apply(view);
           }
         };
@@ -229,6 +270,7 @@ final class ReadPath {
       if (caller.isChecked()) {
         caller.permissions().check(request, view.view());
       }
+      prefetch(request, view);
       TxnResponse.Builder response = Txns.read(view, request, ranges);
       views.operations().read(Txns.countRanges(response));
       return response.setHeader(complete(response.getHeader())).build();
@@ -249,6 +291,14 @@ final class ReadPath {
         response.setHeader(complete(response.getHeader()));
       }
       return RangeStreamResponse.newBuilder().setRangeResponse(response).build();
+    }
+  }
+
+  private void prefetch(TxnRequest request, PublishedView view) {
+    if (views.diskReaders().areNeeded()) {
+      Prefetch records = views.diskReaders().forReader(view.view());
+      TxnRecords.add(request, records);
+      records.run();
     }
   }
 
@@ -275,8 +325,22 @@ final class ReadPath {
     return ThreadPool.supply(read, scans);
   }
 
-  private static <R> CompletableFuture<R> completed(Supplier<R> read) {
+  /** Runs a scan that needs little memory, so that many may wait for a slow disk at a time. */
+  <R> CompletableFuture<R> runSmallScan(Supplier<R> read) {
+    DiskReaders disk = views.diskReaders();
+    return ThreadPool.supply(read, disk.areNeeded() ? disk.scans() : scans);
+  }
+
+  /** Runs a read of one record on this thread, unless it would wait for a slow disk. */
+  <R> CompletableFuture<R> runGet(Predicate<StorageView> isCached, Supplier<R> read) {
     try {
+      if (views.diskReaders().areNeeded()) {
+        try (PublishedView view = views.acquire()) {
+          if (!isCached.test(view.view())) {
+            return ThreadPool.supply(read, views.diskReaders().gets());
+          }
+        }
+      }
       return CompletableFuture.completedFuture(read.get());
     } catch (RuntimeException e) {
       // Every failure goes into the future, because the caller looks for failures only there.

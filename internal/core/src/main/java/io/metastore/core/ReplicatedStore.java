@@ -341,7 +341,8 @@ public final class ReplicatedStore implements MetadataStore {
 
   @Override
   public CompletableFuture<MirrorStatus> mirror(MirrorCommand command, Duration timeout) {
-    return new MirrorFacade(parts.consensus(), writes, parts.views()).request(command, timeout);
+    return new MirrorFacade(parts.consensus(), writes, reads, parts.views())
+        .request(command, timeout);
   }
 
   @Override

@@ -119,6 +119,11 @@ public final class CountingEngine extends ForwardingEngine {
     }
 
     @Override
+    public boolean isCached(Keyspace keyspace, byte[] key) {
+      return view.isCached(keyspace, key);
+    }
+
+    @Override
     public Cursor scan(Keyspace keyspace, KeyRange range, ScanDirection direction) {
       if (scansFailIn == keyspace) {
         throw new StorageException("a block of this test's " + keyspace + " is damaged");

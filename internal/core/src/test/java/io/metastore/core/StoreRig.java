@@ -109,14 +109,16 @@ final class StoreRig implements AutoCloseable {
 
   final FakeConsensus consensus = new FakeConsensus();
   final Deque<Runnable> scans = new ArrayDeque<>();
+  final SlowDisk disk;
   final CountingEngine engine;
   final PublishedStore published;
   StateMachine machine;
   final ReplicatedStore store;
 
   StoreRig(Path directory) throws IOException {
-    engine = new CountingEngine(Engines.open(directory));
-    published = PublishedStore.open(engine);
+    disk = new SlowDisk(Engines.open(directory));
+    engine = new CountingEngine(disk);
+    published = PublishedStore.open(engine, disk.readers());
     machine = StateMachine.of(engine, published, consensus, ApplyListeners.NONE);
     store = over(scans::add);
   }

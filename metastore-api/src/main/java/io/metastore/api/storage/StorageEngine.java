@@ -68,6 +68,18 @@ public interface StorageEngine extends AutoCloseable {
   Map<String, Long> statistics();
 
   /**
+   * Returns true while reads that miss the engine's caches take a fifth of a millisecond or more. A
+   * member then asks {@link StorageView#isCached} before a get, and reads the other keys on many
+   * threads at a time. The answer is a hint, and changes no result.
+   *
+   * <p>Called by any thread for every request, so it must cost no more than reading a field. It
+   * never throws, even after {@link #close}.
+   */
+  default boolean hasSlowReads() {
+    return false;
+  }
+
+  /**
    * Frees all resources, including files and threads. Commits since the last flush may be lost.
    * Closing twice is harmless.
    *

@@ -21,6 +21,17 @@ public interface StorageView extends AutoCloseable {
   Optional<byte[]> get(Keyspace keyspace, byte[] key);
 
   /**
+   * Returns false if a {@link #get} of a key, present or absent, would read from a disk. This
+   * method itself must not do so. The answer is a hint, and changes no result; see {@link
+   * StorageEngine#hasSlowReads}. The view must be open.
+   *
+   * @throws StorageException if the engine cannot read
+   */
+  default boolean isCached(Keyspace keyspace, byte[] key) {
+    return true;
+  }
+
+  /**
    * Opens a cursor over a range.
    *
    * @param direction {@link ScanDirection#FORWARD} to start with the smallest key, {@link

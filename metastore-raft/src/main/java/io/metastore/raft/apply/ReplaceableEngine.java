@@ -59,6 +59,11 @@ public final class ReplaceableEngine implements StorageEngine {
     }
 
     @Override
+    public boolean isCached(Keyspace keyspace, byte[] key) {
+      return view.isCached(keyspace, key);
+    }
+
+    @Override
     public Cursor scan(Keyspace keyspace, KeyRange range, ScanDirection direction) {
       return view.scan(keyspace, range, direction);
     }
@@ -169,6 +174,11 @@ public final class ReplaceableEngine implements StorageEngine {
     } finally {
       watched.close();
     }
+  }
+
+  @Override
+  public boolean hasSlowReads() {
+    return current.engine.hasSlowReads();
   }
 
   @Override

@@ -22,6 +22,7 @@ import org.rocksdb.RocksDBException;
 final class Database implements AutoCloseable {
   private final RocksDB rocks;
   private final NativeOptions options;
+  private final ReadLatency latency = new ReadLatency();
   // Indexed by Keyspace.ordinal(), as every read and every operation of a batch looks one up. The
   // disk has the names of the families, not their order.
   private final ColumnFamilyHandle[] families;
@@ -99,6 +100,10 @@ final class Database implements AutoCloseable {
 
   RocksDB rocks() {
     return rocks;
+  }
+
+  ReadLatency latency() {
+    return latency;
   }
 
   NativeOptions options() {

@@ -154,7 +154,9 @@ final class NativeOptions implements AutoCloseable {
       // Written by every put and rarely read, so it is merged half as often as the rest.
       case LOG -> family(table()).setLevel0FileNumCompactionTrigger(8);
       // Small keyspaces that are scanned: a filter would gain nothing.
-      case META, LEASE, AUTH, ALARM, MEMBER -> family(table());
+      case META, LEASE, AUTH -> family(table());
+      // The threads of sockets read these few rows, so no other data may evict them.
+      case ALARM, MEMBER -> family(table().setBlockCache(own(new LRUCache(MIB / 4))));
     };
   }
 

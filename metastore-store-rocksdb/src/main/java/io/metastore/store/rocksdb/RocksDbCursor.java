@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
+import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
@@ -21,6 +22,9 @@ final class RocksDbCursor implements Cursor {
   static final int LONG_SCAN_BYTES = 2 << 20;
 
   private static final int READAHEAD_BYTES = 64 << 10;
+
+  /** Estimate of what a seek reads, from several files. */
+  private static final int SEEK_BYTES = 2 * READAHEAD_BYTES;
 
   /** Native objects of a scan: the iterator refers to the options, and these to the bounds. */
   record NativeScan(RocksIterator iterator, ReadOptions options, Slice from, @Nullable Slice to) {
@@ -62,8 +66,13 @@ final class RocksDbCursor implements Cursor {
       RocksDbView view, Function<ReadOptions, NativeScan> scans, ScanDirection direction) {
     this.view = view;
     this.scans = scans;
-    this.scan = scans.apply(new ReadOptions());
     this.forward = direction == ScanDirection.FORWARD;
+    ReadOptions options = new ReadOptions();
+    if (forward && view.latency().isSlow()) {
+      // A slow disk takes about as long for several blocks as for one.
+      options.setReadaheadSize(READAHEAD_BYTES);
+    }
+    this.scan = scans.apply(options);
   }
 
   @Override
@@ -93,12 +102,38 @@ final class RocksDbCursor implements Cursor {
       } else {
         iterator.prev();
       }
-    } else if (forward) {
+    } else {
+      ReadLatency.Probe probe = view.latency().sample(this::isStartCached);
+      long began = System.nanoTime();
+      seekToStart(iterator);
+      view.latency().record(probe, System.nanoTime() - began, SEEK_BYTES);
+    }
+    return isValid(iterator);
+  }
+
+  private void seekToStart(RocksIterator iterator) {
+    if (forward) {
       iterator.seekToFirst();
     } else {
       iterator.seekToLast();
     }
-    return isValid(iterator);
+  }
+
+  private boolean isStartCached() {
+    NativeScan probe = scans.apply(new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER));
+    try {
+      seekToStart(probe.iterator());
+      probe.iterator().status();
+      return true;
+    } catch (RocksDBException e) {
+      if (RocksDbErrors.isCacheMiss(e)) {
+        return false;
+      }
+      position = Position.END;
+      throw view.failure(e);
+    } finally {
+      probe.free();
+    }
   }
 
   /** Replaces the iterator by one at the same entry, which the snapshot still has. */

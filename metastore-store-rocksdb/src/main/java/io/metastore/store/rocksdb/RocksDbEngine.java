@@ -214,6 +214,11 @@ final class RocksDbEngine implements StorageEngine {
   }
 
   @Override
+  public boolean hasSlowReads() {
+    return database.latency().isSlow();
+  }
+
+  @Override
   public void close() {
     boolean first = gate.close();
     if (!first) {

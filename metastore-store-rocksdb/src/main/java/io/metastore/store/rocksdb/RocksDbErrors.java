@@ -44,6 +44,12 @@ final class RocksDbErrors {
         "cannot " + action + " in " + directory + ": " + text(e) + advice, e);
   }
 
+  /** Returns true if a read that was limited to the caches needs a file. */
+  static boolean isCacheMiss(RocksDBException e) {
+    Status status = e.getStatus();
+    return status != null && status.getCode() == Status.Code.Incomplete;
+  }
+
   private static boolean isDamage(RocksDBException e) {
     Status status = e.getStatus();
     return status != null && status.getCode() == Status.Code.Corruption;

@@ -97,6 +97,7 @@ final class RocksDbFigures {
     Statistics counters = database.options().statistics();
     COUNTERS.forEach((name, ticker) -> figures.put(name, counters.getTickerCount(ticker)));
     figures.put("data_files", dataFiles(database));
+    figures.put("slow_reads", database.latency().isSlow() ? 1L : 0L);
     figures.put("block_cache_bytes", database.options().cache().getUsage());
     figures.put("block_cache_pinned_bytes", database.options().cache().getPinnedUsage());
     return figures;

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.rocksdb.ReadOptions;
+import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
@@ -24,6 +25,8 @@ import org.rocksdb.Snapshot;
  * cursors that were left open.
  */
 final class RocksDbView implements StorageView {
+  private static final byte[] NO_VALUE = {};
+
   private final Database database;
   private final Path directory;
   private final Snapshot snapshot;
@@ -42,10 +45,31 @@ final class RocksDbView implements StorageView {
 
   @Override
   public Optional<byte[]> get(Keyspace keyspace, byte[] key) {
+    ReadLatency.Probe probe = latency().sample(() -> isCached(keyspace, key));
     enter();
     try {
-      return Optional.ofNullable(database.rocks().get(database.family(keyspace), options, key));
+      long began = System.nanoTime();
+      byte[] value = database.rocks().get(database.family(keyspace), options, key);
+      latency().record(probe, System.nanoTime() - began, value == null ? 0 : value.length);
+      return Optional.ofNullable(value);
     } catch (RocksDBException e) {
+      throw failure(e);
+    } finally {
+      gate.leave();
+    }
+  }
+
+  @Override
+  public boolean isCached(Keyspace keyspace, byte[] key) {
+    enter();
+    try (ReadOptions cachesOnly = new ReadOptions()) {
+      cachesOnly.setSnapshot(snapshot).setReadTier(ReadTier.BLOCK_CACHE_TIER);
+      database.rocks().get(database.family(keyspace), cachesOnly, key, NO_VALUE);
+      return true;
+    } catch (RocksDBException e) {
+      if (RocksDbErrors.isCacheMiss(e)) {
+        return false;
+      }
       throw failure(e);
     } finally {
       gate.leave();
@@ -109,6 +133,10 @@ final class RocksDbView implements StorageView {
         gate.leave();
       }
     }
+  }
+
+  ReadLatency latency() {
+    return database.latency();
   }
 
   StorageException failure(RocksDBException e) {

@@ -5,6 +5,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.core.auth.AuthState;
 import io.metastore.core.auth.AuthTable;
+import io.metastore.core.mvcc.DiskReaders;
 import io.metastore.core.mvcc.OperationCounts;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.SpillRecovery;
@@ -23,21 +24,28 @@ public final class PublishedStore implements PublishedViews, AutoCloseable {
   private final OperationCounts operations = new OperationCounts();
   private final ExpectedReplies expectedReplies = new ExpectedReplies();
   private final AtomicBoolean closed = new AtomicBoolean();
+  private final DiskReaders diskReaders;
   private volatile PublishedView published;
   // Written before the view that belongs to it. A reader that acquires a view first therefore sees
   // an auth state that is at least as new.
   private volatile AuthState auth;
   private volatile boolean distrusted;
 
-  private PublishedStore(PublishedView published) {
+  private PublishedStore(PublishedView published, DiskReaders diskReaders) {
+    this.diskReaders = diskReaders;
     this.published = published;
     this.auth = AuthTable.read(published.view());
   }
 
   /** Publishes the engine's contents. The caller keeps ownership of the engine. */
   public static PublishedStore open(StorageEngine engine) {
+    return open(engine, DiskReaders.NONE);
+  }
+
+  /** Publishes the contents of an engine whose disk may be slow. The caller owns the threads. */
+  public static PublishedStore open(StorageEngine engine, DiskReaders diskReaders) {
     SpillRecovery.recover(engine);
-    return new PublishedStore(StoreMeta.publish(engine));
+    return new PublishedStore(StoreMeta.publish(engine), diskReaders);
   }
 
   @Override
@@ -61,6 +69,11 @@ public final class PublishedStore implements PublishedViews, AutoCloseable {
   @Override
   public AuthState auth() {
     return auth;
+  }
+
+  @Override
+  public DiskReaders diskReaders() {
+    return diskReaders;
   }
 
   @Override

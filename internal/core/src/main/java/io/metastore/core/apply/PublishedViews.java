@@ -1,6 +1,7 @@
 package io.metastore.core.apply;
 
 import io.metastore.core.auth.AuthState;
+import io.metastore.core.mvcc.DiskReaders;
 import io.metastore.core.mvcc.OperationCounts;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreState;
@@ -30,6 +31,11 @@ public interface PublishedViews {
    */
   default boolean isDistrusted() {
     return false;
+  }
+
+  /** Returns the threads that read the views while the disk is slow. */
+  default DiskReaders diskReaders() {
+    return DiskReaders.NONE;
   }
 
   /** Returns the collectors for the replies to this member's proposals. */

@@ -187,6 +187,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
         MvccWriter.begin(
             store.newest(), batch, cache, engine, limit, replyRoom, store.operations());
     writer.view().digestInto(digests);
+    writer.view().prefetchWith(store.diskReaders());
     try {
       int proposals = drain(commits, writer);
       draining = false;
@@ -201,6 +202,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
     List<LocalReplies> answers = new ArrayList<>(commits.size());
     long lastIndex = store.state().appliedIndex();
     int proposalCount = 0;
+    DrainPrefetch prefetch = new DrainPrefetch(commits, writer);
     for (Commit commit : commits) {
       if (commit.index() <= lastIndex) {
         throw new IllegalStateException(
@@ -209,7 +211,8 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
       lastIndex = commit.index();
       digests.begin(lastIndex, writer.revision());
       for (ByteBuffer entry : commit.entries()) {
-        proposalCount += execute(commit, entry, writer, ledger, answers);
+        prefetch.nextEntry();
+        proposalCount += execute(commit, entry, writer, ledger, prefetch, answers);
       }
     }
     StoreState after = writer.finish(lastIndex, commits.getLast().term());
@@ -272,6 +275,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
       ByteBuffer entry,
       MvccWriter writer,
       AuthLedger ledger,
+      DrainPrefetch prefetch,
       List<LocalReplies> answers) {
     EntryCodec.Header header = EntryCodec.header(entry);
     if (!applied.add(header, commit.index(), writer.view())) {
@@ -285,6 +289,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
       if (writer.revision() >= lastRevision) {
         break;
       }
+      prefetch.fetch();
       membersChanged |= proposal.hasMember();
       RangeCollector collector = own.isPresent() ? expectedReplies().find(proposal) : null;
       replies.add(

@@ -24,7 +24,8 @@ public final class ChangeLog implements AutoCloseable {
 
   // True if the last record was in VERSIONS. The next record is looked for in the same keyspace
   // first: changes that are close in time were mostly either all overwritten, or not at all.
-  private boolean overwritten;
+  // The threads of a prefetch share this guess.
+  private volatile boolean overwritten;
 
   private ChangeLog(ReadState state, Revision from) {
     this.state = state;
@@ -83,10 +84,11 @@ public final class ChangeLog implements AutoCloseable {
 
     @Override
     KeyRecord record() {
-      Optional<KeyRecord> record = lookUp();
+      boolean inVersions = overwritten;
+      Optional<KeyRecord> record = lookUp(inVersions);
       if (record.isEmpty()) {
-        overwritten = !overwritten;
-        record = lookUp();
+        overwritten = !inVersions;
+        record = lookUp(!inVersions);
       }
       return record.orElseThrow(
           () ->
@@ -95,8 +97,8 @@ public final class ChangeLog implements AutoCloseable {
                       .formatted(revision(), state.compactedRevision())));
     }
 
-    private Optional<KeyRecord> lookUp() {
-      return overwritten
+    private Optional<KeyRecord> lookUp(boolean inVersions) {
+      return inVersions
           ? version(revision())
           : state
               .view()

@@ -83,6 +83,11 @@ public abstract class KeyEvent {
         .orElse(message);
   }
 
+  /** Reads the records of the message without keeping them, on any thread. Returns their size. */
+  final long readRecords(boolean previous) {
+    return (previous ? withPrevious(plain()) : plain()).getSerializedSize();
+  }
+
   /** Returns the new record. Called for puts only. */
   abstract KeyRecord record();
 

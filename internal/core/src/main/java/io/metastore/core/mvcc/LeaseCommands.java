@@ -47,12 +47,15 @@ public final class LeaseCommands {
     if (LeaseTable.find(writer.view(), id).isEmpty()) {
       throw MetastoreException.of(ErrorCode.LEASE_NOT_FOUND);
     }
-    LeaseTable.forEachKey(
+    LeaseTable.forEachPiece(
         writer.view(),
         id,
-        key -> {
-          writer.countDelete();
-          writer.delete(key, attached(writer, key, id));
+        keys -> {
+          writer.prefetch(records -> keys.forEach(records::addKey));
+          for (byte[] key : keys) {
+            writer.countDelete();
+            writer.delete(key, attached(writer, key, id));
+          }
         });
     writer.leases().revoke(id);
     return LeaseRevokeResponse.newBuilder().setHeader(header(writer));

@@ -38,8 +38,12 @@ public final class LeaseTable {
 
   /** Returns a lease by its id; empty if it was not granted, or was revoked. */
   public static Optional<LeaseRecord> find(StorageView view, long id) {
-    return view.get(Keyspace.LEASE, key(LEASE, id, NOTHING))
-        .map(encoded -> LeaseRecord.decode(id, encoded));
+    return view.get(Keyspace.LEASE, row(id)).map(encoded -> LeaseRecord.decode(id, encoded));
+  }
+
+  /** Returns false if {@link #find} would read from a disk. */
+  public static boolean isCached(StorageView view, long id) {
+    return view.isCached(Keyspace.LEASE, row(id));
   }
 
   /** Passes all leases to a visitor, in no particular order. */
@@ -54,11 +58,16 @@ public final class LeaseTable {
 
   /** Passes the keys of a lease to a visitor, in their order. The visitor may delete its key. */
   public static void forEachKey(StorageView view, long id, Consumer<byte[]> visitor) {
-    PiecewiseScan.forEach(
+    forEachPiece(view, id, keys -> keys.forEach(visitor));
+  }
+
+  /** Like {@link #forEachKey}, for a bounded number of keys at a time. */
+  static void forEachPiece(StorageView view, long id, Consumer<List<byte[]>> visitor) {
+    PiecewiseScan.forEachPiece(
         view,
         Keyspace.LEASE,
         attachments(id),
-        (row, nothing) -> visitor.accept(Arrays.copyOfRange(row, KEY_OFFSET, row.length)));
+        rows -> visitor.accept(rows.stream().map(row -> attachedKey(row.getKey())).toList()));
   }
 
   /** Returns true if any key is attached to a lease. */
@@ -78,13 +87,21 @@ public final class LeaseTable {
 
   private static Optional<byte[]> firstKey(StorageView view, long id, ScanDirection direction) {
     try (Cursor rows = view.scan(Keyspace.LEASE, attachments(id), direction)) {
-      return rows.next()
-          ? Optional.of(Arrays.copyOfRange(rows.key(), KEY_OFFSET, rows.key().length))
-          : Optional.empty();
+      return rows.next() ? Optional.of(attachedKey(rows.key())) : Optional.empty();
     }
   }
 
-  private static KeyRange attachments(long id) {
+  /** Returns the key of a lease's own record. */
+  static byte[] row(long id) {
+    return key(LEASE, id, NOTHING);
+  }
+
+  /** Returns the user key in the key of an {@link #attachment}. */
+  static byte[] attachedKey(byte[] row) {
+    return Arrays.copyOfRange(row, KEY_OFFSET, row.length);
+  }
+
+  static KeyRange attachments(long id) {
     return KeyRange.prefix(key(ATTACHED, id, NOTHING));
   }
 
@@ -110,12 +127,12 @@ public final class LeaseTable {
 
   /** Writes a new or changed lease. */
   void put(LeaseRecord lease) {
-    view.put(Keyspace.LEASE, key(LEASE, lease.id(), NOTHING), lease.encoded());
+    view.put(Keyspace.LEASE, row(lease.id()), lease.encoded());
   }
 
   /** Removes a lease. Its keys must have been detached before. */
   void revoke(long id) {
-    view.delete(Keyspace.LEASE, key(LEASE, id, NOTHING));
+    view.delete(Keyspace.LEASE, row(id));
     changes.add(new LeaseChange.Revoked(id));
   }
 

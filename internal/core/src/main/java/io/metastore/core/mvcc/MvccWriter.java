@@ -8,6 +8,7 @@ import io.metastore.api.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -245,6 +246,11 @@ public final class MvccWriter implements ReadState {
     if (view.hasReached(limit) && !irreversible) {
       view.spill(engine);
     }
+  }
+
+  /** If the disk is slow, fetches the records that a function names, in parallel. */
+  public void prefetch(Consumer<Prefetch> needs) {
+    view.prefetch(needs, cache);
   }
 
   /** Frees the resources of the drain, whether or not it was finished. */

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,7 @@ public final class OverlayView implements StorageView {
   // Changes of the drain.
   private final Map<Keyspace, NavigableMap<byte[], byte[]>> written = new EnumMap<>(Keyspace.class);
   private @Nullable ChangeDigests digests;
+  private DiskReaders readers = DiskReaders.NONE;
   // Counted since the last spill, as if no key were written twice.
   private int operations;
   private long bytes;
@@ -86,6 +88,19 @@ public final class OverlayView implements StorageView {
   /** Adds all further changes, except those of LOG, to digests, in their order. */
   public void digestInto(ChangeDigests receiver) {
     digests = receiver;
+  }
+
+  /** Sets the threads that prefetch records of the base view. */
+  public void prefetchWith(DiskReaders threads) {
+    readers = threads;
+  }
+
+  void prefetch(Consumer<Prefetch> needs, RecordCache cache) {
+    if (readers.areNeeded()) {
+      Prefetch records = readers.forDrain(base, cache);
+      needs.accept(records);
+      records.run();
+    }
   }
 
   /** Returns true if the changes exceed a limit and should be {@linkplain #spill spilled}. */

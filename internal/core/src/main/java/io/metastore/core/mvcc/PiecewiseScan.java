@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Ascending scan of any number of rows, for a visitor that may write. It reads a piece of bounded
@@ -29,6 +30,19 @@ final class PiecewiseScan {
    */
   static long forEach(
       StorageView view, Keyspace keyspace, KeyRange range, BiConsumer<byte[], byte[]> visitor) {
+    return forEachPiece(
+        view,
+        keyspace,
+        range,
+        piece -> piece.forEach(row -> visitor.accept(row.getKey(), row.getValue())));
+  }
+
+  /** Like {@link #forEach}, for a visitor of whole pieces. */
+  static long forEachPiece(
+      StorageView view,
+      Keyspace keyspace,
+      KeyRange range,
+      Consumer<List<Map.Entry<byte[], byte[]>>> visitor) {
     long rows = 0;
     KeyRange rest = range;
     while (!rest.isEmpty()) {
@@ -37,7 +51,7 @@ final class PiecewiseScan {
       try (Cursor cursor = view.scan(keyspace, rest, ScanDirection.FORWARD)) {
         full = fill(piece, cursor);
       }
-      piece.forEach(row -> visitor.accept(row.getKey(), row.getValue()));
+      visitor.accept(piece);
       rows += piece.size();
       if (!full) {
         break;

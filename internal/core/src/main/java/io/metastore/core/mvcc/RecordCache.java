@@ -82,6 +82,10 @@ public final class RecordCache {
     return new RecordCache((int) (bytes / CHUNK_BYTES), CHUNK_BYTES);
   }
 
+  boolean contains(byte[] key) {
+    return table.find(key) != PositionTable.NONE;
+  }
+
   Optional<KeyRecord> find(byte[] key) {
     int position = table.find(key);
     if (position == PositionTable.NONE) {

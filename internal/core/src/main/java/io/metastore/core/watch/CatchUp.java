@@ -2,7 +2,6 @@ package io.metastore.core.watch;
 
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.message.Event;
-import io.metastore.core.mvcc.ChangeLog;
 import io.metastore.core.mvcc.KeyEvent;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.task.TaskScope;
@@ -119,7 +118,7 @@ final class CatchUp {
     long at = behind.getFirst().at - 1;
     int revisions = 0;
     int joined = 0;
-    try (ChangeLog log = ChangeLog.open(view, at + 1)) {
+    try (PrefetchingLog log = PrefetchingLog.open(view, at + 1, views.diskReaders(), index)) {
       for (KeyEvent event = log.next();
           event != null && event.revision().main() <= last;
           event = log.next()) {

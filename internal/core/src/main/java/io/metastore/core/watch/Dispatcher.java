@@ -2,7 +2,6 @@ package io.metastore.core.watch;
 
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.message.Event;
-import io.metastore.core.mvcc.ChangeLog;
 import io.metastore.core.mvcc.KeyEvent;
 import io.metastore.core.mvcc.PublishedView;
 import java.util.ArrayList;
@@ -165,7 +164,8 @@ final class Dispatcher {
     long through = view.revisionToRead();
     long at = position;
     int revisions = 0;
-    try (ChangeLog log = ChangeLog.open(view, position + 1)) {
+    try (PrefetchingLog log =
+        PrefetchingLog.open(view, position + 1, views.diskReaders(), synced)) {
       for (KeyEvent event = log.next(); event != null; event = log.next()) {
         if (event.revision().main() > at && matching.endsSection(revisions++)) {
           through = at;

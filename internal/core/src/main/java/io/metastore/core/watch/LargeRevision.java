@@ -2,8 +2,9 @@ package io.metastore.core.watch;
 
 import io.metastore.core.message.Event;
 import io.metastore.core.message.WatchResponse;
-import io.metastore.core.mvcc.ChangeLog;
+import io.metastore.core.mvcc.DiskReaders;
 import io.metastore.core.mvcc.KeyEvent;
+import io.metastore.core.mvcc.Prefetch;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.Revision;
 import java.util.ArrayList;
@@ -55,29 +56,30 @@ final class LargeRevision implements Outgoing {
    *
    * @param wholeBytes size up to which a watcher that has not requested fragments gets only one
    */
-  Outgoing.@Nullable Fragment read(PublishedView view, long wholeBytes, int fragmentBytes) {
+  Outgoing.@Nullable Fragment read(
+      PublishedView view, DiskReaders readers, long wholeBytes, int fragmentBytes) {
     compactedRevision = view.compactedRevision();
     if (revision() < compactedRevision) {
       return null;
     }
     if (next.sub() == 0 && !watch.fragments()) {
-      Outgoing.Fragment whole = nextFragment(view, wholeBytes);
+      Outgoing.Fragment whole = nextFragment(view, readers, wholeBytes);
       if (complete) {
         return whole;
       }
       next = new Revision(revision(), 0);
     }
-    return nextFragment(view, fragmentBytes);
+    return nextFragment(view, readers, fragmentBytes);
   }
 
-  private Outgoing.Fragment nextFragment(PublishedView view, long bytesMax) {
+  private Outgoing.Fragment nextFragment(PublishedView view, DiskReaders readers, long bytesMax) {
     List<Event> events = new ArrayList<>();
     long bytes = 0;
-    try (ChangeLog log = ChangeLog.open(view, next)) {
+    try (PrefetchingLog log = new PrefetchingLog(view, next, readers, this::addIfWanted)) {
       for (KeyEvent event = log.next();
           event != null && event.revision().main() == revision();
           event = log.next()) {
-        if (watch.passes(event) && watch.covers(event.key())) {
+        if (isWanted(event)) {
           Event message = event.message(watch.wantsPrevious());
           bytes += Matching.heapBytes(message);
           if (bytes > bytesMax && !events.isEmpty()) {
@@ -90,6 +92,18 @@ final class LargeRevision implements Outgoing {
     }
     complete = true;
     return new Outgoing.Fragment(watch.id(), view.revisionToRead(), events, true);
+  }
+
+  private boolean isWanted(KeyEvent event) {
+    return event.revision().main() == revision()
+        && watch.passes(event)
+        && watch.covers(event.key());
+  }
+
+  private void addIfWanted(KeyEvent event, Prefetch records) {
+    if (isWanted(event)) {
+      records.addEvent(event, watch.wantsPrevious());
+    }
   }
 
   @Override

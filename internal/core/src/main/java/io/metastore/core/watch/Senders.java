@@ -82,7 +82,7 @@ final class Senders {
     try (PublishedView view = views.acquire()) {
       if (!view.state().isPartial()) {
         int fragmentBytes = Math.min(hub.options().responseBytesMax(), Matching.SECTION_BYTES);
-        return large.read(view, hub.memory().eventBytesMax(), fragmentBytes);
+        return large.read(view, views.diskReaders(), hub.memory().eventBytesMax(), fragmentBytes);
       }
     }
     TaskScope.pause(CatchUp.PAUSE_NANOS);

@@ -57,6 +57,20 @@ final class WatchHubTest {
   }
 
   @Test
+  void historyOnASlowDiskIsPrefetched() {
+    for (int i = 0; i < 200; i++) {
+      store.put("k" + i % 100, "value " + i);
+    }
+    client.create(range("k", "l").setStartRevision(2).setPrevKv(true));
+    List<Event> expected = client.events(200);
+    store.disk().slowDown(() -> {});
+    client.create(range("k", "l").setStartRevision(2).setPrevKv(true));
+    assertEquals(expected, client.events(200));
+    // The first event, and wrong guesses of a record's keyspace.
+    assertTrue(store.disk().stalls().size() < 10, store.disk().stalls()::toString);
+  }
+
+  @Test
   @DisplayName("18: an empty key is the smallest one")
   void emptyKeyIsTheSmallest() {
     client.create(range("", "\0"));

@@ -1,9 +1,9 @@
 package io.metastore.core.watch;
 
 import com.google.protobuf.ByteString;
-import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.api.storage.StorageOptions;
+import io.metastore.core.SlowDisk;
 import io.metastore.core.apply.ApplyListeners;
 import io.metastore.core.apply.Commit;
 import io.metastore.core.apply.EntryCodec;
@@ -18,6 +18,7 @@ import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.message.TxnRequest;
+import io.metastore.core.mvcc.DiskReaders;
 import io.metastore.core.mvcc.OperationCounts;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreState;
@@ -38,7 +39,7 @@ import java.util.ServiceLoader;
 final class WatchedStore implements PublishedViews, AutoCloseable {
   private static final int RESPONSE_BYTES_MAX = 2 << 20;
 
-  private final StorageEngine engine;
+  private final SlowDisk engine;
   private final PublishedStore published;
   private final StateMachine machine;
   private final TaskScope scope = TaskScope.open("watched-store");
@@ -55,8 +56,8 @@ final class WatchedStore implements PublishedViews, AutoCloseable {
     StorageEngineProvider memory =
         ServiceLoader.load(StorageEngineProvider.class).findFirst().orElseThrow();
     directory.toFile().mkdirs();
-    engine = memory.open(new StorageOptions(directory, Map.of()));
-    published = PublishedStore.open(engine);
+    engine = new SlowDisk(memory.open(new StorageOptions(directory, Map.of())));
+    published = PublishedStore.open(engine, engine.readers());
     hub = WatchHub.open(this, WatchedStore::header, options, watchMemory, limits);
     machine =
         StateMachine.of(
@@ -84,6 +85,15 @@ final class WatchedStore implements PublishedViews, AutoCloseable {
         .setRaftTerm(9)
         .setRevision(revision)
         .build();
+  }
+
+  SlowDisk disk() {
+    return engine;
+  }
+
+  @Override
+  public DiskReaders diskReaders() {
+    return published.diskReaders();
   }
 
   WatchHub hub() {

@@ -50,6 +50,11 @@ public abstract class ForwardingEngine implements StorageEngine {
   }
 
   @Override
+  public boolean hasSlowReads() {
+    return engine.hasSlowReads();
+  }
+
+  @Override
   public void close() {
     engine.close();
   }

@@ -1,6 +1,7 @@
 package io.metastore.testkit.storage;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -40,6 +41,23 @@ abstract class ViewContract extends EngineCase {
     try (StorageView view = engine.view()) {
       NumberedBatches.after(700).assertIn(view, "view at 700");
     }
+  }
+
+  @Test
+  void hintsAboutCachesChangeNoResult() {
+    StorageEngine engine = open();
+    commit(engine, batch -> batch.put(Keyspace.CURRENT, text("a"), text("old")));
+    try (StorageView view = engine.view()) {
+      commit(engine, batch -> batch.put(Keyspace.CURRENT, text("a"), text("new")));
+      commit(engine, batch -> batch.put(Keyspace.CURRENT, text("b"), text("new")));
+      engine.flush();
+      assertDoesNotThrow(() -> view.isCached(Keyspace.CURRENT, text("a")));
+      assertDoesNotThrow(() -> view.isCached(Keyspace.CURRENT, text("b")));
+      assertArrayEquals(text("old"), view.get(Keyspace.CURRENT, text("a")).orElseThrow());
+      assertTrue(view.get(Keyspace.CURRENT, text("b")).isEmpty());
+    }
+    engine.close();
+    assertDoesNotThrow(engine::hasSlowReads);
   }
 
   @Test

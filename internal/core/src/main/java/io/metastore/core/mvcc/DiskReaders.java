@@ -1,0 +1,37 @@
+package io.metastore.core.mvcc;
+
+import io.metastore.api.storage.StorageView;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Threads that wait for a slow disk in the place of those that serve many clients (ADR 80). Each
+ * kind of work has its own, so that none queues behind another. Thread-safe.
+ *
+ * @param slow true while the engine has slow reads; the threads are used only then
+ * @param gets for single records that clients and watchers need
+ * @param scans for ranges and transactions that need little memory
+ * @param drains for records that the apply thread needs
+ * @param parallelism number of threads of {@code gets}, and of {@code drains}
+ */
+public record DiskReaders(
+    BooleanSupplier slow, Executor gets, Executor scans, Executor drains, int parallelism) {
+  /** Every thread reads for itself. */
+  public static final DiskReaders NONE =
+      new DiskReaders(() -> false, Runnable::run, Runnable::run, Runnable::run, 1);
+
+  /** Returns true while the engine has slow reads. */
+  public boolean areNeeded() {
+    return slow.getAsBoolean();
+  }
+
+  /** Begins a prefetch for a client or a watcher. */
+  public Prefetch forReader(StorageView view) {
+    return new Prefetch(view, gets, parallelism, key -> false);
+  }
+
+  /** Begins a prefetch for the apply thread, without the records of its cache. */
+  Prefetch forDrain(StorageView view, RecordCache cache) {
+    return new Prefetch(view, drains, parallelism, cache::contains);
+  }
+}

@@ -1,0 +1,161 @@
+package io.metastore.core;
+
+import static io.metastore.core.StoreRig.TIMEOUT;
+import static io.metastore.core.Texts.bytes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.api.storage.StorageException;
+import io.metastore.core.apply.ApplyListeners;
+import io.metastore.core.apply.Commit;
+import io.metastore.core.apply.EntryCodec;
+import io.metastore.core.apply.LocalProposals;
+import io.metastore.core.apply.StateMachine;
+import io.metastore.core.message.LeaseGrantRequest;
+import io.metastore.core.message.LeaseRevokeRequest;
+import io.metastore.core.message.Proposal;
+import io.metastore.core.message.RangeRequest;
+import io.metastore.core.message.RangeResponse;
+import io.metastore.core.message.TxnRequest;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests of which threads wait for a slow disk. */
+@Timeout(60)
+final class SlowDiskTest {
+  private static final int KEYS = 40;
+  private static final long LEASE = 7;
+
+  @TempDir Path directory;
+  private StoreRig rig;
+  private long index = 1000;
+
+  @BeforeEach
+  void fill() throws Exception {
+    rig = new StoreRig(directory);
+    rig.store.leaseGrant(LeaseGrantRequest.newBuilder().setID(LEASE).build(), TIMEOUT).get();
+    for (int i = 0; i < KEYS; i++) {
+      rig.store.put(StoreRig.put("k" + i, "old").setLease(LEASE).build(), TIMEOUT).get();
+    }
+    rig.listen(ApplyListeners.NONE); // a new state machine has no records in its cache
+  }
+
+  @AfterEach
+  void close() {
+    rig.close();
+  }
+
+  private static RangeRequest.Builder get(String key) {
+    return RangeRequest.newBuilder().setKey(bytes(key)).setSerializable(true);
+  }
+
+  private static Proposal.Builder put(String key, String value) {
+    return Proposal.newBuilder().setPut(StoreRig.put(key, value));
+  }
+
+  /** Applies one drain as a follower does, with an entry for each proposal. */
+  private void replay(Stream<Proposal.Builder> proposals) {
+    List<Commit> drain = new ArrayList<>();
+    for (Proposal.Builder proposal : proposals.toList()) {
+      byte[] entry =
+          EntryCodec.encode(new EntryCodec.Header(2, ++index), List.of(proposal.build()));
+      drain.add(new Commit(index, 4, List.of(ByteBuffer.wrap(entry))));
+    }
+    StateMachine.of(rig.engine, rig.published, LocalProposals.NONE, ApplyListeners.NONE)
+        .apply(drain);
+  }
+
+  @Test
+  void onlyCachedKeysAreReadByTheCallerOrAtTheBarrier() throws Exception {
+    rig.disk.slowDown(() -> {});
+    RangeResponse cold = rig.store.range(get("k1").build(), TIMEOUT).get();
+    assertEquals(cold, rig.store.range(get("k1").build(), TIMEOUT).getNow(null));
+    var linearizable = rig.store.range(get("k2").setSerializable(false).build(), TIMEOUT);
+    rig.consensus.barriers.remove().complete(null);
+    assertEquals(1, linearizable.get().getCount());
+    assertEquals(List.of(), rig.disk.stalls());
+  }
+
+  @Test
+  void keysOfAReadOnlyTransactionArePrefetched() throws Exception {
+    rig.disk.slowDown(() -> {});
+    TxnRequest txn = Ops.txn(Ops.range(get("k1")), Ops.range(get("k2"))).build();
+    var response = rig.store.openTxn(txn, TIMEOUT);
+    assertEquals(0, rig.scans.size());
+    response.get().close();
+    assertEquals(List.of(), rig.disk.stalls());
+  }
+
+  @Test
+  void repliesThatNeedAShareOfTheMemoryStayOnTheScanThreads() throws Exception {
+    rig.disk.slowDown(() -> {});
+    RangeRequest.Builder all = get("k").setRangeEnd(bytes("l"));
+    var whole = rig.store.range(all.build(), TIMEOUT);
+    var sorted =
+        rig.store.openRange(all.setSortTarget(RangeRequest.SortTarget.MOD).build(), TIMEOUT);
+    assertEquals(2, rig.scans.size());
+    rig.scan();
+    assertEquals(KEYS, whole.get().getCount());
+    sorted.get().close();
+  }
+
+  @Test
+  void recordsOfADrainAreFetchedInParallel() throws Exception {
+    AtomicInteger misses = new AtomicInteger();
+    CompletableFuture<Boolean> together = new CompletableFuture<>();
+    rig.disk.slowDown(
+        () -> {
+          if (misses.incrementAndGet() == 3) {
+            together.complete(true);
+          }
+          together.completeOnTimeout(false, 30, TimeUnit.SECONDS).join();
+        });
+    TxnRequest.Builder txn =
+        Ops.txn(Ops.nested(Ops.txn(Ops.put("k3", "new"), Ops.delete("k4"))))
+            .addCompare(Ops.hasValue("k1", "new"))
+            .addCompare(Ops.hasValue("k5", "old"));
+    replay(Stream.of(put("k1", "new"), put("k2", "new"), Proposal.newBuilder().setTxn(txn)));
+    assertEquals(List.of(), rig.disk.stalls());
+    assertTrue(together.getNow(false));
+    assertEquals(2, rig.store.range(get("k3").build(), TIMEOUT).get().getKvs(0).getVersion());
+  }
+
+  @Test
+  void keysOfARevokedLeaseArePrefetched() throws Exception {
+    rig.disk.slowDown(() -> {});
+    rig.store.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(LEASE).build(), TIMEOUT).get();
+    assertEquals(List.of(), rig.disk.stalls());
+    assertEquals(0, rig.published.state().keys());
+  }
+
+  @Test
+  void failedPrefetchChangesNothing() throws Exception {
+    rig.disk.slowDown(
+        () -> {
+          throw new StorageException("the disk of this test fails");
+        });
+    replay(Stream.of(put("k1", "new"), put("k2", "new")));
+    assertEquals(2, rig.store.range(get("k2").build(), TIMEOUT).get().getKvs(0).getVersion());
+  }
+
+  @Test
+  void prefetchOfLargeRecordsIsBounded() {
+    replay(IntStream.range(0, 20).mapToObj(i -> put("k" + i, "x".repeat(1 << 20))));
+    AtomicInteger misses = new AtomicInteger();
+    rig.disk.slowDown(misses::incrementAndGet);
+    replay(IntStream.range(0, 20).mapToObj(i -> put("k" + i, "")));
+    assertTrue(misses.get() >= 8 && misses.get() <= 12, misses::toString);
+  }
+}

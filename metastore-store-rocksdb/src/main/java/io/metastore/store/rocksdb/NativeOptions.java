@@ -194,6 +194,9 @@ final class NativeOptions implements AutoCloseable {
     return new BlockBasedTableConfig()
         .setBlockCache(cache)
         .setBlockSize(settings.files().blockBytes())
+        // Entries of an index share their prefixes. Otherwise the indexes of a store of ten times
+        // the memory limit would not fit in the cache, and gets would read them again and again.
+        .setIndexBlockRestartInterval(16)
         // Indexes and filters count against the memory setting, but are evicted last.
         .setCacheIndexAndFilterBlocks(true)
         .setCacheIndexAndFilterBlocksWithHighPriority(true)

@@ -38,7 +38,8 @@ final class ReadLatency {
 
   private final AtomicInteger score = new AtomicInteger();
 
-  // True from a slow read until the next sample. A lost update costs or saves one sample.
+  // True from a read that speaks against the score until the next sample.
+  // A lost update costs or saves one sample.
   private volatile boolean suspected;
 
   boolean isSlow() {
@@ -61,7 +62,7 @@ final class ReadLatency {
       int change = probe == Probe.HIT ? HIT : slow ? SLOW_MISS : FAST_MISS;
       score.updateAndGet(before -> Math.clamp((long) before + change, 0, SCORE_MAX));
     }
-    if (slow && score.get() < SCORE_MAX - SLOW_MISS) {
+    if (slow ? score.get() < SCORE_MAX - SLOW_MISS : probe == Probe.MISS && isSlow()) {
       suspected = true;
     }
   }

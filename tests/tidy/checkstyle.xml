@@ -106,7 +106,7 @@
   <!-- Only these packages apply entries. -->
   <module name="SuppressionSingleFilter">
     <property name="id" value="apply"/>
-    <property name="files" value="^(?!.*/io/metastore/core/(apply|auth|compact|count|digest|keyindex|member|mirror|mvcc|mvcc/range|quota|txn)/\w+\.java)"/>
+    <property name="files" value="^(?!.*/io/metastore/core/(apply|auth|compact|count|digest|keyindex|member|mirror|mvcc|mvcc/range|origin|quota|txn)/\w+\.java)"/>
   </module>
   <!-- Programs name the components of this record, so they cannot be grouped. -->
   <module name="SuppressionSingleFilter">

@@ -30,7 +30,9 @@ module io.metastore.protocol {
       io.metastore.transport.grpc;
   exports io.metastore.protocol to
       io.metastore.app,
+      io.metastore.backup,
       io.metastore.core,
+      io.metastore.raft,
       io.metastore.tools;
   exports io.metastore.protocol.file to
       io.metastore.app,

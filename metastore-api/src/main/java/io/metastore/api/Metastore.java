@@ -7,7 +7,9 @@ import io.metastore.api.error.UnavailableException;
 import io.metastore.api.error.UnknownOutcomeException;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -159,6 +161,28 @@ public interface Metastore extends AutoCloseable {
    */
   default Optional<Duration> renewLease(long id) {
     throw new RefusedException(ErrorCode.NOT_CAPABLE, getClass().getName() + " cannot renew by id");
+  }
+
+  /**
+   * Returns when and by whom keys were changed, by revision. A revision is left out if it changed
+   * none of the keys, is compacted, or has an unknown origin. The caller must be allowed to read
+   * the keys.
+   *
+   * @throws RefusedException with {@link ErrorCode#NOT_CAPABLE} from etcd and releases before 0.2.0
+   */
+  default Map<Long, RevisionOrigin> origins(Keys keys, List<Long> revisions) {
+    throw new RefusedException(ErrorCode.NOT_CAPABLE, getClass().getName() + " has no origins");
+  }
+
+  /**
+   * Returns the last revision that was made at or before a time.
+   *
+   * @throws RefusedException with {@link ErrorCode#COMPACTED} before the oldest known time, which
+   *     the message has; with {@link ErrorCode#FUTURE_REV} if the time, or that of the next
+   *     revision, is in the future; with {@link ErrorCode#NOT_CAPABLE} if no revision has a time
+   */
+  default long revisionAt(Instant time) {
+    throw new RefusedException(ErrorCode.NOT_CAPABLE, getClass().getName() + " has no times");
   }
 
   /**

@@ -5,7 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.metastore.api.ConnectOptions;
+import io.metastore.api.Metastore;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.RefusedException;
 import io.metastore.core.member.ClusterVersion;
+import io.metastore.testkit.Await;
 import io.metastore.testkit.Installed;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -14,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -130,6 +136,7 @@ final class RollingUpgradeIT {
       check("a new member has the snapshot of an old leader");
       cluster.lead(0);
       check("a new member leads two old ones");
+      assertEquals(List.of(false, false, false), whoHasTimes());
     }
 
     private void oldMemberJoinsNewOnes() throws Exception {
@@ -147,18 +154,37 @@ final class RollingUpgradeIT {
     private void oldMemberPreventsFinalizing() throws Exception {
       Command refused = finalizeByScript();
       assertEquals(1, refused.exitCode(), refused::toString);
-      assertTrue(
-          refused.errors().contains(urls.get(2) + " runs a release without"), refused::toString);
+      assertEquals(
+          previousVersion == 2,
+          refused.errors().contains(urls.get(2) + " runs a release without"),
+          refused::toString);
       assertTrue(refused.errors().contains("is not supported by n2: restart"), refused::toString);
     }
 
     private void finalizeUpgrade() throws Exception {
       assertEquals(previousVersion, cluster.metric(0, VERSION));
+      assertEquals(List.of(false, false, false), whoHasTimes());
       Command finalized = finalizeByScript();
       assertEquals(0, finalized.exitCode(), finalized::toString);
       check("the upgrade is finalized");
+      assertEquals(List.of(true, true, true), whoHasTimes());
       for (int i = 0; i < MixedCluster.MEMBERS; i++) {
         assertEquals(ClusterVersion.NEWEST.number(), cluster.metric(i, VERSION));
+      }
+    }
+
+    private List<Boolean> whoHasTimes() {
+      return urls.stream().map(url -> Await.answer(url, () -> hasTimes(url))).toList();
+    }
+
+    private static boolean hasTimes(String url) {
+      try (Metastore store =
+          Metastore.connect(
+              ConnectOptions.to(url).asUser(FailoverClient.USER, FailoverClient.PASSWORD))) {
+        return store.revisionAt(Instant.now()) > 0;
+      } catch (RefusedException e) {
+        assertEquals(ErrorCode.NOT_CAPABLE, e.code(), e::toString);
+        return false;
       }
     }
 
@@ -166,7 +192,11 @@ final class RollingUpgradeIT {
       cluster.stop(1);
       ServerProcess old = cluster.launch(1, previous);
       assertEquals(EXIT_NOT_STARTED, old.exitCode());
-      assertTrue(old.errors().contains("this release reads format 2"), old.errors());
+      String reason =
+          previousVersion == 2
+              ? "this release reads format 2"
+              : "use MetaStore " + ClusterVersion.NEWEST.release();
+      assertTrue(old.errors().contains(reason), old.errors());
       cluster.launch(1, current);
       cluster.awaitReady(1);
       check("the previous release has refused a directory, and left it intact");

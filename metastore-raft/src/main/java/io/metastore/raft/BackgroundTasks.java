@@ -12,9 +12,11 @@ import io.metastore.raft.maintenance.LogDemand;
 import io.metastore.raft.maintenance.SpaceGuard;
 import io.metastore.raft.maintenance.StoreGuard;
 import io.metastore.raft.maintenance.StoreMaintenance;
+import io.metastore.raft.membership.ClusterLog;
 import io.metastore.raft.options.DivergenceOptions;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.peer.PeerHealthLog;
+import io.metastore.raft.ratis.RatisMembership;
 import io.metastore.raft.snapshot.StoreReplacement;
 import java.util.function.Consumer;
 
@@ -45,6 +47,12 @@ final class BackgroundTasks {
     scope.fork("deposed-leaders", parts.log::abandonDeposedLoop);
     scope.fork("catch-up-gate", parts.catchUp::run);
     scope.fork("startup", parts.startup::run);
+    ClusterLog cluster = new RatisMembership(parts.ratis);
+    scope.fork(
+        "cluster-clock",
+        () ->
+            parts.clock.run(
+                parts.peers, () -> cluster.configuration().members(), parts.log::status));
     parts.membership.start(scope);
     parts.storeSnapshots.start(scope);
     long self = parts.directory.identity().memberId();

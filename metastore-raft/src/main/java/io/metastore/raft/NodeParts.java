@@ -49,6 +49,7 @@ import io.metastore.raft.membership.Membership;
 import io.metastore.raft.options.ArchiveOptions;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
+import io.metastore.raft.peer.ClusterClock;
 import io.metastore.raft.peer.PeerClient;
 import io.metastore.raft.ratis.RatisLogReader;
 import io.metastore.raft.ratis.RatisMembership;
@@ -91,6 +92,7 @@ final class NodeParts {
   final MemoryBudget memory;
   final MemberDisks disks;
   final ScopeTimer timer;
+  final ClusterClock clock = new ClusterClock(InstantSource.system(), System::nanoTime);
   final CompletableFuture<Throwable> timerFailure = new CompletableFuture<>();
   final ReplaceableEngine engine;
   final PublishedStore views;
@@ -210,7 +212,8 @@ final class NodeParts {
         timer,
         requestTimeout(),
         options.tuning().electionTimeout(),
-        memory.bytes(MemoryShare.ENTRIES));
+        memory.bytes(MemoryShare.ENTRIES),
+        clock::micros);
   }
 
   private StateMachine newStateMachine(TokenTable tokens) {
@@ -287,7 +290,7 @@ final class NodeParts {
             new RatisLogReader(ratis),
             views,
             () -> log.status().isLeader()),
-        InstantSource.system(),
+        clock,
         options.metrics());
   }
 

@@ -11,6 +11,7 @@ import io.metastore.core.message.MoveLeaderRequest;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.task.Failures;
+import io.metastore.protocol.EpochMicros;
 import io.metastore.raft.divergence.DivergenceCheck;
 import io.metastore.raft.divergence.TableHashes;
 import io.metastore.raft.divergence.WholeHashes;
@@ -18,6 +19,7 @@ import io.metastore.raft.membership.Membership;
 import io.metastore.raft.peer.PeerClient;
 import io.metastore.raft.snapshot.StoreSnapshots;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -126,7 +128,9 @@ final class PeerService {
       case ENROL -> membership.enrol(request);
       case VERSIONS ->
           CompletableFuture.completedFuture(
-              PeerResponse.newBuilder().setSupport(ClusterVersion.support(membership.version())));
+              PeerResponse.newBuilder()
+                  .setSupport(ClusterVersion.support(membership.version()))
+                  .setClockMicros(EpochMicros.of(Instant.now())));
       case SNAPSHOT_BEGIN ->
           store.isDistrusted()
               ? CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.CORRUPT))

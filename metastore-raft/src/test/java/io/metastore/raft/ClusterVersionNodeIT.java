@@ -67,7 +67,7 @@ class ClusterVersionNodeIT {
       Node second = cluster.start("n2");
       get(second.ready());
       assertEquals(ClusterVersion.NEWEST.number(), second.upgrades().version());
-      assertTrue(Files.readString(cluster.data("n2").resolve("identity")).contains("format=3"));
+      assertTrue(Files.readString(cluster.data("n2").resolve("identity")).contains("format=4"));
     }
   }
 
@@ -97,9 +97,9 @@ class ClusterVersionNodeIT {
           () ->
               upgrades
                   .finalizeUpgrade(TIMEOUT)
-                  .handle((after, failure) -> failure == null && after.getVersion() == 3)
+                  .handle((after, failure) -> failure == null && after.getVersion() == 4)
                   .join());
-      assertEquals(3, Nodes.read(() -> third.upgrades().status(TIMEOUT)).getVersion());
+      assertEquals(4, Nodes.read(() -> third.upgrades().status(TIMEOUT)).getVersion());
     }
   }
 

@@ -2,6 +2,7 @@ package io.metastore.backup;
 
 import io.metastore.core.message.BackupLease;
 import io.metastore.core.message.BackupVersion;
+import io.metastore.core.message.OriginRecord;
 import java.io.IOException;
 
 /**
@@ -16,4 +17,7 @@ public interface BackupSink {
 
   /** Receives a version, after all older ones of the same key. */
   void version(BackupVersion version) throws IOException;
+
+  /** Receives the origin of a revision, after all versions, in order. The default drops it. */
+  default void origin(OriginRecord origin) throws IOException {}
 }

@@ -9,7 +9,7 @@ public interface BackupSource {
   BackupHeader header();
 
   /**
-   * Passes all leases and then all versions of keys to a sink.
+   * Passes all leases, then all versions of keys, and then the origins of revisions to a sink.
    *
    * @throws BackupException if the backup is damaged. The sink may have received a part of it
    * @throws IOException if the backup cannot be read, or the sink fails

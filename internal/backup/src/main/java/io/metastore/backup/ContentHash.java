@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.BackupLease;
 import io.metastore.core.message.BackupVersion;
+import io.metastore.core.message.OriginRecord;
 import java.io.IOException;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
@@ -29,6 +30,7 @@ public final class ContentHash implements BackupSink {
             .clearAppliedTerm()
             .clearKeys()
             .clearVersion()
+            .clearRevisionMicros()
             .clearMembers()
             .clearRemovedMembers()
             .clearTimeMillis()
@@ -47,6 +49,12 @@ public final class ContentHash implements BackupSink {
   public void version(BackupVersion version) throws IOException {
     add(version);
     next.version(version);
+  }
+
+  /** Origins are in no hash, because etcd's format lacks them. */
+  @Override
+  public void origin(OriginRecord origin) throws IOException {
+    next.origin(origin);
   }
 
   private void add(MessageLite record) {

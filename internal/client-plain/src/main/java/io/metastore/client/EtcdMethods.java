@@ -34,10 +34,14 @@ import io.metastore.core.message.MemberListRequest;
 import io.metastore.core.message.MemberListResponse;
 import io.metastore.core.message.MirrorCommand;
 import io.metastore.core.message.MirrorStatus;
+import io.metastore.core.message.OriginsRequest;
+import io.metastore.core.message.OriginsResponse;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
+import io.metastore.core.message.RevisionAtRequest;
+import io.metastore.core.message.RevisionAtResponse;
 import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.SnapshotResponse;
 import io.metastore.core.message.StatusRequest;
@@ -182,6 +186,17 @@ public final class EtcdMethods {
           "Upgrade/FinalizeUpgrade",
           UpgradeRequest.getDefaultInstance(),
           UpgradeStatus.getDefaultInstance());
+
+  static final MethodDescriptor<OriginsRequest, OriginsResponse> ORIGINS =
+      own(
+          "Overview/Origins",
+          OriginsRequest.getDefaultInstance(),
+          OriginsResponse.getDefaultInstance());
+  static final MethodDescriptor<RevisionAtRequest, RevisionAtResponse> REVISION_AT =
+      own(
+          "Overview/RevisionAt",
+          RevisionAtRequest.getDefaultInstance(),
+          RevisionAtResponse.getDefaultInstance());
 
   private EtcdMethods() {}
 

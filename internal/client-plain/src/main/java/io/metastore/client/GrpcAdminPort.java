@@ -136,7 +136,8 @@ record GrpcAdminPort(ClusterConnection connection, MemberCalls direct) implement
     return send(EtcdMethods.AUTH_STATUS, AuthStatusRequest.getDefaultInstance(), timeout)
         .exceptionallyCompose(
             failure ->
-                failure instanceof RefusedException refused && refused.code() == ErrorCode.OTHER
+                failure instanceof RefusedException refused
+                        && refused.code() == ErrorCode.NOT_CAPABLE
                     ? authStatusByLogin(timeout)
                     : CompletableFuture.failedFuture(failure));
   }

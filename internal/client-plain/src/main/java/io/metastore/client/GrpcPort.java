@@ -16,10 +16,14 @@ import io.metastore.core.message.LeaseRevokeRequest;
 import io.metastore.core.message.LeaseRevokeResponse;
 import io.metastore.core.message.LeaseTimeToLiveRequest;
 import io.metastore.core.message.LeaseTimeToLiveResponse;
+import io.metastore.core.message.OriginsRequest;
+import io.metastore.core.message.OriginsResponse;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
+import io.metastore.core.message.RevisionAtRequest;
+import io.metastore.core.message.RevisionAtResponse;
 import io.metastore.core.message.StatusRequest;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.core.message.TxnRequest;
@@ -84,6 +88,17 @@ final class GrpcPort implements StorePort, AutoCloseable {
             step ->
                 step.hasRequestRange()
                     || (step.hasRequestTxn() && isReadOnly(step.getRequestTxn())));
+  }
+
+  @Override
+  public CompletableFuture<OriginsResponse> origins(OriginsRequest request, Duration timeout) {
+    return send(EtcdMethods.ORIGINS, request, timeout);
+  }
+
+  @Override
+  public CompletableFuture<RevisionAtResponse> revisionAt(
+      RevisionAtRequest request, Duration timeout) {
+    return send(EtcdMethods.REVISION_AT, request, timeout);
   }
 
   @Override

@@ -79,7 +79,10 @@ public record RemoteSnapshot(ConnectOptions member, boolean ownFormat) {
         sender.channel(),
         EtcdMethods.SNAPSHOT,
         CallOptions.DEFAULT,
-        SnapshotRequest.newBuilder().setMetastoreFormat(ownFormat).build());
+        SnapshotRequest.newBuilder()
+            .setMetastoreFormat(ownFormat)
+            .setMetastoreOrigins(ownFormat)
+            .build());
   }
 
   /**

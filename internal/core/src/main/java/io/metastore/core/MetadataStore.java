@@ -1,5 +1,7 @@
 package io.metastore.core;
 
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.backup.send.SnapshotStream;
 import io.metastore.core.message.AlarmMember;
@@ -27,10 +29,14 @@ import io.metastore.core.message.LeaseTimeToLiveRequest;
 import io.metastore.core.message.LeaseTimeToLiveResponse;
 import io.metastore.core.message.MirrorCommand;
 import io.metastore.core.message.MirrorStatus;
+import io.metastore.core.message.OriginsRequest;
+import io.metastore.core.message.OriginsResponse;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
+import io.metastore.core.message.RevisionAtRequest;
+import io.metastore.core.message.RevisionAtResponse;
 import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.core.message.TxnRequest;
@@ -198,4 +204,15 @@ public interface MetadataStore {
 
   /** Returns this member's own state. Needs no leader. */
   StatusResponse status();
+
+  /** Returns when and by whom keys were changed. Linearizable. The default refuses. */
+  default CompletableFuture<OriginsResponse> origins(OriginsRequest request, Duration timeout) {
+    return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NOT_CAPABLE));
+  }
+
+  /** Returns the revision that the store had at a time. Linearizable. The default refuses. */
+  default CompletableFuture<RevisionAtResponse> revisionAt(
+      RevisionAtRequest request, Duration timeout) {
+    return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NOT_CAPABLE));
+  }
 }

@@ -5,6 +5,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.StorageView;
 import io.metastore.core.apply.PublishedViews;
+import io.metastore.core.auth.Permissions;
 import io.metastore.core.consensus.Consensus;
 import io.metastore.core.hash.StoreHash;
 import io.metastore.core.member.Downgrades;
@@ -38,6 +39,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -230,6 +232,20 @@ final class ReadPath {
                     .setHeader(consensus.status().header(views.state().revision()))
                     .setDowngradeInfo(downgrade())
                     .build());
+  }
+
+  /** Runs a linearizable read of the origins of revisions, after a check of the caller. */
+  <R> CompletableFuture<R> origins(Consumer<Permissions> check, Function<PublishedView, R> read) {
+    Supplier<R> checked =
+        () -> {
+          try (PublishedView view = acquireForRead()) {
+            check.accept(caller.permissions());
+            return read.apply(view);
+          }
+        };
+    return views.isDistrusted()
+        ? distrusted()
+        : consensus.readBarrier().await().thenCompose(passed -> runOnScanThread(checked));
   }
 
   /** Hashes the history up to a revision. */

@@ -6,6 +6,7 @@ import io.metastore.api.memory.MemoryShare;
 import io.metastore.api.storage.StorageSizes;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.auth.Identity;
+import io.metastore.core.auth.Permissions;
 import io.metastore.core.backup.send.SnapshotSender;
 import io.metastore.core.backup.send.SnapshotStream;
 import io.metastore.core.compact.Compactor;
@@ -37,15 +38,20 @@ import io.metastore.core.message.LeaseTimeToLiveRequest;
 import io.metastore.core.message.LeaseTimeToLiveResponse;
 import io.metastore.core.message.MirrorCommand;
 import io.metastore.core.message.MirrorStatus;
+import io.metastore.core.message.OriginsRequest;
+import io.metastore.core.message.OriginsResponse;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
+import io.metastore.core.message.RevisionAtRequest;
+import io.metastore.core.message.RevisionAtResponse;
 import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
+import io.metastore.core.origin.OriginQueries;
 import io.metastore.core.quota.Alarms;
 import io.metastore.core.quota.Quota;
 import io.metastore.core.reply.LargeReplies;
@@ -273,6 +279,17 @@ public final class ReplicatedStore implements MetadataStore {
   @Override
   public List<AlarmMember> alarms() {
     return reads.alarms();
+  }
+
+  @Override
+  public CompletableFuture<OriginsResponse> origins(OriginsRequest request, Duration timeout) {
+    return reads.origins(may -> may.check(request), view -> OriginQueries.origins(view, request));
+  }
+
+  @Override
+  public CompletableFuture<RevisionAtResponse> revisionAt(
+      RevisionAtRequest request, Duration timeout) {
+    return reads.origins(Permissions::requireUser, view -> OriginQueries.revisionAt(view, request));
   }
 
   @Override

@@ -5,38 +5,42 @@ import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.ArchiveSeries.Coverage;
 import io.metastore.backup.archive.RestorePoint;
 import io.metastore.core.message.LogPosition;
+import io.metastore.protocol.history.TypedTime;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.TypeConversionException;
 
 /** Points of an archive on the command line. Stateless. */
 public final class ArchivePoint {
   private ArchivePoint() {}
 
-  /** Parser of a revision or a time. */
-  public static final class Parser implements ITypeConverter<RestorePoint> {
-    /** Creates the converter; picocli calls this. */
-    public Parser() {}
-
-    @Override
-    public RestorePoint convert(String text) {
-      try {
-        return text.matches("\\d+")
-            ? RestorePoint.atRevision(Long.parseLong(text))
-            : RestorePoint.atTime(OffsetDateTime.parse(text).toInstant());
-      } catch (DateTimeException | NumberFormatException e) {
-        throw new TypeConversionException(
-            "'" + text + "' must be a revision, or a time such as 2026-12-22T21:00:00Z");
+  /**
+   * Parses a revision or a time, and says how it has understood a time.
+   *
+   * @throws ParameterException if the text is neither
+   */
+  public static RestorePoint parse(CommandSpec spec, String text) {
+    try {
+      if (text.matches("\\d+")) {
+        return RestorePoint.atRevision(Long.parseLong(text));
       }
+      TypedTime time = TypedTime.parse(text, ZonedDateTime.now(ZoneId.systemDefault()));
+      if (time.zoneAssumed() || !text.matches("\\d{4}-.*")) {
+        spec.commandLine()
+            .getErr()
+            .println("The time is " + time.describe() + ". Give all members this same time.");
+      }
+      return RestorePoint.atTime(time.instant());
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(
+          spec.commandLine(), "'" + text + "' must be a revision, or a time: " + e.getMessage(), e);
     }
   }
 

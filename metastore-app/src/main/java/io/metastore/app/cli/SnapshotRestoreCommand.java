@@ -74,11 +74,10 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
   @Option(
       names = "--until",
       paramLabel = "<point>",
-      converter = ArchivePoint.Parser.class,
       description =
           "Last revision to restore from an archive, or a time such as 2026-12-22T21:00:00Z. Use the"
               + " same for all members. Default: the end of the archive")
-  private RestorePoint until = RestorePoint.NEWEST;
+  private @Nullable String point;
 
   @Option(
       names = "--bump-revision",
@@ -129,6 +128,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "--bump-revision must be above 0 and with --mark-compacted");
     }
+    RestorePoint until = point == null ? RestorePoint.NEWEST : ArchivePoint.parse(spec, point);
     boolean ofEtcd = EtcdDirectory.isOne(file);
     if (etcdWal != null && !ofEtcd) {
       throw new ParameterException(

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.ServerServiceDefinition;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.app.grpc.stub.OverviewGrpc;
+import io.metastore.core.MetadataStore;
 import io.metastore.core.auth.AuthState;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.auth.Permissions;
@@ -12,7 +13,10 @@ import io.metastore.core.message.KeyInterval;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Overview service: the caller's permissions, and the state of all members. Thread-safe. */
+/**
+ * Overview service: the caller's permissions, the state of all members, and the origins of
+ * revisions. Thread-safe.
+ */
 final class OverviewService {
   private final EtcdServices.Stores stores;
 
@@ -36,6 +40,8 @@ final class OverviewService {
             .requiring(
                 Permissions::requireUser,
                 (caller, request, timeout) -> stores.reports().cluster(timeout)));
+    methods.addStored(service, OverviewGrpc.getOriginsMethod(), MetadataStore::origins);
+    methods.addStored(service, OverviewGrpc.getRevisionAtMethod(), MetadataStore::revisionAt);
     return service.build();
   }
 

@@ -7,6 +7,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.grpc.stub.LeaseGrpc;
 import io.metastore.app.grpc.stub.MaintenanceGrpc;
+import io.metastore.app.grpc.stub.OverviewGrpc;
 import io.metastore.app.grpc.stub.WatchGrpc;
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.CompactionResponse;
@@ -22,10 +23,14 @@ import io.metastore.core.message.LeaseRevokeRequest;
 import io.metastore.core.message.LeaseRevokeResponse;
 import io.metastore.core.message.LeaseTimeToLiveRequest;
 import io.metastore.core.message.LeaseTimeToLiveResponse;
+import io.metastore.core.message.OriginsRequest;
+import io.metastore.core.message.OriginsResponse;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
+import io.metastore.core.message.RevisionAtRequest;
+import io.metastore.core.message.RevisionAtResponse;
 import io.metastore.core.message.StatusRequest;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.core.message.TxnRequest;
@@ -82,6 +87,17 @@ record CallerPort(ApiRequest request) implements StorePort {
   @Override
   public CompletableFuture<TxnResponse> txn(TxnRequest txn, Duration timeout) {
     return call(KVGrpc.getTxnMethod(), txn);
+  }
+
+  @Override
+  public CompletableFuture<OriginsResponse> origins(OriginsRequest question, Duration timeout) {
+    return call(OverviewGrpc.getOriginsMethod(), question);
+  }
+
+  @Override
+  public CompletableFuture<RevisionAtResponse> revisionAt(
+      RevisionAtRequest question, Duration timeout) {
+    return call(OverviewGrpc.getRevisionAtMethod(), question);
   }
 
   @Override

@@ -4,13 +4,18 @@ import com.google.protobuf.ByteString;
 import io.metastore.api.Bytes;
 import io.metastore.app.http.HttpCall;
 import io.metastore.app.http.HttpReply;
+import io.metastore.protocol.history.TypedTime;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -222,6 +227,23 @@ final class Parameters {
       throw ProblemException.invalid("parameter " + name + " must be UTF-8");
     }
     return bytes(name).toStringUtf8();
+  }
+
+  /** Returns a time, by default in the parameter zone or in UTC; empty if the client sent none. */
+  Optional<TypedTime> time(String name) {
+    if (!values.containsKey(name)) {
+      return Optional.empty();
+    }
+    // In a query, a plus sign that is not encoded arrives as a space.
+    String text = text(name).replaceFirst("(:\\d\\d(?:\\.\\d+)?) (\\d\\d:?\\d\\d)$", "$1+$2");
+    try {
+      ZoneId zone = ZoneId.of(hasAny("zone") ? text("zone").replace(' ', '+') : "UTC");
+      return Optional.of(TypedTime.parse(text, ZonedDateTime.now(zone)));
+    } catch (DateTimeException e) {
+      throw ProblemException.invalid("parameter zone must be one such as Europe/Berlin or -05:00");
+    } catch (IllegalArgumentException e) {
+      throw ProblemException.invalid("parameter " + name + ": " + e.getMessage());
+    }
   }
 
   /** Returns all values of a parameter that may be there several times. */

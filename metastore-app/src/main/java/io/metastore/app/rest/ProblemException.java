@@ -45,18 +45,19 @@ final class ProblemException extends RuntimeException {
 
   /** Returns the refusal with which a service has ended a call. */
   static ProblemException of(Status status) {
-    return of(status, "");
+    return of(status, ErrorCode.ofText(String.valueOf(status.getDescription())), "");
   }
 
   /** Returns the refusal for a failed call of the typed API, with a text behind its reason. */
   static ProblemException of(MetastoreException e, String addition) {
     return of(
-        Status.fromCodeValue(e.code().status().value()).withDescription(e.getMessage()), addition);
+        Status.fromCodeValue(e.code().status().value()).withDescription(e.getMessage()),
+        e.code(),
+        addition);
   }
 
-  private static ProblemException of(Status status, String addition) {
+  private static ProblemException of(Status status, ErrorCode error, String addition) {
     String text = String.valueOf(status.getDescription());
-    ErrorCode error = ErrorCode.ofText(text);
     // Locks keep only the texts of errors, as in etcd.
     Status.Code code =
         status.getCode() == Status.Code.UNKNOWN

@@ -36,6 +36,7 @@ public final class RestApi implements Endpoint {
           Route.of("/usage/{key}", Map.of("GET", UsageResource::read)),
           Route.of("/history/{key}", Map.of("GET", HistoryResource::versions)),
           Route.of("/changes/{key}", Map.of("GET", HistoryResource::changes)),
+          Route.of("/revision", Map.of("GET", HistoryResource::revision)),
           Route.of("/diff/{key}", Map.of("GET", DiffResource::read, "POST", DiffResource::propose)),
           Route.of(
               "/restore/{key}",

@@ -1,9 +1,13 @@
 package io.metastore.app.cli;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
 import io.metastore.testkit.Etcd;
 import io.metastore.testkit.Installed;
+import io.metastore.tools.ExitCodes;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 @Tag("long")
 final class ClientOnEtcdTest extends ClientClusterContract {
@@ -13,5 +17,13 @@ final class ClientOnEtcdTest extends ClientClusterContract {
     Etcd etcd = Etcd.start(folder);
     closers.add(etcd::close);
     return etcd.endpoint();
+  }
+
+  @Test
+  void aHistoryHasNoOriginsAndATimeIsRefused() {
+    store.put("/timeless", "");
+    assertFalse(call().onTerminal().run("history /timeless").ok().contains("TIME"));
+    run("get /timeless --at now").failed(ExitCodes.FAILED, "this server has no times");
+    run("history /timeless --by ann").failed(ExitCodes.FAILED, "this server has no times");
   }
 }

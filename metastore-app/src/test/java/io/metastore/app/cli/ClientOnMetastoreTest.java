@@ -46,6 +46,35 @@ final class ClientOnMetastoreTest extends ClientClusterContract {
   }
 
   @Test
+  void aTimeFromTheHistoryStandsForItsRevision() {
+    store.put("/timed/a", "first");
+    long revision = store.put("/timed/a", "second").revision();
+    String time = run("history /timed/a --long").ok().split("\t", -1)[1];
+    store.delete("/timed/a");
+
+    assertEquals("second", run("get /timed/a --at", time).ok());
+    for (String line :
+        List.of(
+            "export /timed/ --at",
+            "ls /timed/ --rev",
+            "diff /timed/a --from",
+            "compact --dry-run")) {
+      run(line, time).failed(0, "is revision " + revision + ".");
+    }
+    assertTrue(run("watch /timed/a --count 1 --at", time).ok().contains("delete"));
+    assertEquals(
+        "%d\t%s\t-\tput\t2\t\tsecond\n".formatted(revision, time),
+        run("history /timed/a --since", time, "--until", time).ok());
+    run("history /timed/a --limit 1 --since", time).failed(0, "continue with --rev " + revision);
+    run("history /timed/a --by ann").failed(ExitCodes.NOT_FOUND, "no such version");
+    run("get /timed/a --at 2020-01-01").failed(ExitCodes.NOT_FOUND, "its oldest time is");
+    run("get /timed/a --at 2999-01-01").failed(ExitCodes.NOT_FOUND, "assuming the zone");
+    run("get /timed/a --at 1/2/2026").failed(ExitCodes.USAGE, "ambiguous");
+    run("restore --prefix /timed/ --yes --at", time).ok();
+    assertEquals("second", run("get /timed/a").ok());
+  }
+
+  @Test
   void theQuickParserOfGetAgreesWithPicocli() {
     store.put("/quick=", "x");
     for (String line :

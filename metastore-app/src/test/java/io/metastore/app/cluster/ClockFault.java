@@ -2,18 +2,16 @@ package io.metastore.app.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.app.FakeTime;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.LeaseTimeToLiveRequest;
 import io.metastore.testkit.Await;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -22,12 +20,13 @@ import java.util.regex.Pattern;
 enum ClockFault implements FaultRun.Trouble {
   /**
    * The leader's clock jumps by hours, forward and back, and then stands still. It must have no
-   * effect, because elections, read leases and leases use the monotonic clock.
+   * effect, because elections, read leases and leases use the monotonic clock, and the times of
+   * revisions follow the majority.
    */
   CLOCK_JUMPS {
     @Override
     public Optional<String> impossible(ProcessCluster cluster) throws IOException {
-      return library().isPresent()
+      return FakeTime.library().isPresent()
           ? Optional.empty()
           : Optional.of(
               "a wall clock of one's own needs libfaketime (Debian: apt install faketime)");
@@ -39,19 +38,19 @@ enum ClockFault implements FaultRun.Trouble {
       String member = run.follower();
       Path clock = cluster.data(member).resolveSibling("clock");
       cluster.kill(member);
-      set(clock, "+0");
-      cluster.launch(member, environment(clock));
+      FakeTime.set(clock, "+0");
+      cluster.launch(member, FakeTime.environment(clock));
       cluster.moveLeader(member);
       long lease = grant(cluster, member, TTL_SECONDS);
       for (int hours : List.of(2, -2)) {
-        set(clock, "%+dh".formatted(hours));
+        FakeTime.set(clock, "%+dh".formatted(hours));
         awaitClock(cluster, member, () -> Instant.now().plus(Duration.ofHours(hours)));
         load.awaitProgress(cluster.names(), 4);
         assertTrue(remaining(cluster, member, lease) > TTL_SECONDS / 2);
       }
       // The certificates must be valid at this time, or the member refuses new peer connections.
       Instant yesterday = Instant.now().minus(Duration.ofDays(1));
-      set(clock, "%1$tF %1$tT".formatted(yesterday.atZone(ZoneOffset.UTC)));
+      FakeTime.set(clock, "%1$tF %1$tT".formatted(yesterday.atZone(ZoneOffset.UTC)));
       awaitClock(cluster, member, () -> yesterday);
       load.awaitProgress(cluster.names(), 4);
       long brief = grant(cluster, member, 1);
@@ -67,41 +66,6 @@ enum ClockFault implements FaultRun.Trouble {
 
   /** Begin of a line of the log. The last one may not be complete yet. */
   private static final Pattern TIME = Pattern.compile("(?m)^(\\d{4}-\\d\\d-\\d\\dT\\S+Z) ");
-
-  private static Optional<Path> library() throws IOException {
-    Path libraries = Path.of("/usr/lib");
-    String tail = "faketime/libfaketimeMT.so.1";
-    try (var folders = Files.list(libraries)) {
-      return folders.map(folder -> folder.resolve(tail)).filter(Files::exists).findFirst();
-    }
-  }
-
-  private static Map<String, String> environment(Path clock) throws IOException {
-    return Map.of(
-        "LD_PRELOAD",
-        library().orElseThrow().toString(),
-        "FAKETIME_TIMESTAMP_FILE",
-        clock.toString(),
-        // Interval in seconds at which the file is read.
-        "FAKETIME_CACHE_DURATION",
-        "1",
-        "FAKETIME_DONT_FAKE_MONOTONIC",
-        "1",
-        // The JVM waits by the monotonic clock. With a changed one, its waits would end at once.
-        "FAKETIME_FORCE_MONOTONIC_FIX",
-        "0",
-        "TZ",
-        "UTC",
-        "FAKETIME_DONT_RESET",
-        "1");
-  }
-
-  /** Replaces the file atomically, because it may be read at any time. */
-  private static void set(Path clock, String time) throws IOException {
-    Path next = clock.resolveSibling("clock.next");
-    Files.writeString(next, time);
-    Files.move(next, clock, StandardCopyOption.ATOMIC_MOVE);
-  }
 
   /** Causes log lines of a member and waits until one has the changed time. */
   private static void awaitClock(ProcessCluster cluster, String member, Supplier<Instant> time)

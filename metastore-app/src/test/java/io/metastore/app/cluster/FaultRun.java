@@ -1,14 +1,18 @@
 package io.metastore.app.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.core.message.Event;
 import io.metastore.core.message.HashKVResponse;
+import io.metastore.core.message.OriginRecord;
+import io.metastore.protocol.EpochMicros;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.history.LinearizabilityChecker;
 import io.metastore.testkit.history.Outcome;
 import io.metastore.testkit.history.RecordedOperation;
 import io.metastore.testkit.history.Verdict;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -16,6 +20,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 
 /**
  * Sequence of faults of a cluster under load. After each fault, all members must serve again, and
@@ -27,7 +32,8 @@ import java.util.concurrent.atomic.AtomicLong;
  *   <li>the store has applied each acknowledged write exactly once, and no failed one;
  *   <li>no two clients had a lock at the same time;
  *   <li>the histories of the {@linkplain RecipeLoad recipes} are correct, if the run has them;
- *   <li>all members have the same hash at the same revision.
+ *   <li>all members have the same hash at the same revision;
+ *   <li>each revision has the same time on all members, in order, and not in the future.
  * </ul>
  *
  * <p>Not thread-safe.
@@ -42,6 +48,8 @@ final class FaultRun {
   private int count;
   // Revision before the present load.
   private long revisionBefore;
+  // Time of the last revision that was checked.
+  private long newestMicros;
 
   FaultRun(ProcessCluster cluster, Random random, boolean withRecipes) {
     this.withRecipes = withRecipes;
@@ -136,7 +144,29 @@ final class FaultRun {
       System.out.println(what + ": " + recipes.check(events));
     }
     checkHashes(what, cluster.names());
+    checkTimes(what);
     return history;
+  }
+
+  private void checkTimes(String what) throws Exception {
+    long end = revision(cluster.leader()) + 1;
+    for (long from = revisionBefore + 1; from < end; from += 1000) {
+      List<Long> revisions = LongStream.range(from, Math.min(end, from + 1000)).boxed().toList();
+      Set<List<OriginRecord>> answers = new HashSet<>();
+      for (String name : cluster.names()) {
+        answers.add(
+            Await.answer("the times of " + name, () -> cluster.client(name).origins(revisions)));
+      }
+      assertEquals(1, answers.size(), "different times after " + what);
+      List<OriginRecord> origins = answers.iterator().next();
+      assertEquals(revisions, origins.stream().map(OriginRecord::getRevision).toList(), what);
+      long future = EpochMicros.of(Instant.now().plusSeconds(60));
+      for (OriginRecord origin : origins) {
+        long time = origin.getTimeMicros();
+        assertTrue(newestMicros <= time && time < future, () -> "after " + what + ": " + origin);
+        newestMicros = time;
+      }
+    }
   }
 
   /** Returns the newest revision of a member. Tries again while its leader changes. */

@@ -13,6 +13,7 @@ import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.grpc.stub.LeaseGrpc;
 import io.metastore.app.grpc.stub.LockGrpc;
 import io.metastore.app.grpc.stub.MaintenanceGrpc;
+import io.metastore.app.grpc.stub.OverviewGrpc;
 import io.metastore.app.grpc.stub.WatchGrpc;
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.Compare;
@@ -23,6 +24,8 @@ import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.LeaseKeepAliveRequest;
 import io.metastore.core.message.LeaseKeepAliveResponse;
 import io.metastore.core.message.MoveLeaderRequest;
+import io.metastore.core.message.OriginRecord;
+import io.metastore.core.message.OriginsRequest;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.RangeRequest;
@@ -256,6 +259,15 @@ final class MemberClient implements AutoCloseable {
         .toBuilder()
         .clearHeader()
         .build();
+  }
+
+  /** Returns the origins of revisions that changed any key. */
+  List<OriginRecord> origins(List<Long> revisions) {
+    var all = OriginsRequest.newBuilder().setKey(bytes("\0")).setRangeEnd(bytes("\0"));
+    return OverviewGrpc.newBlockingStub(channel)
+        .withDeadlineAfter(20 * DEADLINE_MILLIS, TimeUnit.MILLISECONDS)
+        .origins(all.addAllRevisions(revisions).build())
+        .getOriginsList();
   }
 
   /** Id of a member, and the id of the leader that it knows. */

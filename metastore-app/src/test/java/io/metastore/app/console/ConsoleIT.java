@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.app.FakeTime;
 import io.metastore.app.ServerProcess;
 import io.metastore.core.tls.CertificateRequest;
 import io.metastore.core.tls.CertificateRequest.Usage;
@@ -92,6 +93,26 @@ final class ConsoleIT {
     run("secured.test.js");
   }
 
+  @Test
+  void withAPast() throws Exception {
+    Installed.require(Path.of("/usr/bin/faketime"), "faketime");
+    Path clock = folder.resolve("clock");
+    FakeTime.set(clock, "-3h");
+    int port = FreePorts.next();
+    members.add(
+        ServerProcess.launch(
+            folder,
+            port,
+            FakeTime.environment(clock),
+            "--name=n1",
+            "--request-timeout=60000",
+            "--bcrypt-cost=4",
+            "--storage=memory"));
+    urls.add("http://127.0.0.1:" + port);
+    members.getFirst().awaitLine("ready to serve client requests");
+    run("past.test.js");
+  }
+
   private static CertificateRequest request(String name, Usage usage) {
     return CertificateRequest.of(name, List.of("127.0.0.1"), Set.of(usage), VALIDITY);
   }
@@ -149,6 +170,7 @@ final class ConsoleIT {
                 "MEMBERS", String.join(",", urls),
                 "PIDS",
                     members.stream().map(each -> "" + each.pid()).collect(Collectors.joining(",")),
+                "CLOCK", folder.resolve("clock").toString(),
                 "CERTIFICATES", folder.toString(),
                 "SCREENSHOTS", System.getProperty("metastore.screenshots", "")));
     Process process = node.start();

@@ -2,14 +2,23 @@ package io.metastore.app.rest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.ConnectOptions;
+import io.metastore.api.Keys;
+import io.metastore.api.Metastore;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.RefusedException;
 import io.metastore.app.rest.RestServer.Answer;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,9 +26,12 @@ import org.junit.jupiter.api.io.TempDir;
 final class BrowsingTest {
   @TempDir Path folder;
 
-  /** Returns the status and the body, with single quotes and without the line feed. */
+  /**
+   * Returns the status and the body, with single quotes with T for each time, and without the line
+   * feed.
+   */
   private static String text(Answer answer) {
-    return answer.text().strip().replace('"', '\'');
+    return answer.text().strip().replace('"', '\'').replaceAll("'time':'[-\\d]+T[\\d:.]+Z'", "T");
   }
 
   private static void put(RestServer server, String... keys) throws IOException {
@@ -104,10 +116,28 @@ final class BrowsingTest {
         assertEquals(403, server.send(words[0], words[1], ann).status(), request);
         assertEquals(401, server.send(words[0], words[1]).status(), request);
       }
-      for (String path : List.of("/session", "/cluster", "/locks", "/leases?details")) {
+      for (String path :
+          List.of("/revision?at=now", "/session", "/cluster", "/locks", "/leases?details")) {
         assertEquals(401, server.send("GET", path).status(), path);
       }
       assertTrue(text(server.send("GET", "/locks", login(server, "root"))).contains("secret/lock"));
+      assertOnlyReadableOrigins(server);
+    }
+  }
+
+  private static void assertOnlyReadableOrigins(RestServer server) throws IOException {
+    server.send("DELETE", "/kv/app/?prefix", login(server, "root"));
+    assertEquals(
+        "200 {'versions':[{'revision':9,'deleted':true,T,'user':'root'}],'oldest_revision':1}",
+        text(server.send("GET", "/history/app/a/2?user=root", login(server, "ann"))));
+    try (Metastore ann =
+        Metastore.connect(ConnectOptions.to(server.url()).asUser("ann", "p"))
+            .withTimeout(Duration.ofMinutes(1))) {
+      List<Long> all = LongStream.range(-1000, 1000).boxed().toList();
+      assertEquals(Set.of(2L, 3L, 8L, 9L), ann.origins(Keys.prefix("app/a/"), all).keySet());
+      assertEquals(
+          ErrorCode.PERMISSION_DENIED,
+          assertThrows(RefusedException.class, () -> ann.origins(Keys.prefix("app/"), all)).code());
     }
   }
 
@@ -120,12 +150,12 @@ final class BrowsingTest {
         put(server, "other");
       }
       assertEquals(
-          "200 {'changes':[{'revision':4,'puts':0,'deletes':2,'key':'a/1'},"
-              + "{'revision':3,'puts':1,'deletes':0,'key':'a/2'}],'next':2,'oldest_revision':1}",
+          "200 {'changes':[{'revision':4,'puts':0,'deletes':2,'key':'a/1',T},"
+              + "{'revision':3,'puts':1,'deletes':0,'key':'a/2',T}],'next':2,'oldest_revision':1}",
           text(server.send("GET", "/changes/a/?limit=2")));
       assertEquals(
-          "200 {'versions':[{'revision':4,'deleted':true},"
-              + "{'revision':2,'deleted':false,'version':1,'bytes':5}],'oldest_revision':1}",
+          "200 {'versions':[{'revision':4,'deleted':true,T},"
+              + "{'revision':2,'deleted':false,'version':1,'bytes':5,T}],'oldest_revision':1}",
           text(server.send("GET", "/history/a/1")));
       assertTrue(text(server.send("GET", "/changes/?limit=1")).contains("'revision':154"));
       String preview = text(server.send("GET", "/restore/a/?prefix&revision=3"));

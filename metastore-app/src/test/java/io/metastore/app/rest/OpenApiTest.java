@@ -235,6 +235,8 @@ final class OpenApiTest {
             "/diff/h/a?from=" + at,
             "/diff/h/?prefix&from=" + at,
             "/restore/h/?prefix&revision=" + at,
+            "/changes/h/?since=2020-01-01T00:00:00+01:00&until=2999-01-01&zone=Asia/Tokyo",
+            "/revision?at=now",
             "/cluster",
             "/session")) {
       check(document, server, 200, "GET " + target, none);
@@ -243,6 +245,8 @@ final class OpenApiTest {
     check(document, server, 409, "POST /restore/h/a?revision=" + at + "&base=" + (at + 1), none);
     check(document, server, 200, "POST /restore/h/a?revision=" + at, none);
     check(document, server, 400, "GET /search/", none);
+    check(document, server, 400, "GET /revision?at=1/2/2026", none);
+    check(document, server, 410, "GET /revision?at=2020-01-01", none);
     check(document, server, 400, "GET /history/", none);
     check(document, server, 410, "GET /tree/?revision=1", none);
     check(document, server, 410, "GET /diff/a?from=1", none);

@@ -30,7 +30,7 @@ public record IdentityFile(Identity identity, int format, String release, boolea
   public static final int INITIAL_FORMAT = 2;
 
   /** Highest format that this release reads. */
-  static final int FORMAT_MAX = 3;
+  static final int FORMAT_MAX = 4;
 
   // Not a number, so that the releases of both formats refuse the directory and leave it alone.
   private static final String MIGRATING = "1-to-2";

@@ -16,10 +16,14 @@ import io.metastore.core.message.LeaseRevokeRequest;
 import io.metastore.core.message.LeaseRevokeResponse;
 import io.metastore.core.message.LeaseTimeToLiveRequest;
 import io.metastore.core.message.LeaseTimeToLiveResponse;
+import io.metastore.core.message.OriginsRequest;
+import io.metastore.core.message.OriginsResponse;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
+import io.metastore.core.message.RevisionAtRequest;
+import io.metastore.core.message.RevisionAtResponse;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
@@ -72,6 +76,17 @@ record NodePort(Supplier<Node> node, AdminPort admin) implements StorePort {
   @Override
   public CompletableFuture<TxnResponse> txn(TxnRequest request, Duration timeout) {
     return store().txn(request, timeout);
+  }
+
+  @Override
+  public CompletableFuture<OriginsResponse> origins(OriginsRequest request, Duration timeout) {
+    return store().origins(request, timeout);
+  }
+
+  @Override
+  public CompletableFuture<RevisionAtResponse> revisionAt(
+      RevisionAtRequest request, Duration timeout) {
+    return store().revisionAt(request, timeout);
   }
 
   @Override

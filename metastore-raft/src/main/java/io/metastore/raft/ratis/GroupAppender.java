@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /**
  * Appender of entries to the log of a leading member. The entries of all members that arrive while
@@ -61,6 +62,7 @@ final class GroupAppender {
 
   private final Function<byte[], Appended> log;
   private final ScopeTimer timer;
+  private final LongSupplier clockMicros;
   private final Trigger trigger = new Trigger();
 
   private final Batcher<Waiting> queue;
@@ -70,8 +72,14 @@ final class GroupAppender {
    *
    * @param log appends a group to the log; throws nothing
    * @param waitingBytesMax maximum size of the waiting entries; a single one may exceed it
+   * @param clockMicros gives each position its time, in microseconds since 1970
    */
-  GroupAppender(Function<byte[], Appended> log, ScopeTimer timer, long waitingBytesMax) {
+  GroupAppender(
+      Function<byte[], Appended> log,
+      ScopeTimer timer,
+      long waitingBytesMax,
+      LongSupplier clockMicros) {
+    this.clockMicros = clockMicros;
     this.log = log;
     this.timer = timer;
     this.queue =
@@ -117,7 +125,7 @@ final class GroupAppender {
   private void appendGroup(Batcher.Batch<Waiting> group) {
     List<byte[]> entries = new ArrayList<>(group.elements().size());
     group.elements().forEach(waiting -> entries.add(waiting.entry));
-    Appended appended = log.apply(EntryGroup.join(entries));
+    Appended appended = log.apply(EntryGroup.join(entries, clockMicros.getAsLong()));
     trigger.pauseUntil(CompletableFuture.anyOf(appended.written(), group.answered()));
     var unused =
         appended

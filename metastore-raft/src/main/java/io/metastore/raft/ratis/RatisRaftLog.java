@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
@@ -60,19 +61,21 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer, 
    * @param timeout timeout of requests to the leader
    * @param electionTimeout silence after which a member counts as lost
    * @param waitingBytesMax size of the entries that may wait for this member as the leader
+   * @param clockMicros gives each position its time, in microseconds since 1970
    */
   public RatisRaftLog(
       RatisServer ratis,
       ScopeTimer timer,
       Duration timeout,
       Duration electionTimeout,
-      long waitingBytesMax) {
+      long waitingBytesMax,
+      LongSupplier clockMicros) {
     this.ratis = ratis;
     this.electionTimeout = electionTimeout;
     this.connections = new Connections(System.nanoTime(), electionTimeout.toMillis());
     this.timer = timer;
     this.appends = new LeaderAppends(ratis);
-    this.appender = new GroupAppender(this::appendGroup, timer, waitingBytesMax);
+    this.appender = new GroupAppender(this::appendGroup, timer, waitingBytesMax, clockMicros);
     this.links = new LeaderLinks(ratis, timer, timeout);
   }
 

@@ -236,11 +236,11 @@ final class DataDirectoryTest {
   void aNewerFormatIsRefusedWithTheReleaseThatReadsIt() throws Exception {
     openAndClose(OWN);
     try (OutputStream out = new AtomicFileOutputStream(path.resolve("identity").toFile())) {
-      out.write("format=4\nrelease=7.1.0\n".getBytes(StandardCharsets.UTF_8));
+      out.write("format=9\nrelease=7.1.0\n".getBytes(StandardCharsets.UTF_8));
     }
     assertEquals(
         path.resolve("identity")
-            + " has format 4, which needs a newer release: use MetaStore 7.1.0 or later",
+            + " has format 9, which needs a newer release: use MetaStore 7.1.0 or later",
         refused(OWN));
   }
 
@@ -251,7 +251,7 @@ final class DataDirectoryTest {
       directory.raiseFormat(3, "1.2.3");
       directory.raiseFormat(3, "4.5.6");
       directory.raiseFormat(2, "0.0.1");
-      assertThrows(IllegalArgumentException.class, () -> directory.raiseFormat(4, "7.1.0"));
+      assertThrows(IllegalArgumentException.class, () -> directory.raiseFormat(9, "7.1.0"));
       assertEquals(3, directory.format());
     }
     DataDirectory.Identity moved =

@@ -32,7 +32,7 @@ class GroupAppenderTest {
   private final List<CompletableFuture<Void>> writes = new CopyOnWriteArrayList<>();
   private final List<Thread> appenders = new CopyOnWriteArrayList<>();
   private final GroupAppender appender =
-      new GroupAppender(this::log, TestTimer.SHARED, WAITING_MAX);
+      new GroupAppender(this::log, TestTimer.SHARED, WAITING_MAX, () -> 0);
   private final TaskScope scope = TaskScope.open("test");
 
   @BeforeEach

@@ -28,7 +28,8 @@ public final class LogParts {
         new GroupAppender(
             group -> new GroupAppender.Appended(timer.delay(WRITE), log.apply(group)),
             timer,
-            WAITING_BYTES_MAX);
+            WAITING_BYTES_MAX,
+            () -> 0);
     this.applied = new AppliedIndex(index);
   }
 

@@ -11,6 +11,7 @@ import io.metastore.backup.BackupSource;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.BackupLease;
 import io.metastore.core.message.BackupVersion;
+import io.metastore.core.message.OriginRecord;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,11 +19,14 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 
 /** Backup in MetaStore's own format; see the package's description. */
 public final class BackupFile implements BackupSource {
   private static final String NAME = "MetaStore backup ";
   private static final byte[] START = (NAME + "1\n").getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] START_WITH_ORIGINS =
+      (NAME + "2\nrelease=0.2.0\n").getBytes(StandardCharsets.US_ASCII);
   private static final int BUFFER_BYTES = 1 << 16;
 
   private final Path file;
@@ -57,7 +61,15 @@ public final class BackupFile implements BackupSource {
   }
 
   private static BlockReader blocks(Path file, InputStream in) throws IOException {
-    if (!FirstLine.read(file, in, START)) {
+    in.mark(START_WITH_ORIGINS.length);
+    byte[] start = in.readNBytes(START_WITH_ORIGINS.length);
+    int differing = Arrays.mismatch(start, START_WITH_ORIGINS);
+    if (differing < 0) {
+      return new BlockReader(file.toString(), in, start.length);
+    }
+    in.reset();
+    // Version 2 with another second line is damaged, and not of a newer release.
+    if (differing >= START.length || !FirstLine.read(file, in, START)) {
       throw new BackupException(
           file + " is not a backup of MetaStore, or is damaged at its beginning");
     }
@@ -104,6 +116,7 @@ public final class BackupFile implements BackupSource {
           case HEADER, ENTRIES, MARK -> throw blocks.damaged();
           case LEASES -> copy(records, BackupLease.parser(), sink::lease, blocks);
           case VERSIONS -> copy(records, BackupVersion.parser(), sink::version, blocks);
+          case ORIGINS -> copy(records, OriginRecord.parser(), sink::origin, blocks);
           case END -> {
             blocks.requireEnd();
             return;
@@ -123,7 +136,7 @@ public final class BackupFile implements BackupSource {
 
   /** Writes a backup to a stream, which stays open. */
   public static void write(BackupSource backup, OutputStream out) throws IOException {
-    out.write(START);
+    out.write(backup.header().getRevisionMicros() == 0 ? START : START_WITH_ORIGINS);
     try (BlockWriter blocks = new BlockWriter(out)) {
       blocks.add(BlockKind.HEADER, backup.header());
       backup.copyTo(blocks);

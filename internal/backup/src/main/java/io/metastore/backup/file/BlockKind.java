@@ -7,7 +7,8 @@ enum BlockKind {
   VERSIONS(2),
   END(3),
   ENTRIES(4),
-  MARK(5);
+  MARK(5),
+  ORIGINS(6);
 
   private final byte code;
 

@@ -5,6 +5,7 @@ import com.google.protobuf.MessageLite;
 import io.metastore.backup.BackupSink;
 import io.metastore.core.message.BackupLease;
 import io.metastore.core.message.BackupVersion;
+import io.metastore.core.message.OriginRecord;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -49,6 +50,11 @@ final class BlockWriter implements BackupSink, AutoCloseable {
   @Override
   public void version(BackupVersion version) throws IOException {
     add(BlockKind.VERSIONS, version);
+  }
+
+  @Override
+  public void origin(OriginRecord origin) throws IOException {
+    add(BlockKind.ORIGINS, origin);
   }
 
   /** Adds a record. No record of an earlier kind may follow it. */

@@ -86,7 +86,7 @@ public record LogPiece(LogPieceHeader header, LogPosition end) {
     while (true) {
       records = blocks.next();
       switch (blocks.kind()) {
-        case HEADER, LEASES, VERSIONS -> throw blocks.damaged();
+        case HEADER, LEASES, VERSIONS, ORIGINS -> throw blocks.damaged();
         case ENTRIES -> {
           while (!records.isAtEnd()) {
             entries.add(BackupFile.read(records, ArchivedEntry.parser(), blocks));

@@ -16,6 +16,9 @@
  * cut, or has a changed, missing or exchanged part anywhere, is refused, with the offset of the
  * first wrong block. All numbers are big-endian.
  *
+ * <p>A backup with the origins of revisions has version 2. It begins with {@code "MetaStore backup
+ * 2\nrelease=0.2.0\n"}, and has blocks ORIGINS, of OriginRecord, before its END.
+ *
  * <p>A part of an archived log consists of such blocks too:
  *
  * <pre>

@@ -21,4 +21,9 @@ public record Commit(long index, long term, List<ByteBuffer> entries) {
     }
     return bytes;
   }
+
+  /** Returns when the leader appended the position, in microseconds since 1970; 0 if unknown. */
+  public long timeMicros() {
+    return entries.isEmpty() ? 0 : EntryCodec.timeMicros(entries.getFirst());
+  }
 }

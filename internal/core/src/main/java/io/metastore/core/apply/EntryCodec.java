@@ -19,7 +19,10 @@ public final class EntryCodec {
       (byte) (Entry.ORIGIN_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_FIXED64);
   private static final byte BATCH_TAG =
       (byte) (Entry.BATCH_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_FIXED64);
-  private static final int HEADER_BYTES = 2 * (1 + Long.BYTES);
+  private static final byte TIME_TAG =
+      (byte) (Entry.TIME_MICROS_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_VARINT);
+  private static final int VARINT_BYTES_MAX = 10;
+  static final int HEADER_BYTES = 2 * (1 + Long.BYTES);
 
   /**
    * Identity of an entry.
@@ -65,6 +68,26 @@ public final class EntryCodec {
     }
     throw new IllegalStateException(
         "a log entry of " + entry.remaining() + " bytes does not have the header of an entry");
+  }
+
+  /** Returns the field with a time, which belongs at {@link #HEADER_BYTES} in an entry. */
+  static byte[] timeField(long timeMicros) {
+    return Entry.newBuilder().setTimeMicros(timeMicros).build().toByteArray();
+  }
+
+  /** Reads the time of an entry, without parsing its proposals; 0 if it has none. */
+  static long timeMicros(ByteBuffer entry) {
+    int at = entry.position() + HEADER_BYTES;
+    if (at >= entry.limit() || entry.get(at) != TIME_TAG) {
+      return 0;
+    }
+    byte[] varint = new byte[Math.min(VARINT_BYTES_MAX, entry.limit() - at - 1)];
+    entry.get(at + 1, varint);
+    try {
+      return CodedInputStream.newInstance(varint).readInt64();
+    } catch (IOException e) {
+      throw new IllegalStateException("the time of a log entry is damaged", e);
+    }
   }
 
   /**

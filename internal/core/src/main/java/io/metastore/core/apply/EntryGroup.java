@@ -13,13 +13,29 @@ public final class EntryGroup {
 
   /** Joins entries. */
   public static byte[] join(List<byte[]> entries) {
-    int bytes = 0;
+    return join(entries, 0);
+  }
+
+  /**
+   * Joins entries, and gives the first one the time of all.
+   *
+   * @param timeMicros microseconds since 1970; 0 for no time
+   */
+  public static byte[] join(List<byte[]> entries, long timeMicros) {
+    byte[] time = EntryCodec.timeField(timeMicros);
+    int bytes = time.length;
     for (byte[] entry : entries) {
       bytes += Integer.BYTES + entry.length;
     }
     ByteBuffer joined = ByteBuffer.allocate(bytes);
     for (byte[] entry : entries) {
-      joined.putInt(entry.length).put(entry);
+      if (joined.position() == 0 && time.length > 0) {
+        int header = Math.min(EntryCodec.HEADER_BYTES, entry.length);
+        joined.putInt(entry.length + time.length).put(entry, 0, header);
+        joined.put(time).put(entry, header, entry.length - header);
+      } else {
+        joined.putInt(entry.length).put(entry);
+      }
     }
     return joined.array();
   }

@@ -22,6 +22,7 @@ import io.metastore.core.mvcc.SpillRecovery;
 import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.mvcc.range.RangeCollector;
+import io.metastore.core.origin.OriginWriter;
 import io.metastore.core.reply.ExpectedReplies;
 import io.metastore.core.task.Burst;
 import java.nio.ByteBuffer;
@@ -49,6 +50,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
   private final ChangeDigests digests;
   // Used by the apply thread only.
   private AppliedEntries applied;
+  private OriginWriter origins;
   private boolean draining;
   private boolean membersChanged;
 
@@ -69,6 +71,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
     this.cache = RecordCache.ofSize(memory.bytes(MemoryShare.RECORD_CACHE));
     this.replyRoom = new ReplyRoom(memory.bytes(MemoryShare.REPLY));
     this.applied = AppliedEntries.read(store.newest().view());
+    this.origins = OriginWriter.after(store.newest());
     this.digests = new ChangeDigests(store.state().appliedIndex());
   }
 
@@ -180,6 +183,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
       batch.clear();
       cache.clear();
       applied = AppliedEntries.read(store.newest().view());
+      origins = OriginWriter.after(store.newest());
       digests.restart(store.state().appliedIndex());
     }
     draining = true;
@@ -210,11 +214,13 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
       }
       lastIndex = commit.index();
       digests.begin(lastIndex, writer.revision());
+      origins.begin(commit.timeMicros());
       for (ByteBuffer entry : commit.entries()) {
         prefetch.nextEntry();
         proposalCount += execute(commit, entry, writer, ledger, prefetch, answers);
       }
     }
+    origins.flush(writer.view());
     StoreState after = writer.finish(lastIndex, commits.getLast().term());
     if (!ledger.tokenChanges().isEmpty()) {
       listeners.tokens().accept(ledger.tokenChanges());
@@ -250,6 +256,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
     listeners.tokens().accept(List.of(new TokenChange.AllDropped()));
     cache.clear();
     applied = AppliedEntries.read(newest.view());
+    origins = OriginWriter.after(newest);
 
     for (PublicationListener listener : listeners.publications()) {
       listener.published(newest, List.of());
@@ -292,10 +299,12 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
       prefetch.fetch();
       membersChanged |= proposal.hasMember();
       RangeCollector collector = own.isPresent() ? expectedReplies().find(proposal) : null;
+      long before = writer.revision();
       replies.add(
           isOfItsTerm(commit, proposal)
               ? Execution.execute(commit.index(), proposal, writer, ledger, collector)
               : new Reply.Refused(ErrorCode.NOT_LEADER));
+      origins.executed(proposal, before, writer);
     }
     if (own.isPresent()) {
       answers.add(new LocalReplies(header, replies));

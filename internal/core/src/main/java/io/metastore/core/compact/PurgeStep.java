@@ -11,6 +11,7 @@ import io.metastore.core.mvcc.ReadState;
 import io.metastore.core.mvcc.Revision;
 import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.core.mvcc.VersionKey;
+import io.metastore.core.origin.OriginRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -97,6 +98,11 @@ public record PurgeStep(WriteBatch batch, PurgeProgress progress, int entries) {
     PurgeProgress progress =
         next.map(at -> new PurgeProgress(start.done(), mark, at))
             .orElse(PurgeProgress.completed(mark));
+    OriginRows.obsolete(
+        state.view(),
+        start.next().main(),
+        progress.next().main(),
+        row -> batch.delete(Keyspace.META, row));
     batch.put(Keyspace.META, StoreMeta.PURGE_KEY, progress.encoded());
     return new PurgeStep(batch, progress, entries);
   }

@@ -31,13 +31,19 @@ public enum ClusterVersion {
       List.of(
           "metastorepb.MemberCommand.version",
           "metastorepb.VersionRecord.number",
-          "metastorepb.VersionRecord.release"));
+          "metastorepb.VersionRecord.release")),
+
+  /**
+   * The store has the origins of revisions. A leader writes the time into entries at every version,
+   * because it has no lasting effect below this one, and earlier releases skip it.
+   */
+  V4(4, "0.2.0", 4, List.of("metastorepb.Entry.time_micros"));
 
   /** The oldest version that this release supports. */
   public static final ClusterVersion OLDEST = V2;
 
   /** The newest version that this release supports, and that of a new cluster. */
-  public static final ClusterVersion NEWEST = V3;
+  public static final ClusterVersion NEWEST = V4;
 
   private final int number;
   private final String release;

@@ -72,7 +72,8 @@ public final class HistoryLoader implements AutoCloseable {
     return view.get(Keyspace.CURRENT, key).map(KeyRecord::decode).orElse(null);
   }
 
-  private void flushIfLarge() {
+  /** Moves the changes to the engine if they take much memory. */
+  public void flushIfLarge() {
     if (view.hasReached(SpillLimit.DEFAULT)) {
       view.flush(engine);
     }

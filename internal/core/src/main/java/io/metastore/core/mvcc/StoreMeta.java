@@ -19,6 +19,8 @@ public final class StoreMeta {
   public static final byte[] MIRROR_KEY = "mirror".getBytes(StandardCharsets.US_ASCII);
 
   private static final byte[] ORIGIN_PREFIX = "origin".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] WHEN_PREFIX = "when".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] WHO_PREFIX = "who".getBytes(StandardCharsets.US_ASCII);
   // Not replicated: rows of the count index.
   private static final byte[] COUNT_PREFIX = "count".getBytes(StandardCharsets.US_ASCII);
   // Not replicated: rows of the key index.
@@ -51,6 +53,16 @@ public final class StoreMeta {
   /** Returns the key for the applied batches of an origin. */
   public static byte[] originKey(long origin) {
     return numbered(ORIGIN_PREFIX, origin);
+  }
+
+  /** Returns the key for a page with the origins of revisions. */
+  public static byte[] whenKey(long page) {
+    return numbered(WHEN_PREFIX, page);
+  }
+
+  /** Returns the key for the name of a user in those pages. */
+  public static byte[] whoKey(long user) {
+    return numbered(WHO_PREFIX, user);
   }
 
   private static byte[] numbered(byte[] prefix, long number) {

@@ -106,7 +106,8 @@ final class SpillTest {
     for (List<Proposal> entry : entries) {
       long index = firstIndex + commits.size();
       byte[] bytes = EntryCodec.encode(new EntryCodec.Header(9, index), entry);
-      commits.add(new Commit(index, 1, List.of(ByteBuffer.wrap(bytes))));
+      byte[] timed = EntryGroup.join(List.of(bytes), 1000 * index);
+      commits.add(new Commit(index, 1, EntryGroup.split(ByteBuffer.wrap(timed))));
     }
     return commits;
   }

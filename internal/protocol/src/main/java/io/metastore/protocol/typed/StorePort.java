@@ -16,10 +16,14 @@ import io.metastore.core.message.LeaseRevokeRequest;
 import io.metastore.core.message.LeaseRevokeResponse;
 import io.metastore.core.message.LeaseTimeToLiveRequest;
 import io.metastore.core.message.LeaseTimeToLiveResponse;
+import io.metastore.core.message.OriginsRequest;
+import io.metastore.core.message.OriginsResponse;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
+import io.metastore.core.message.RevisionAtRequest;
+import io.metastore.core.message.RevisionAtResponse;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
@@ -88,5 +92,16 @@ public interface StorePort {
   /** Returns the port for the administration. The default refuses. */
   default AdminPort admin() {
     throw MetastoreException.of(ErrorCode.NOT_CAPABLE);
+  }
+
+  /** Returns when and by whom keys were changed. Linearizable. The default refuses. */
+  default CompletableFuture<OriginsResponse> origins(OriginsRequest request, Duration timeout) {
+    return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NOT_CAPABLE));
+  }
+
+  /** Returns the revision that the store had at a time. Linearizable. The default refuses. */
+  default CompletableFuture<RevisionAtResponse> revisionAt(
+      RevisionAtRequest request, Duration timeout) {
+    return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NOT_CAPABLE));
   }
 }

@@ -5,6 +5,7 @@ import io.metastore.api.AsyncMetastore;
 import io.metastore.api.Delete;
 import io.metastore.api.DeleteResult;
 import io.metastore.api.KeyValue;
+import io.metastore.api.Keys;
 import io.metastore.api.Lease;
 import io.metastore.api.LeaseStatus;
 import io.metastore.api.Metastore;
@@ -12,6 +13,7 @@ import io.metastore.api.Put;
 import io.metastore.api.PutResult;
 import io.metastore.api.Range;
 import io.metastore.api.RangeResult;
+import io.metastore.api.RevisionOrigin;
 import io.metastore.api.Status;
 import io.metastore.api.Txn;
 import io.metastore.api.TxnResult;
@@ -31,8 +33,10 @@ import io.metastore.core.message.TxnResponse;
 import io.metastore.core.task.TaskScope;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -225,6 +229,18 @@ public final class TypedMetastore implements Metastore {
       }
       throw e;
     }
+  }
+
+  @Override
+  public Map<Long, RevisionOrigin> origins(Keys keys, List<Long> revisions) {
+    requireOpen();
+    return new OriginCalls(port, timeout).origins(keys, revisions);
+  }
+
+  @Override
+  public long revisionAt(Instant time) {
+    requireOpen();
+    return new OriginCalls(port, timeout).revisionAt(time);
   }
 
   @Override

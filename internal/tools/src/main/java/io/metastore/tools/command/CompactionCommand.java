@@ -20,9 +20,9 @@ final class CompactionCommand extends ClientCommand {
   @Parameters(
       index = "0",
       arity = "0..1",
-      paramLabel = "<revision>",
-      description = "The oldest revision that stays readable.")
-  private @Nullable Long revision;
+      paramLabel = PastPoint.LABEL,
+      description = "The oldest revision or time that stays readable.")
+  private @Nullable String revision;
 
   @Option(
       names = "--keep",
@@ -40,7 +40,7 @@ final class CompactionCommand extends ClientCommand {
   private int compact(Metastore store) throws IOException {
     long mark;
     if (revision != null && keep == null) {
-      mark = Notation.atLeast(1, "<revision>", revision);
+      mark = PastPoint.revision(store, out(), "<revision>", revision, 1);
     } else if (keep != null && revision == null) {
       mark = Math.max(1, store.status().revision() - Notation.atLeast(0, "--keep", keep));
     } else {

@@ -30,12 +30,15 @@ final class DiffCommand extends ClientCommand {
 
   @Option(
       names = "--from",
-      paramLabel = "<revision>",
-      description = "First revision. Default for one key: the one before its last change.")
-  private @Nullable Long from;
+      paramLabel = PastPoint.LABEL,
+      description = "First revision or time. Default for one key: the one before its last change.")
+  private @Nullable String from;
 
-  @Option(names = "--to", paramLabel = "<revision>", description = "Second revision. Default: now.")
-  private long to;
+  @Option(
+      names = "--to",
+      paramLabel = PastPoint.LABEL,
+      description = "Second revision or time. Default: now.")
+  private String second = "0";
 
   @Option(names = "--keys-only", description = "List the keys that differ, without values.")
   private boolean keysOnly;
@@ -49,8 +52,11 @@ final class DiffCommand extends ClientCommand {
   }
 
   private int compare(Metastore store) {
-    Notation.atLeast(0, "--to", to);
-    long first = from == null ? beforeLastChange(store) : Notation.atLeast(1, "--from", from);
+    long to = PastPoint.revision(store, out(), "--to", second, 0);
+    long first =
+        from == null
+            ? beforeLastChange(store, to)
+            : PastPoint.revision(store, out(), "--from", from, 1);
     Iterator<KeyDifference> all =
         KeyDifference.between(store, selection.keys(), first, to).iterator();
     if (!all.hasNext()) {
@@ -63,7 +69,7 @@ final class DiffCommand extends ClientCommand {
     return exitCode ? ExitCodes.FAILED : 0;
   }
 
-  private long beforeLastChange(Metastore store) {
+  private long beforeLastChange(Metastore store, long to) {
     if (selection.isPrefix()) {
       throw CommandFailure.usage("--prefix needs --from");
     }

@@ -50,8 +50,11 @@ final class ExportCommand extends ClientCommand {
       description = "Default: by the name of the file, otherwise json.")
   private @Nullable KeyFileFormat format;
 
-  @Option(names = "--rev", paramLabel = "<revision>", description = "Export an earlier revision.")
-  private long revision;
+  @Option(
+      names = {"--rev", "--at"},
+      paramLabel = PastPoint.LABEL,
+      description = "Export an earlier revision, or that of a time such as '10m ago'.")
+  private String point = "0";
 
   @Option(names = "--relative", description = "Leave the prefix out of the keys.")
   private boolean relative;
@@ -75,7 +78,8 @@ final class ExportCommand extends ClientCommand {
       throw CommandFailure.usage(file + " exists: choose another name, or add --overwrite");
     }
     Range range = Range.of(Keys.prefix(syntax.prefix(prefix)));
-    RangeResult all = store.range(range.countOnly().at(Notation.atLeast(0, "--rev", revision)));
+    long revision = PastPoint.revision(store, out(), "--rev", point, 0);
+    RangeResult all = store.range(range.countOnly().at(revision));
     Range fixed = range.at(revision == 0 ? all.revision() : revision);
     if (file == null && out().isTerminal()) {
       write(store, fixed, text -> out().exact(Bytes.of(text)), done -> {});

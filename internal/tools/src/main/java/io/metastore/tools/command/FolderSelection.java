@@ -9,6 +9,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.terminal.CommandFailure;
+import io.metastore.tools.terminal.CommandOutput;
 import io.metastore.tools.terminal.SafeText;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -25,8 +26,11 @@ final class FolderSelection {
       description = "A folder, or the beginning of keys. Default: all keys.")
   private String text = "";
 
-  @Option(names = "--rev", paramLabel = "<revision>", description = "Read at an earlier revision.")
-  private long revision;
+  @Option(
+      names = {"--rev", "--at"},
+      paramLabel = PastPoint.LABEL,
+      description = "Read at an earlier revision, or at a time such as '10m ago'.")
+  private String point = "0";
 
   /**
    * Keys with a prefix.
@@ -38,9 +42,10 @@ final class FolderSelection {
   /**
    * Returns the folder {@code /app/} for {@code /app} if it has keys, otherwise the typed prefix.
    */
-  Folder find(Metastore store) {
+  Folder find(Metastore store, CommandOutput out) {
+    long revision = PastPoint.revision(store, out, "--rev", point, 0);
     Bytes typed = syntax.prefix(text);
-    RangeResult all = count(store, typed, Notation.atLeast(0, "--rev", revision), true);
+    RangeResult all = count(store, typed, revision, true);
     long at = revision == 0 ? all.revision() : revision;
     if (!typed.utf8().endsWith("/")) {
       Bytes folder = typed.concat(Bytes.of("/"));

@@ -23,8 +23,11 @@ import picocli.CommandLine.Option;
 final class KeyGetCommand extends ClientCommand {
   @Mixin private KeySelection selection = new KeySelection();
 
-  @Option(names = "--rev", paramLabel = "<revision>", description = "Read at an earlier revision.")
-  private long revision;
+  @Option(
+      names = {"--rev", "--at"},
+      paramLabel = PastPoint.LABEL,
+      description = "Read at an earlier revision, or at a time such as '10m ago'.")
+  private String point = "0";
 
   @Option(names = "--limit", paramLabel = "<n>", description = "Print at most so many keys.")
   private long limit;
@@ -49,7 +52,8 @@ final class KeyGetCommand extends ClientCommand {
   private int get(Metastore store) {
     // One more key tells whether the limit cuts the output.
     long read = Notation.atLeast(0, "--limit", limit) == 0 ? 0 : Math.max(limit, limit + 1);
-    Range all = Range.of(selection.keys()).at(Notation.atLeast(0, "--rev", revision)).limit(read);
+    long revision = PastPoint.revision(store, out(), "--rev", point, 0);
+    Range all = Range.of(selection.keys()).at(revision).limit(read);
     Range range = serializable ? all.serializable() : all;
     Iterator<KeyValue> entries =
         selection.isPrefix()

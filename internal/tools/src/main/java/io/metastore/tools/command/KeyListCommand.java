@@ -39,7 +39,7 @@ final class KeyListCommand extends ClientCommand {
   }
 
   private int list(Metastore store) {
-    Folder folder = selection.find(store);
+    Folder folder = selection.find(store, out());
     try (OutputTable table = out().table()) {
       if (recursive) {
         store.stream(Range.of(Keys.prefix(folder.prefix())).keysOnly().at(folder.revision()))

@@ -37,7 +37,7 @@ final class KeyTreeCommand extends ClientCommand {
           if (Notation.atLeast(1, "--depth", depth) > DEPTH_MAX) {
             throw CommandFailure.usage("--depth=" + depth + ": must be at most " + DEPTH_MAX);
           }
-          Folder root = selection.find(store);
+          Folder root = selection.find(store, out());
           KeyTree.Child top = new KeyTree.Child(root.prefix(), root.keys(), Optional.empty());
           print(top, root.prefix(), "", 0);
           children(store, root, "", 1);

@@ -23,8 +23,11 @@ import picocli.CommandLine.Option;
 final class KeyWatchCommand extends ClientCommand {
   @Mixin private KeySelection selection = new KeySelection();
 
-  @Option(names = "--rev", paramLabel = "<revision>", description = "Begin at this revision.")
-  private long revision;
+  @Option(
+      names = {"--rev", "--at"},
+      paramLabel = PastPoint.LABEL,
+      description = "Begin at this revision, or after a time such as '10m ago'.")
+  private String point = "0";
 
   @Option(names = "--count", paramLabel = "<n>", description = "End after so many changes.")
   private long count = Long.MAX_VALUE;
@@ -35,7 +38,8 @@ final class KeyWatchCommand extends ClientCommand {
   }
 
   private int watch(Metastore store) {
-    Notation.atLeast(0, "--rev", revision);
+    long revision =
+        PastPoint.revision(store, out(), "--rev", point, 0) + (PastPoint.isRevision(point) ? 0 : 1);
     Notation.atLeast(1, "--count", count);
     // A watch would wait for a cluster that does not answer, and say nothing.
     long now = store.range(Range.of(selection.keys()).keysOnly().limit(1)).revision();

@@ -33,11 +33,11 @@ final class RestoreCommand extends ClientCommand {
   @Mixin private KeySelection selection = new KeySelection();
 
   @Option(
-      names = "--rev",
+      names = {"--rev", "--at"},
       required = true,
-      paramLabel = "<revision>",
-      description = "The revision to go back to.")
-  private long revision;
+      paramLabel = PastPoint.LABEL,
+      description = "The revision to go back to, or a time such as '10m ago'.")
+  private String point = "";
 
   @Option(names = "--keep-new", description = "Keep the keys that were created since.")
   private boolean keepNew;
@@ -53,9 +53,8 @@ final class RestoreCommand extends ClientCommand {
   }
 
   private int restore(Metastore store) throws IOException {
-    Restoration plan =
-        Restoration.of(store, selection.keys(), Notation.atLeast(1, "--rev", revision))
-            .with(keepNew, leased);
+    long revision = PastPoint.revision(store, out(), "--rev", point, 1);
+    Restoration plan = Restoration.of(store, selection.keys(), revision).with(keepNew, leased);
     Preview preview = consent.isDryRun() ? list(store, plan) : sample(store, plan);
     if (preview.skippedLeased() > 0) {
       out()

@@ -27,3 +27,17 @@ export function duration(seconds) {
   if (hours > 0) return `${hours} h ${minutes % 60} min`.replace(' 0 min', '');
   return minutes > 0 ? `${minutes} min ${seconds % 60} s`.replace(' 0 s', '') : `${seconds} s`;
 }
+
+/** Returns a time in the browser's zone, in a form that can be typed. @param {string} time */
+export function localTime(time) {
+  const date = new Date(time);
+  return new Date(date.getTime() - date.getTimezoneOffset() * 60_000).toISOString().slice(0, 19).replace('T', ' ');
+}
+
+/** @param {string} time */
+export function ago(time) {
+  const seconds = (Date.parse(time) - Date.now()) / 1000;
+  const units = /** @type {const} */ ([['day', 86400], ['hour', 3600], ['minute', 60]]);
+  const unit = units.find(([, length]) => Math.abs(seconds) >= length);
+  return unit ? new Intl.RelativeTimeFormat('en').format(Math.trunc(seconds / unit[1]), unit[0]) : 'just now';
+}

@@ -3,17 +3,19 @@
 import { address, get } from '../core/api.js';
 import { useLoad } from '../core/load.js';
 import { html } from '../core/preact.js';
-import { go, link, revisionOf } from '../core/route.js';
+import { link, revisionOf } from '../core/route.js';
 import { mayChange, useApp } from '../core/session.js';
 import { count, number } from '../core/units.js';
-import { submitted, Table } from '../parts/layout.js';
+import { Table } from '../parts/layout.js';
+import { filterOf, HistoryTools, isFiltered, OriginCells } from '../parts/origin.js';
 import { HistoryEnd } from '../parts/past.js';
 import { Empty, loaded } from '../parts/states.js';
 import { Name } from '../parts/text.js';
 
 /** @import {Bytes} from '../core/bytes.js' */
 /** @import {Place} from '../core/route.js' */
-/** @typedef {{revision: number, puts: number, deletes: number, key: Bytes}} Change */
+/** @import {Origin} from '../parts/origin.js' */
+/** @typedef {Origin & {revision: number, puts: number, deletes: number, key: Bytes}} Change */
 /** @typedef {{changes: Change[], next?: number, oldest_revision: number}} Changes */
 /** @typedef {{key: Bytes, kind: string}} Differing */
 
@@ -45,17 +47,18 @@ function ChangeList({ prefix, place }) {
   const { session, pulse } = useApp();
   const revision = revisionOf(place.upto);
   /** @param {AbortSignal} signal @returns {Promise<Changes>} */
-  const read = (signal) => get(address('changes/', prefix, { revision, limit: PAGE }), signal);
-  return loaded(useLoad(read, [prefix, revision], revision ?? pulse), (page) => {
-    const row = (/** @type {Change} */ { revision: at, puts, deletes, key }) => html`
+  const read = (signal) => get(address('changes/', prefix, { revision, limit: PAGE, ...filterOf(place) }), signal);
+  return loaded(useLoad(read, [prefix, revision, filterOf(place)], revision ?? pulse), (page) => {
+    const row = (/** @type {Change} */ { revision: at, puts, deletes, key, ...origin }) => html`
       <tr key=${at}>
         <td class="number">${at}</td>
+        <${OriginCells} of=${origin} />
         <td class="tight">
           ${puts > 0 && html`<span class="badge changed">${number(puts)} written</span> `}
           ${deletes > 0 && html`<span class="badge removed">${number(deletes)} deleted</span>`}
         </td>
         <td class="grow">
-          <a href=${link('keys', { key, view: 'history' })}><${Name} of=${key} /></a>
+          <a href=${link('keys', { key, view: 'history' })}><${Name} of=${key.slice(prefix.length) || key} /></a>
           ${puts + deletes > 1 && html` <span class="muted">and ${number(puts + deletes - 1)} more</span>`}
         </td>
         <td>
@@ -69,8 +72,8 @@ function ChangeList({ prefix, place }) {
     `;
     return html`
       ${page.changes.length === 0
-        ? html`<${Empty} icon="clock" title="No changes in these revisions" />`
-        : html`<${Table} label="Changes" columns=${['#Revision', 'Change', 'Keys', 'Actions']}>
+        ? html`<${Empty} icon="clock" title="No ${isFiltered(place) ? 'such ' : ''}changes in these revisions" />`
+        : html`<${Table} label="Changes" columns=${['#Revision', 'When', 'By', 'Change', 'Keys', 'Actions']}>
             ${page.changes.map(row)}
           <//>`}
       <${HistoryEnd} page=${page} place=${place} />
@@ -80,22 +83,10 @@ function ChangeList({ prefix, place }) {
 
 /** @param {{prefix: Bytes, place: Place}} props */
 export function PrefixHistory({ prefix, place }) {
-  const { session } = useApp();
   const from = revisionOf(place.from);
   const to = revisionOf(place.to);
-  const field = (/** @type {string} */ name, /** @type {string} */ title, required = true) => html`
-    <label>${title}<input name=${name} type="number" min="1" required=${required}
-      placeholder=${required ? undefined : 'now'} /></label>
-  `;
-  const browse = submitted(({ at }) => go('keys', { prefix, at }));
-  const compare = submitted((form) =>
-    go('keys', { prefix, view: 'history', from: form.from, to: form.to || session.revision }),
-  );
   return html`
-    <div class="toolbar">
-      <form onSubmit=${browse}>${field('at', 'At revision')}<button>Browse</button></form>
-      <form onSubmit=${compare}>${field('from', 'From')}${field('to', 'To', false)}<button>Compare</button></form>
-    </div>
+    <${HistoryTools} of=${{ prefix }} place=${place} />
     ${from && to
       ? html`<${Comparison} prefix=${prefix} from=${from} to=${to} />`
       : html`<${ChangeList} prefix=${prefix} place=${place} />`}

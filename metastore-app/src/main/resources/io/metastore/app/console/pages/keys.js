@@ -4,8 +4,10 @@ import { fromText, toLenientText } from '../core/bytes.js';
 import { html, useEffect, useRef } from '../core/preact.js';
 import { go, link, revisionOf } from '../core/route.js';
 import { mayChange, useApp } from '../core/session.js';
+import { localTime } from '../core/units.js';
 import { Icon } from '../parts/icon.js';
 import { submitted } from '../parts/layout.js';
+import { ZONE } from '../parts/origin.js';
 import { Notice } from '../parts/states.js';
 import { Name } from '../parts/text.js';
 import { KeyPane } from './key.js';
@@ -63,14 +65,15 @@ export function KeysPage({ place }) {
   const path = place.key || (place.prefix ?? '');
   const at = revisionOf(place.at);
   const restore = revisionOf(place.restore);
+  const time = place.time && Date.parse(place.time) ? `, as of ${localTime(place.time)} in ${ZONE}` : '';
   const Pane = isPrefix ? PrefixPane : KeyPane;
   const crumbs = html`<${Crumbs} path=${path} at=${at} />`;
   return html`
     <h1 class="unseen">Keys</h1>
     ${at &&
-    html`<${Notice} title="You are looking at revision ${at}">
+    html`<${Notice} title="You are looking at revision ${at}${time}">
       <span class="actions">
-        <a href=${link('keys', { ...place, at: undefined })}>Back to the present</a>
+        <a href=${link('keys', { ...place, at: undefined, time: undefined })}>Back to the present</a>
         ${at >= session.compact_revision && mayChange(session, path, isPrefix) &&
         html`<a href=${link('keys', { ...place, restore: at })}>Restore this ${isPrefix ? 'prefix' : 'key'}…</a>`}
       </span>

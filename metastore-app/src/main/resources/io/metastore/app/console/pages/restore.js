@@ -77,7 +77,7 @@ export function RestoreDialog({ path, isPrefix, revision, place }) {
     try {
       const { restored } = await post(address('restore/', path), { ...plan, base: preview?.base });
       changed(`Restored ${count(restored, 'key')} to revision ${revision}.`);
-      leave({ at: undefined, from: undefined, to: undefined, upto: undefined });
+      leave({ at: undefined, time: undefined, from: undefined, to: undefined, upto: undefined });
       return false;
     } catch (error) {
       setAttempts(attempts + 1);

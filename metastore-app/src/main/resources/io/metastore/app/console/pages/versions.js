@@ -8,12 +8,14 @@ import { mayChange, useApp } from '../core/session.js';
 import { size } from '../core/units.js';
 import { Table } from '../parts/layout.js';
 import { Lines } from '../parts/lines.js';
+import { filterOf, HistoryTools, isFiltered, OriginCells } from '../parts/origin.js';
 import { HistoryEnd } from '../parts/past.js';
 import { Empty, loaded } from '../parts/states.js';
 
 /** @import {Bytes} from '../core/bytes.js' */
 /** @import {Place} from '../core/route.js' */
-/** @typedef {{revision: number, deleted: boolean, version?: number, bytes?: number}} Version */
+/** @import {Origin} from '../parts/origin.js' */
+/** @typedef {Origin & {revision: number, deleted: boolean, version?: number, bytes?: number}} Version */
 /** @typedef {{versions: Version[], next?: number, oldest_revision: number}} History */
 
 const PAGE = 15;
@@ -34,8 +36,8 @@ export function KeyHistory({ path: key, place }) {
   const { session, pulse } = useApp();
   const revision = revisionOf(place.upto);
   /** @param {AbortSignal} signal @returns {Promise<History>} */
-  const read = (signal) => get(address('history/', key, { revision, limit: PAGE }), signal);
-  return loaded(useLoad(read, [key, revision], revision ?? pulse), (page) => {
+  const read = (signal) => get(address('history/', key, { revision, limit: PAGE, ...filterOf(place) }), signal);
+  const list = loaded(useLoad(read, [key, revision, filterOf(place)], revision ?? pulse), (page) => {
     // The oldest version may have been written before the compaction, and is read at its mark.
     const readable = (/** @type {Version} */ version) => Math.max(version.revision, page.oldest_revision);
     const [newest, previous] = page.versions.slice(0, 2).map(readable);
@@ -47,12 +49,13 @@ export function KeyHistory({ path: key, place }) {
         <td><input type="radio" name=${side} aria-label="Compare ${side} revision ${version.revision}"
           checked=${chosen === at} onChange=${() => go('keys', { ...place, from, to, [side]: at })} /></td>
       `;
-      const isCurrent = i === 0 && !revision;
+      const isCurrent = i === 0 && !revision && !place.user && !place.until;
       const event = version.version === 1 ? 'created' : 'changed';
       return html`
         <tr key=${version.revision}>
           ${choice('from', from)}${choice('to', to)}
           <td class="number">${version.revision}</td>
+          <${OriginCells} of=${version} />
           <td class="grow">
             <span class="badge ${version.deleted ? 'removed' : event}">${version.deleted ? 'deleted' : event}</span>
             ${isCurrent && html` <span class="muted">current</span>`}
@@ -71,12 +74,13 @@ export function KeyHistory({ path: key, place }) {
     };
     return html`
       ${page.versions.length === 0
-        ? html`<${Empty} icon="clock" title="No versions of this key are kept" />`
-        : html`<${Table} label="Versions" columns=${['From', 'To', '#Revision', 'Event', '#Size', 'Actions']}>
+        ? html`<${Empty} icon="clock" title=${isFiltered(place) ? 'No such versions' : 'No versions of this key are kept'} />`
+        : html`<${Table} label="Versions" columns=${['From', 'To', '#Revision', 'When', 'By', 'Event', '#Size', 'Actions']}>
             ${page.versions.map(row)}
           <//>`}
       <${HistoryEnd} page=${page} place=${place} />
       ${from && to && html`<${Comparison} path=${key} from=${from} to=${to} />`}
     `;
   });
+  return html`<${HistoryTools} of=${{ key }} place=${place} />${list}`;
 }

@@ -2,13 +2,15 @@
 
 import { html } from '../core/preact.js';
 import { link } from '../core/route.js';
+import { isFiltered } from './origin.js';
 import { Notice } from './states.js';
 
 /** @import {Place} from '../core/route.js' */
 
 /** @param {{page: {next?: number, oldest_revision: number}, place: Place}} props */
 export function HistoryEnd({ page: { next, oldest_revision: oldest }, place }) {
-  const begin = next ? `Revisions down to ${next + 1}` : 'This is the whole history.';
+  const all = isFiltered(place) ? 'No other changes match.' : 'This is the whole history.';
+  const begin = next ? `Revisions down to ${next + 1}` : all;
   return html`
     ${!next && oldest > 1 &&
     html`<div class="padded">

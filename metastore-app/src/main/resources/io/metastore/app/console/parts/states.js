@@ -38,7 +38,9 @@ export function Failure({ error }) {
     401: ['Not signed in', 'Sign in again.'],
     403: ['Not permitted', 'An administrator can give your user a role with this permission.'],
     409: ['Conflict'],
-    410: ['Compaction has removed this revision', `The oldest one left is ${oldest}.`],
+    410: error.message.includes('compacted')
+      ? ['Compaction has removed this revision', `The oldest one left is ${oldest}.`]
+      : ['No revision is known for this time'],
     412: ['Somebody has changed this key', 'Nothing was written. Look at it again.'],
     414: ['The key is too long for an address', 'Use the command line client for it.'],
     503: ['The member cannot serve this now', 'The Cluster page shows what is wrong.'],

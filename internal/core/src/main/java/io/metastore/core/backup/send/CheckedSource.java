@@ -5,6 +5,7 @@ import io.metastore.backup.BackupSource;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.BackupLease;
 import io.metastore.core.message.BackupVersion;
+import io.metastore.core.message.OriginRecord;
 import java.io.IOException;
 
 /**
@@ -33,6 +34,12 @@ record CheckedSource(BackupSource store, Runnable check) implements BackupSource
           public void version(BackupVersion version) throws IOException {
             check.run();
             sink.version(version);
+          }
+
+          @Override
+          public void origin(OriginRecord origin) throws IOException {
+            check.run();
+            sink.origin(origin);
           }
         });
   }

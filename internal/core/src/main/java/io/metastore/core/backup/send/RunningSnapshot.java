@@ -5,6 +5,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.backup.store.StoreSource;
+import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.SnapshotResponse;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.protocol.logging.LogLine;
@@ -34,6 +35,7 @@ final class RunningSnapshot implements SnapshotStream {
 
   private final SnapshotSender sender;
   private final boolean own;
+  private final boolean withOrigins;
   private final String version;
   private final AtomicBoolean closed = new AtomicBoolean();
   private final ReentrantLock lock = new ReentrantLock();
@@ -52,12 +54,13 @@ final class RunningSnapshot implements SnapshotStream {
   /**
    * Creates a snapshot.
    *
-   * @param own true for MetaStore's own format, false for that of etcd
+   * @param request selects the format
    * @param version of the server; only etcd's format states it
    */
-  RunningSnapshot(SnapshotSender sender, boolean own, String version) {
+  RunningSnapshot(SnapshotSender sender, SnapshotRequest request, String version) {
     this.sender = sender;
-    this.own = own;
+    this.own = request.getMetastoreFormat();
+    this.withOrigins = request.getMetastoreOrigins();
     this.version = own ? "" : version;
   }
 
@@ -114,7 +117,8 @@ final class RunningSnapshot implements SnapshotStream {
       StoreSource store = sender.contents(view);
       revision = store.header().getRevision();
       return SnapshotContents.of(
-          new CheckedSource(store, sender.pacing(this::requireOpen)),
+          new CheckedSource(
+              withOrigins ? store : store.withoutOrigins(), sender.pacing(this::requireOpen)),
           own,
           sender.temporary(),
           sender.sortBytesMax());

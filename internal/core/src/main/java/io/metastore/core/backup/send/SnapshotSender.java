@@ -106,9 +106,7 @@ public final class SnapshotSender implements AutoCloseable {
    *     one
    */
   public SnapshotStream open(SnapshotRequest request, String version) {
-    return free.tryAcquire()
-        ? new RunningSnapshot(this, request.getMetastoreFormat(), version)
-        : new Refused();
+    return free.tryAcquire() ? new RunningSnapshot(this, request, version) : new Refused();
   }
 
   /**

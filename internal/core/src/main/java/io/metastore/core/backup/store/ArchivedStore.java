@@ -96,7 +96,11 @@ public final class ArchivedStore implements AutoCloseable {
         if (place.isEmpty()
             || point.isAfter(place.get())
             || (oldest && point.isWithin(place.get(), place.get()))) {
-          return snapshot.intact();
+          BackupFile base = snapshot.intact();
+          // The clock of its member may have been behind the times of the revisions.
+          if (oldest || base.header().getRevisionMicros() <= point.timeMicros()) {
+            return base;
+          }
         }
       } catch (BackupException e) {
         if (e.isNewerFormat()) {
@@ -120,6 +124,8 @@ public final class ArchivedStore implements AutoCloseable {
     // Index of the last entry in the store or in the batch.
     private long last;
     private boolean arrived;
+    // True if the last entry that was read has a time from its leader.
+    private boolean timed;
 
     Replay(StateMachine store, RestorePoint point, List<LogPosition> promises) {
       this.store = store;
@@ -133,6 +139,7 @@ public final class ArchivedStore implements AutoCloseable {
       LogPosition at = LogPosition.newBuilder().setIndex(last).build();
       SeriesFiles unread = files;
       String damage = "";
+      boolean covered = false;
       flush();
       for (Optional<SeriesFiles.Piece> next = unread.after(at.getIndex());
           next.isPresent() && !arrived;
@@ -154,10 +161,11 @@ public final class ArchivedStore implements AutoCloseable {
         requireContinuation(at, piece, next.get());
         at = piece.end();
         flush();
-        // No later entry had been applied at that time.
-        arrived |= at.getTimeMillis() >= point.timeMillis();
+        // No later entry had been applied at that time, but the leader may have appended one.
+        covered |= at.getTimeMillis() >= point.timeMillis();
+        arrived |= covered && !timed;
       }
-      if (!arrived && endsTooEarly(files, at.getIndex())) {
+      if (!arrived && !covered && endsTooEarly(files, at.getIndex())) {
         throw new BackupException(
             damage + series.lacksLog(at.getIndex(), store.state().revision()));
       }
@@ -195,20 +203,24 @@ public final class ArchivedStore implements AutoCloseable {
 
     @Override
     public void add(ArchivedEntry entry) {
+      Commit commit =
+          new Commit(
+              entry.getIndex(),
+              entry.getTerm(),
+              EntryGroup.split(entry.getGroup().asReadOnlyByteBuffer()));
+      timed = commit.timeMicros() != 0;
       // Parts of the log that different members have written may overlap.
       if (arrived || entry.getIndex() <= last) {
         return;
       }
-      if (entry.getTimeMillis() > point.timeMillis()) {
+      if (timed
+          ? commit.timeMicros() > point.timeMicros()
+          : entry.getTimeMillis() > point.timeMillis()) {
         flush();
         arrived = true;
         return;
       }
-      batch.add(
-          new Commit(
-              entry.getIndex(),
-              entry.getTerm(),
-              EntryGroup.split(entry.getGroup().asReadOnlyByteBuffer())));
+      batch.add(commit);
       batchBytes += entry.getGroup().size();
       last = entry.getIndex();
       if (batch.size() == BATCH_MAX || batchBytes >= BATCH_BYTES_MAX) {

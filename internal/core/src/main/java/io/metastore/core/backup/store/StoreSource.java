@@ -21,6 +21,7 @@ import io.metastore.core.mvcc.LeaseTable;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.mvcc.VersionKey;
+import io.metastore.core.origin.OriginReader;
 import io.metastore.core.quota.Alarms;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -51,6 +52,7 @@ public final class StoreSource implements BackupSource {
             .setPurgedRevision(state.compactedRevision())
             .setAppliedIndex(state.appliedIndex())
             .setAppliedTerm(state.appliedTerm())
+            .setRevisionMicros(new OriginReader(view).timeMicros(state.revision()))
             .setKeys(state.keys())
             .setVersion(StoredVersion.of(view.view()))
             .setAuth(
@@ -61,6 +63,16 @@ public final class StoreSource implements BackupSource {
             .addAllMembers(MemberTable.list(view.view()))
             .addAllRemovedMembers(MemberTable.removed(view.view()))
             .build();
+  }
+
+  private StoreSource(PublishedView view, BackupHeader header) {
+    this.view = view;
+    this.header = header;
+  }
+
+  /** Returns the same backup without the origins of revisions. */
+  public StoreSource withoutOrigins() {
+    return new StoreSource(view, header.toBuilder().clearRevisionMicros().build());
   }
 
   @Override
@@ -78,6 +90,12 @@ public final class StoreSource implements BackupSource {
     try (RetainedScan versions = new RetainedScan(view, view.state().revision())) {
       while (versions.next()) {
         sink.version(version(VersionKey.decode(versions.key()), versions.value()));
+      }
+    }
+    if (header.getRevisionMicros() != 0) {
+      OriginReader origins = new OriginReader(view);
+      for (long revision = origins.firstAfter(0); revision <= header.getRevision(); revision++) {
+        sink.origin(origins.find(revision).orElseThrow());
       }
     }
   }

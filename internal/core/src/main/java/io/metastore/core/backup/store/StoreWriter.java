@@ -13,11 +13,13 @@ import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.BackupLease;
 import io.metastore.core.message.BackupVersion;
 import io.metastore.core.message.KeyValue;
+import io.metastore.core.message.OriginRecord;
 import io.metastore.core.mvcc.HistoryLoader;
 import io.metastore.core.mvcc.LeaseRecord;
 import io.metastore.core.mvcc.OverlayView;
 import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.core.mvcc.StoreState;
+import io.metastore.core.origin.OriginWriter;
 import io.metastore.core.quota.Alarms;
 
 /**
@@ -32,6 +34,7 @@ import io.metastore.core.quota.Alarms;
 public final class StoreWriter implements BackupSink, AutoCloseable {
   private final BackupHeader header;
   private final HistoryLoader history;
+  private final OriginWriter origins = new OriginWriter();
   private final int alarms;
 
   /**
@@ -118,6 +121,18 @@ public final class StoreWriter implements BackupSink, AutoCloseable {
     check(history.add(version), "revision " + revision + " comes after a newer one of its key");
   }
 
+  @Override
+  public void origin(OriginRecord origin) throws BackupException {
+    long revision = origin.getRevision();
+    // A restore that bumps the revision compacts all of them.
+    if (revision >= Math.max(1, header.getCompactedRevision())) {
+      check(
+          revision <= header.getRevision() && origins.restore(history.view(), origin),
+          "the origin of revision " + revision + " is out of order");
+      history.flushIfLarge();
+    }
+  }
+
   /**
    * Completes the store and makes it durable.
    *
@@ -132,6 +147,7 @@ public final class StoreWriter implements BackupSink, AutoCloseable {
             header.getCompactedRevision(),
             history.keys(),
             alarms);
+    origins.flush(history.view());
     history.finish(state);
     return state;
   }

@@ -56,9 +56,14 @@ final class ArchiveRig implements AutoCloseable {
 
   /** Writes an entry of one of two members. */
   void write(List<Proposal> proposals) {
+    write(proposals, 0);
+  }
+
+  /** Writes an entry with a time from its leader. */
+  void write(List<Proposal> proposals, long timeMillis) {
     long index = log.size() + 1L;
     byte[] entry = EntryCodec.encode(new EntryCodec.Header(index % 2 + 1, index), proposals);
-    append(ByteString.copyFrom(EntryGroup.join(List.of(entry))));
+    append(ByteString.copyFrom(EntryGroup.join(List.of(entry), 1000 * timeMillis)));
   }
 
   /** Writes an entry again, as a member does that does not know whether it is in the log. */

@@ -15,6 +15,7 @@ import io.metastore.backup.archive.SeriesFiles;
 import io.metastore.backup.archive.SeriesRetention;
 import io.metastore.backup.archive.SeriesWriter;
 import io.metastore.core.Engines;
+import io.metastore.core.Texts;
 import io.metastore.core.message.AuthCommand;
 import io.metastore.core.message.AuthUserAddRequest;
 import io.metastore.core.message.BackupHeader;
@@ -109,6 +110,20 @@ final class ArchiveTest {
     assertEquals(ArchiveRig.revision(4), restored(atMillis(4999)));
     assertEquals(ArchiveRig.revision(5), restored(atMillis(5000)));
     assertEquals(ArchiveRig.revision(9), restored(atMillis(9000)));
+  }
+
+  @Test
+  void theTimesOfRevisionsCountBeforeThoseOfTheArchive() throws Exception {
+    for (long time : List.of(9500L, 9900L, 12_500L)) {
+      rig.write(List.of(Texts.put("timed", "")), time);
+    }
+    rig.snapshot(series);
+    rig.part(series, ArchiveRig.MEMBER, 9, 10);
+    rig.part(series, ArchiveRig.MEMBER, 10, 12);
+    assertEquals(19, restored(atMillis(9499)));
+    assertEquals(20, restored(atMillis(9500)));
+    assertEquals(21, restored(atMillis(9900)));
+    assertEquals(9_900_000, restoredHeader(atMillis(12_000)).getRevisionMicros());
   }
 
   @Test

@@ -1,0 +1,68 @@
+package io.metastore.core.origin;
+
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
+import io.metastore.api.storage.KeyRange;
+import io.metastore.core.message.OriginsRequest;
+import io.metastore.core.message.OriginsResponse;
+import io.metastore.core.message.RevisionAtRequest;
+import io.metastore.core.message.RevisionAtResponse;
+import io.metastore.core.mvcc.KeyRanges;
+import io.metastore.core.mvcc.LogCursor;
+import io.metastore.core.mvcc.ReadState;
+import io.metastore.core.mvcc.Revision;
+import java.util.TreeSet;
+
+/** Answers to the questions of clients about origins. The caller checks permissions. Stateless. */
+public final class OriginQueries {
+  private static final int REVISIONS_MAX = 1000;
+
+  private OriginQueries() {}
+
+  /** Returns the origins of the requested revisions that changed one of the requested keys. */
+  public static OriginsResponse origins(ReadState state, OriginsRequest request) {
+    if (request.getRevisionsCount() > REVISIONS_MAX) {
+      throw MetastoreException.of(ErrorCode.REQUEST_TOO_LARGE);
+    }
+    KeyRange keys = KeyRanges.covered(request.getKey(), request.getRangeEnd());
+    OriginReader reader = new OriginReader(state);
+    OriginsResponse.Builder response = OriginsResponse.newBuilder();
+    for (long revision : new TreeSet<>(request.getRevisionsList())) {
+      reader
+          .find(revision)
+          .filter(origin -> hasChanged(state, revision, keys))
+          .ifPresent(response::addOrigins);
+    }
+    return response.build();
+  }
+
+  private static boolean hasChanged(ReadState state, long revision, KeyRange keys) {
+    try (LogCursor changes =
+        new LogCursor(state.view(), new Revision(revision, 0), new Revision(revision + 1, 0))) {
+      while (changes.next()) {
+        if (keys.contains(changes.entry().key())) {
+          return true;
+        }
+      }
+      return false;
+    }
+  }
+
+  /** Returns the revision that the store had at a time. Reads neither keys nor their history. */
+  public static RevisionAtResponse revisionAt(ReadState state, RevisionAtRequest request) {
+    OriginReader reader = new OriginReader(state);
+    long time = Math.max(0, request.getTimeMicros());
+    long present = request.getPresentMicros();
+    long next = reader.firstAfter(time);
+    RevisionAtResponse.Builder response = RevisionAtResponse.newBuilder();
+    if (reader.find(next - 1).isPresent()) {
+      response
+          .setRevision(next - 1)
+          .setFuture(time > present && time > reader.timeMicros(state.revisionToRead()))
+          .setClockAhead(time <= present && reader.timeMicros(next) > present);
+    } else if (next <= state.revisionToRead()) {
+      response.setOldestRevision(next).setOldestMicros(reader.timeMicros(next));
+    }
+    return response.build();
+  }
+}

@@ -1,0 +1,98 @@
+package io.metastore.protocol.typed;
+
+import io.metastore.api.Keys;
+import io.metastore.api.Range;
+import io.metastore.api.RevisionOrigin;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.RefusedException;
+import io.metastore.core.message.OriginRecord;
+import io.metastore.core.message.OriginsRequest;
+import io.metastore.core.message.RangeRequest;
+import io.metastore.core.message.RevisionAtRequest;
+import io.metastore.core.message.RevisionAtResponse;
+import io.metastore.protocol.EpochMicros;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/** The typed API's calls for the origins of revisions. Thread-safe. */
+record OriginCalls(StorePort port, Duration timeout) {
+  private static final int REQUEST_REVISIONS_MAX = 1000;
+
+  /** Time by which the cluster's clock may be ahead of the caller's. */
+  private static final Duration SKEW_MAX = Duration.ofMinutes(1);
+
+  Map<Long, RevisionOrigin> origins(Keys keys, List<Long> revisions) {
+    RangeRequest range = ToMessages.range(Range.of(keys));
+    Map<Long, RevisionOrigin> origins = new TreeMap<>();
+    for (int from = 0; from < revisions.size(); from += REQUEST_REVISIONS_MAX) {
+      int to = Math.min(revisions.size(), from + REQUEST_REVISIONS_MAX);
+      OriginsRequest request =
+          OriginsRequest.newBuilder()
+              .setKey(range.getKey())
+              .setRangeEnd(range.getRangeEnd())
+              .addAllRevisions(revisions.subList(from, to))
+              .build();
+      await(port.origins(request, timeout))
+          .getOriginsList()
+          .forEach(origin -> origins.put(origin.getRevision(), typed(origin)));
+    }
+    return Collections.unmodifiableMap(origins);
+  }
+
+  private static RevisionOrigin typed(OriginRecord origin) {
+    return new RevisionOrigin(
+        EpochMicros.toInstant(origin.getTimeMicros()),
+        Optional.of(origin.getUser()).filter(user -> !user.isEmpty()),
+        origin.getExpiredLease());
+  }
+
+  long revisionAt(Instant time) {
+    RevisionAtRequest request =
+        RevisionAtRequest.newBuilder()
+            .setTimeMicros(EpochMicros.of(time))
+            .setPresentMicros(EpochMicros.of(Instant.now().plus(SKEW_MAX)))
+            .build();
+    RevisionAtResponse found = await(port.revisionAt(request, timeout));
+    if (found.getOldestRevision() != 0) {
+      throw new RefusedException(
+          ErrorCode.COMPACTED,
+          "the history does not reach back to %s: its oldest time is %s, of revision %d"
+              .formatted(
+                  time, EpochMicros.toInstant(found.getOldestMicros()), found.getOldestRevision()));
+    }
+    if (found.getRevision() == 0) {
+      throw new RefusedException(
+          ErrorCode.NOT_CAPABLE,
+          "no revision has a time yet; after an upgrade, times begin with the first write after"
+              + " `metastore upgrade finalize`");
+    }
+    if (found.getFuture()) {
+      throw new RefusedException(ErrorCode.FUTURE_REV, time + " is in the future");
+    }
+    if (found.getClockAhead()) {
+      throw new RefusedException(
+          ErrorCode.FUTURE_REV,
+          "the revisions after %d have times in the future, so a clock is or was wrong: give a revision"
+              .formatted(found.getRevision()));
+    }
+    return found.getRevision();
+  }
+
+  private <R> R await(CompletableFuture<R> response) {
+    try {
+      return Responses.awaitRead(response, timeout);
+    } catch (RefusedException e) {
+      throw e.code() == ErrorCode.NOT_CAPABLE
+          ? new RefusedException(
+              e.code(),
+              "this server has no times and users of revisions; MetaStore has them from 0.2.0 on")
+          : e;
+    }
+  }
+}

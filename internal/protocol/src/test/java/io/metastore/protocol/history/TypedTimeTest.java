@@ -1,0 +1,72 @@
+package io.metastore.protocol.history;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class TypedTimeTest {
+  private static final ZonedDateTime NOW =
+      ZonedDateTime.parse("2026-12-22T15:00+01:00[Europe/Berlin]");
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      2026-12-22T13:05:00Z                 | 22T13:05:00   | false
+      2026-12-22t13:05:00,5z               | 22T13:05:00.5 | false
+      2026-12-22 14:05+01:00               | 22T13:05:00   | false
+      2026-12-22 14:05:00 +0100 CET        | 22T13:05:00   | false
+      2026-12-22 8:05 −05                  | 22T13:05:00   | false
+      2026-12-22 18:35 UTC+5:30            | 22T13:05:00   | false
+      2026-12-22 08:05 America/New_York    | 22T13:05:00   | false
+      2026-12-22 UTC                       | 22T00:00:00   | false
+      2026-12-22+02:00                     | 21T22:00:00   | false
+      2026-12-22                           | 21T23:00:00   | true
+      ' 2026/12/22,\u00a0 2:05\u202fPM '   | 22T13:05:00   | true
+      12:05am                              | 21T23:05:00   | true
+      14:05                                | 22T13:05:00   | true
+      Yesterday 14:05                      | 21T13:05:00   | true
+      now                                  | 22T14:00:00   | false
+      10m ago                              | 22T13:50:00   | false
+      1h30m ago                            | 22T12:30:00   | false
+      1.5 Hours ago                        | 22T12:30:00   | false
+      a minute ago                         | 22T13:59:00   | false
+      1 day, 5 mins ago                    | 21T13:55:00   | false
+      """)
+  void timesAreReadAsPeopleTypeThem(String text, String utc, boolean zoneAssumed) {
+    TypedTime time = TypedTime.parse(text, NOW);
+    assertEquals(Instant.parse("2026-12-" + utc + "Z"), time.instant());
+    assertEquals(zoneAssumed, time.describe().contains("Europe/Berlin"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      01/02/2026             | day and month
+      2026-10-25 02:30       | repeat it; add the offset +02:00 or +01:00
+      2026-03-29 02:30       | skip it
+      2026-12-22 14:05 IST   | zone IST
+      2026-12-22-14:05       | write a time
+      2026-02-30             | FEBRUARY 30
+      14:05 pm               | 1 - 12
+      1M ago                 | write an age
+      1 month ago            | write an age
+      1,5h ago               | write an age
+      10m                    | write a time
+      UTC                    | write a time
+      ''                     | write a time
+      """)
+  void whatIsAmbiguousIsRefused(String text, String reason) {
+    String said =
+        assertThrows(IllegalArgumentException.class, () -> TypedTime.parse(text, NOW)).toString();
+    assertTrue(said.contains(reason), said);
+  }
+}

@@ -26,3 +26,4 @@
 
 # log-level: info                      # debug, info, warn, error
 # log-format: console                  # or json
+# audit-log:                           # none; or a file for logins, refusals and administration

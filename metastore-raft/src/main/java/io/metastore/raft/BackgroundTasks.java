@@ -84,7 +84,11 @@ final class BackgroundTasks {
     // A platform thread: at the start of a leadership it reads all leases from the engine.
     scope.forkPlatform("lease-expirer", parts.leaseExpirer::run);
     new StoreMaintenance(
-            parts.store, parts.log::status, () -> parts.views.state().revision(), parts.quota)
+            parts.store,
+            parts.log::status,
+            () -> parts.views.state().revision(),
+            parts.quota,
+            parts.options.metrics())
         .start(parts.options.maintenance(), parts.contents, scope);
   }
 

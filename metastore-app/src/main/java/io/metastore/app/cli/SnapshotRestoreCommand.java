@@ -1,5 +1,8 @@
 package io.metastore.app.cli;
 
+import io.metastore.app.audit.AuditLine;
+import io.metastore.app.audit.AuditLog;
+import io.metastore.app.audit.AuditWriter;
 import io.metastore.app.config.ConfigException;
 import io.metastore.app.config.ServerConfig;
 import io.metastore.app.config.Settings;
@@ -12,6 +15,7 @@ import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.StartException;
 import io.metastore.tools.ArchivePoint;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -58,6 +62,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
           "storage",
           "storage-option",
           "plugins-dir",
+          "audit-log",
           "config-file");
 
   private final Map<String, String> environment;
@@ -151,7 +156,10 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
                 config.engine().settings()),
             config.cluster(),
             config.engine().log().directory());
+    AuditLog audit = AuditLog.OFF;
+    AuditLine.Outcome outcome = AuditLine.Outcome.FAILED;
     try {
+      audit = AuditWriter.open(config, new PrometheusRegistry());
       if (ofEtcd) {
         takeOver(restore);
       } else if (Files.isDirectory(file)) {
@@ -161,10 +169,17 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
           print(restore, restore.run(snapshot.contents(), bump));
         }
       }
+      outcome = AuditLine.Outcome.OK;
       return 0;
     } catch (StartException e) {
       spec.commandLine().getErr().println("metastore: " + config.describe(e));
       return CommandLineInterface.exitCode(e);
+    } finally {
+      audit.add(
+          new AuditLine("SnapshotRestore", outcome)
+              .with("system_user", System.getProperty("user.name", ""))
+              .with("file", file.toAbsolutePath()));
+      audit.close();
     }
   }
 

@@ -34,7 +34,8 @@ final class FileKeys {
           "peer-allowed-cn", "peer-cert-allowed-cn",
           "peer-allowed-hostname", "peer-cert-allowed-hostname");
 
-  private static final Set<Group> PROTECTING_GROUPS = Set.of(Group.TLS, Group.AUTH, Group.BACKUPS);
+  private static final Set<Group> PROTECTING_GROUPS =
+      Set.of(Group.TLS, Group.AUTH, Group.AUDIT, Group.BACKUPS);
 
   /** Without one of these a member has other data, founds a cluster of its own, or is more open. */
   private static final List<Setting<?>> PROTECTING =

@@ -103,8 +103,10 @@ public record ServerConfig(
    * Log of the process.
    *
    * @param outputs {@code stderr}, {@code stdout} and paths of files
+   * @param audit the audit log; empty for none
    */
-  public record LogSettings(LogLevel level, LogFormat format, List<String> outputs) {}
+  public record LogSettings(
+      LogLevel level, LogFormat format, List<String> outputs, Optional<AuditOptions> audit) {}
 
   /**
    * Remarks on the settings.
@@ -253,7 +255,8 @@ public record ServerConfig(
         new LogSettings(
             found.get(LoggingSettings.LOG_LEVEL),
             found.get(LoggingSettings.LOG_FORMAT),
-            found.get(LoggingSettings.LOG_OUTPUTS)));
+            found.get(LoggingSettings.LOG_OUTPUTS),
+            AuditSettings.options(found)));
   }
 
   private static Path defaultDirectory(Resolution found, Dialect dialect) {

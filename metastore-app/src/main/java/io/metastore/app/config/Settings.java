@@ -336,6 +336,7 @@ public final class Settings {
               SnapshotSettings.ALL,
               MaintenanceSettings.ALL,
               AuthSettings.ALL,
+              AuditSettings.ALL,
               LoggingSettings.ALL)
           .<Setting<?>>flatMap(List::stream)
           .toList();

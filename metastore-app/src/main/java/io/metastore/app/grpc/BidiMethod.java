@@ -107,8 +107,11 @@ final class BidiMethod<Q extends MessageLite, R extends MessageLite>
         endAfterPending(refusal);
         return;
       }
-      CompletableFuture<R> response =
-          action.execute(method, method.admit(deadline), message, call, headers, deadline);
+      CallAudit audit = method.audit(call, headers, message);
+      CompletableFuture<R> result =
+          (audit == null ? action : audit.observe(action))
+              .execute(method, method.admit(deadline), message, call, headers, deadline);
+      CompletableFuture<R> response = audit == null ? result : result.whenComplete(audit::ended);
       lock.lock();
       try {
         requested = false;

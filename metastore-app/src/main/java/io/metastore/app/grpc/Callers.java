@@ -2,6 +2,7 @@ package io.metastore.app.grpc;
 
 import io.grpc.Attributes;
 import io.grpc.Metadata;
+import io.metastore.app.audit.AuditLog;
 import io.metastore.app.auth.CertificateUser;
 import io.metastore.app.auth.Logins;
 import io.metastore.core.MetadataStore;
@@ -41,6 +42,7 @@ final class Callers {
   private final MetadataStore anonymousStore;
   private final EtcdServices.Currency currency;
   private final boolean authenticating;
+  private final AuditLog audit;
 
   /**
    * Creates the identification of a store's callers.
@@ -48,9 +50,11 @@ final class Callers {
    * @param logins users and their tokens
    * @param store the store without restriction of permissions
    * @param currency says when clients may be authorised against the store
+   * @param audit log of what the callers do
    */
-  Callers(Logins logins, MetadataStore store, EtcdServices.Currency currency) {
-    this(logins.auth(), logins.tokens(), store, store.as(Identity.ANONYMOUS), currency, true);
+  Callers(Logins logins, MetadataStore store, EtcdServices.Currency currency, AuditLog audit) {
+    this(
+        logins.auth(), logins.tokens(), store, store.as(Identity.ANONYMOUS), currency, true, audit);
   }
 
   Callers(
@@ -59,7 +63,9 @@ final class Callers {
       MetadataStore store,
       MetadataStore anonymousStore,
       EtcdServices.Currency currency,
-      boolean authenticating) {
+      boolean authenticating,
+      AuditLog audit) {
+    this.audit = audit;
     this.currency = currency;
     this.auth = auth;
     this.tokens = tokens;
@@ -70,18 +76,22 @@ final class Callers {
 
   /** Returns callers that are never authenticated: expired and invalid tokens are ignored. */
   Callers unauthenticated() {
-    return new Callers(auth, tokens, store, anonymousStore, currency, false);
+    return new Callers(auth, tokens, store, anonymousStore, currency, false, audit);
   }
 
   /** Returns callers that do not wait for a current store, for a method that reveals none of it. */
   Callers admittedAtOnce() {
     return new Callers(
-        auth, tokens, store, anonymousStore, EtcdServices.Currency.ALWAYS, authenticating);
+        auth, tokens, store, anonymousStore, EtcdServices.Currency.ALWAYS, authenticating, audit);
   }
 
   /** Waits until a request may be authorised. The future is usually complete already. */
   CompletableFuture<Void> admit(Duration timeout) {
     return currency.await(timeout);
+  }
+
+  AuditLog audit() {
+    return audit;
   }
 
   /** Returns true if calls must be authenticated. */

@@ -8,6 +8,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryShare;
+import io.metastore.app.audit.AuditLog;
 import io.metastore.app.auth.Logins;
 import io.metastore.app.grpc.stub.ClusterGrpc;
 import io.metastore.app.grpc.stub.KVGrpc;
@@ -70,6 +71,7 @@ public final class EtcdServices implements AutoCloseable {
    * @param logins users, their passwords and tokens
    * @param currency says when clients may be authorised against them
    * @param reports the state of this member and of the others
+   * @param audit log of what the clients do
    */
   public record Stores(
       MetadataStore store,
@@ -77,7 +79,8 @@ public final class EtcdServices implements AutoCloseable {
       Upgrades upgrades,
       Logins logins,
       Currency currency,
-      OverviewSource reports) {}
+      OverviewSource reports,
+      AuditLog audit) {}
 
   /** Wait for stores that are new enough to authorise clients. */
   @FunctionalInterface
@@ -110,7 +113,7 @@ public final class EtcdServices implements AutoCloseable {
     this.stores = stores;
     this.methods =
         new Methods(
-            new Callers(stores.logins(), stores.store(), stores.currency()),
+            new Callers(stores.logins(), stores.store(), stores.currency(), stores.audit()),
             learner,
             leaderKnown,
             ReceiveLimit.of(
@@ -279,7 +282,9 @@ public final class EtcdServices implements AutoCloseable {
         .add(
             service,
             MaintenanceGrpc.getStatusMethod(),
-            user((caller, request, timeout) -> CompletableFuture.completedFuture(store.status())));
+            callers.requiring(
+                Permissions::requireUser,
+                (caller, request, timeout) -> CompletableFuture.completedFuture(store.status())));
     methods.add(
         service,
         MaintenanceGrpc.getAlarmMethod(),
@@ -306,8 +311,7 @@ public final class EtcdServices implements AutoCloseable {
         service,
         MaintenanceGrpc.getDowngradeMethod(),
         admin((caller, request, timeout) -> callers.store(caller).downgrade(request, timeout)));
-    // The storage engines free disk space by themselves, so there is nothing to do. etcd's response
-    // has no header either.
+    // The storage engines free disk space by themselves. etcd's response has no header either.
     methods.add(
         service,
         MaintenanceGrpc.getDefragmentMethod(),
@@ -392,9 +396,5 @@ public final class EtcdServices implements AutoCloseable {
             methods.leaderKnown().getAsBoolean()
                 ? move.start(caller, request, timeout)
                 : CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NOT_LEADER)));
-  }
-
-  private <Q, R> UnaryMethod.Action<Q, R> user(UnaryMethod.Action<Q, R> action) {
-    return methods.callers().requiring(Permissions::requireUser, action);
   }
 }

@@ -1,11 +1,13 @@
 package io.metastore.app.grpc;
 
+import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
+import io.metastore.app.audit.AuditLog;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.grpc.stub.MaintenanceGrpc;
 import io.metastore.app.grpc.stub.OverviewGrpc;
@@ -107,6 +109,12 @@ record ServedMethod(
   /** Waits until a request may be authorised; see {@link Callers#admit}. */
   CompletableFuture<Void> admit(@Nullable Deadline deadline) {
     return callers.admit(timeout(deadline));
+  }
+
+  /** Returns the observer of a request; null without an audit log. */
+  @Nullable CallAudit audit(ServerCall<?, ?> call, Metadata headers, MessageLite request) {
+    AuditLog log = callers.audit();
+    return AuditLog.OFF.equals(log) ? null : new CallAudit(log, call, headers, (Message) request);
   }
 
   /** Counts the end of a call and sends its status. */

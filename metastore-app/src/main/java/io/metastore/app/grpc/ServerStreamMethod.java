@@ -111,6 +111,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
     private final ServerCall<Q, R> call;
     private final Metadata headers;
     private @Nullable Q request;
+    private volatile @Nullable CallAudit audit; // set once, when the request is complete
     // The latest admission or read. It keeps the request until it is done, also after a cancel.
     private volatile CompletableFuture<?> work = CompletableFuture.allOf();
     private final ReentrantLock lock = new ReentrantLock();
@@ -150,6 +151,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
         end(ServedMethod.NO_REQUEST);
         return;
       }
+      audit = method.audit(call, headers, message);
       CompletableFuture<Identity> identified =
           method
               .admit(Context.current().getDeadline())
@@ -168,6 +170,9 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
     }
 
     private void open(Identity caller, Q message) {
+      if (audit != null) {
+        audit.identified(caller);
+      }
       if (call.isCancelled()) {
         return; // the client left while the call waited
       }
@@ -194,7 +199,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
 
     @Override
     public void onCancel() {
-      if (markEnded()) {
+      if (markEnded(Statuses.of(ErrorCode.CANCELED))) {
         method.cancelled();
       }
     }
@@ -283,13 +288,13 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
     }
 
     private void end(Status status) {
-      if (markEnded()) {
+      if (markEnded(status)) {
         method.close(call, status);
       }
     }
 
     /** Returns false if the call has ended before. */
-    private boolean markEnded() {
+    private boolean markEnded(Status status) {
       Source<R> from;
       lock.lock();
       try {
@@ -308,6 +313,9 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
       leaders.remove(this);
       if (from != null) {
         from.close();
+      }
+      if (audit != null) {
+        audit.ended(status);
       }
       return true;
     }

@@ -162,11 +162,12 @@ final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandle
       ended = true;
       Deadline deadline = Context.current().getDeadline();
       admission = method.admit(deadline);
-      work =
+      CallAudit audit = method.audit(call, headers, message);
+      CompletableFuture<T> result =
           delivery
-              .observe(action)
-              .execute(method, admission, message, call, headers, deadline)
-              .whenComplete(this::reply);
+              .observe(audit == null ? action : audit.observe(action))
+              .execute(method, admission, message, call, headers, deadline);
+      work = (audit == null ? result : result.whenComplete(audit::ended)).whenComplete(this::reply);
     }
 
     @Override

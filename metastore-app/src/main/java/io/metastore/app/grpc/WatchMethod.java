@@ -150,18 +150,25 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
           return "";
         }
       } catch (MetastoreException e) {
-        return reason(e.code());
+        return deny(message, caller, e.code());
       }
       Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
       // As in etcd, every other failure is reported as a denial.
-      return reason(
+      return deny(
+          message,
+          caller,
           cause instanceof MetastoreException refused
                   && refused.code() == ErrorCode.INVALID_AUTH_TOKEN
               ? refused.code()
               : ErrorCode.PERMISSION_DENIED);
     }
 
-    private static String reason(ErrorCode code) {
+    private String deny(WatchRequest message, @Nullable Identity caller, ErrorCode code) {
+      CallAudit audit = method.audit(receiver.call, headers, message);
+      if (audit != null) {
+        audit.identified(caller);
+        audit.ended(Statuses.of(code));
+      }
       return "rpc error: code = "
           + GoCodes.name(Statuses.of(code).getCode())
           + " desc = "

@@ -5,9 +5,9 @@ import io.metastore.core.consensus.NodeMetrics;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.core.metrics.Histogram;
-import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /** Metrics that the node records while it runs. Thread-safe. */
@@ -56,6 +56,7 @@ public final class ServerMetrics implements NodeMetrics {
   private final Gauge snapshotBytes;
   private final Gauge snapshotTime;
   private final ArchiveMetrics archive;
+  private final LongConsumer autoCompactions;
   private final Counter storesDiffering;
 
   /** Metrics of the exchange with other members. */
@@ -71,11 +72,11 @@ public final class ServerMetrics implements NodeMetrics {
   /** Metrics of promotions. Gauges, because names of counters must end with _total here. */
   private record LearnerMetrics(Gauge promoted, Gauge refused) {}
 
-  /** Registers the metrics. */
-  public ServerMetrics(PrometheusRegistry registry) {
+  /** Registers the metrics. The consumer gets the revision of each automatic compaction. */
+  public ServerMetrics(PrometheusRegistry registry, LongConsumer autoCompactions) {
+    this.autoCompactions = autoCompactions;
     this.registry = registry;
     archive = new ArchiveMetrics(registry);
-    JvmMetrics.builder().register(registry);
     proposerBatch =
         histogram("metastore_proposer_batch_size", "Proposals in one log entry.", COUNTS);
     proposalsFailed =
@@ -225,6 +226,11 @@ public final class ServerMetrics implements NodeMetrics {
   @Override
   public void proposed(int proposals) {
     proposerBatch.observe(proposals);
+  }
+
+  @Override
+  public void autoCompacted(long revision) {
+    autoCompactions.accept(revision);
   }
 
   @Override

@@ -21,6 +21,7 @@ import io.metastore.app.port.Disconnection;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.reply.OpenResponse;
 import io.metastore.core.task.Failures;
+import io.metastore.protocol.typed.RestoreHeader;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -41,6 +42,9 @@ import org.jspecify.annotations.Nullable;
 final class ApiRequest implements HttpListener {
   private static final Metadata.Key<String> AUTHORIZATION =
       Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+
+  private static final Metadata.Key<String> RESTORE =
+      Metadata.Key.of(RestoreHeader.NAME, Metadata.ASCII_STRING_MARSHALLER);
 
   private final HttpExchange exchange;
   private final Services services;
@@ -135,6 +139,7 @@ final class ApiRequest implements HttpListener {
   <Q, R> ServiceCall<Q, R> open(MethodDescriptor<Q, R> method, ServiceCall.Receiver<R> receiver) {
     ServiceCall<Q, R> call =
         new ServiceCall<>(definition(method), attributes(), exchange.executor(), receiver);
+    Metadata headers = metadata();
     exchange
         .executor()
         .execute(
@@ -143,7 +148,7 @@ final class ApiRequest implements HttpListener {
                 call.end(false);
               } else {
                 calls.add(call);
-                call.start(metadata());
+                call.start(headers);
               }
             });
     return call;
@@ -223,6 +228,7 @@ final class ApiRequest implements HttpListener {
     if (!authorization.isEmpty()) {
       metadata.put(AUTHORIZATION, authorization);
     }
+    RestoreHeader.value().ifPresent(revision -> metadata.put(RESTORE, revision));
     return metadata;
   }
 

@@ -71,6 +71,8 @@ final class CallerStore implements AutoCloseable {
   ReadableKeys readable(Bytes prefix, long revision) {
     List<Keys> parts = ReadableKeys.within(caller().getReadableList(), prefix);
     if (parts.isEmpty()) {
+      // The service refuses this read, so that the refusal is in the audit log.
+      typed.range(Range.of(Keys.prefix(prefix)).countOnly().serializable());
       throw MetastoreException.of(ErrorCode.PERMISSION_DENIED);
     }
     long newest =

@@ -3,6 +3,7 @@ package io.metastore.app.server;
 import io.grpc.ServerServiceDefinition;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryShare;
+import io.metastore.app.audit.AuditLog;
 import io.metastore.app.auth.LoginLimits;
 import io.metastore.app.auth.Logins;
 import io.metastore.app.auth.Passwords;
@@ -107,12 +108,23 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
    * @param process counts health checks
    * @param callTimes true to measure the time that calls take
    * @param warm completes when the process has warmed up; checks of readiness wait for it
+   * @param audit log of what the clients do
    */
   record Monitoring(
       PrometheusRegistry registry,
       ProcessGauges process,
       boolean callTimes,
-      CompletableFuture<Void> warm) {}
+      CompletableFuture<Void> warm,
+      AuditLog audit) {
+    /** Creates the receivers of a member without an audit log. */
+    Monitoring(
+        PrometheusRegistry registry,
+        ProcessGauges process,
+        boolean callTimes,
+        CompletableFuture<Void> warm) {
+      this(registry, process, callTimes, warm, AuditLog.OFF);
+    }
+  }
 
   /** Open ports, and their TLS if they have any. */
   private record Ports(ClientPort clients, HttpPort metrics, Optional<PortSecurity> security) {}
@@ -160,7 +172,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       node.report().addDetails(() -> ReportFigures.of(registry, node.storeStatistics()));
       AtomicBoolean serving = new AtomicBoolean(true);
       Logins logins = logins(node.auth(), passwords, auth, new LoginMetrics(registry));
-      EtcdServices services = services(node, logins, limits, timer, new CallMetrics(registry));
+      EtcdServices services = services(node, logins, limits, timer, monitoring);
       undo.addFirst(services::close);
       BacklogGauges.register(
           registry,
@@ -261,7 +273,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
   }
 
   private static EtcdServices services(
-      Node node, Logins logins, Limits limits, ScopeTimer timer, CallMetrics metrics) {
+      Node node, Logins logins, Limits limits, ScopeTimer timer, Monitoring monitoring) {
     return new EtcdServices(
         new EtcdServices.Stores(
             node.store(),
@@ -269,7 +281,8 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
             node.upgrades(),
             logins,
             node::whenCurrent,
-            new NodeOverview(node)),
+            new NodeOverview(node),
+            monitoring.audit()),
         () -> node.consensus().learner(),
         () -> node.consensus().hasLeader(),
         new ServiceLimits(
@@ -278,7 +291,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
             limits.requestBytesMax(),
             new MemoryBudget(node.memoryBytes())),
         timer,
-        metrics);
+        new CallMetrics(monitoring.registry()));
   }
 
   /** Returns the hosts and ports of the client port, without Unix sockets. */

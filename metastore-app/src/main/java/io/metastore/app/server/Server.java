@@ -3,6 +3,9 @@ package io.metastore.app.server;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryShare;
 import io.metastore.api.storage.StorageEngineProvider;
+import io.metastore.app.audit.AuditLine;
+import io.metastore.app.audit.AuditLog;
+import io.metastore.app.audit.AuditWriter;
 import io.metastore.app.config.ServerConfig;
 import io.metastore.app.config.value.MetricsDetail;
 import io.metastore.app.metrics.BackupMetrics;
@@ -21,6 +24,7 @@ import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.MemberOptions;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
+import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -60,13 +64,19 @@ public final class Server implements AutoCloseable {
   private final String name;
   private final Node node;
   private final ClientFront frontEnd;
+  private final AuditLog audit;
   private final @Nullable ScheduledSnapshots snapshots;
   private final AtomicBoolean closing = new AtomicBoolean();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private final CompletableFuture<Void> terminated;
 
   private Server(
-      String name, Node node, ClientFront frontEnd, @Nullable ScheduledSnapshots snapshots) {
+      String name,
+      Node node,
+      ClientFront frontEnd,
+      @Nullable ScheduledSnapshots snapshots,
+      AuditLog audit) {
+    this.audit = audit;
     this.name = name;
     this.node = node;
     this.frontEnd = frontEnd;
@@ -128,9 +138,11 @@ public final class Server implements AutoCloseable {
     if (security.isPresent()) {
       addresses = addresses.with(security.get());
     }
+    AuditLog audit = AuditLog.OFF;
     try {
+      audit = AuditWriter.open(config, registry);
       ProcessGauges process = new ProcessGauges(registry);
-      ServerMetrics metrics = new ServerMetrics(registry);
+      ServerMetrics metrics = metrics(registry, audit);
       Node node = nodes.start(options(config, storage, peers, metrics));
       metrics.quota(config.maintenance().quotaBytes(), () -> node.storageSizes().totalBytes());
       certificates.add("peers", node::peerCertificates);
@@ -145,18 +157,23 @@ public final class Server implements AutoCloseable {
                 node,
                 addresses,
                 new ClientFront.Monitoring(
-                    registry, process, config.service().metrics() == MetricsDetail.EXTENSIVE, warm),
-                new ClientFront.Limits(
-                    config.tuning().electionTimeout(),
-                    config.service().requestTimeout(),
-                    drain,
-                    config.tuning().limits().requestBytesMax(),
-                    config.service().connections(),
-                    config.service().http()),
+                    registry,
+                    process,
+                    config.service().metrics() == MetricsDetail.EXTENSIVE,
+                    warm,
+                    audit),
+                limits(config, drain),
                 config.service().auth());
         Server server =
             new Server(
-                member.name(), node, frontEnd, snapshots(config, node, registry).orElse(null));
+                member.name(),
+                node,
+                frontEnd,
+                snapshots(config, node, registry, audit).orElse(null),
+                audit);
+        if (config.cluster().forceNew()) {
+          audit.add(new AuditLine("ForceNewCluster", AuditLine.Outcome.OK));
+        }
         server.started(config, warm);
         return server;
       } catch (StartException | InterruptedException | RuntimeException e) {
@@ -165,12 +182,31 @@ public final class Server implements AutoCloseable {
       }
     } catch (StartException | InterruptedException | RuntimeException e) {
       security.ifPresent(PortSecurity::close);
+      audit.close();
       throw e;
     }
   }
 
+  private static ClientFront.Limits limits(ServerConfig config, Duration drain) {
+    return new ClientFront.Limits(
+        config.tuning().electionTimeout(),
+        config.service().requestTimeout(),
+        drain,
+        config.tuning().limits().requestBytesMax(),
+        config.service().connections(),
+        config.service().http());
+  }
+
+  private static ServerMetrics metrics(PrometheusRegistry registry, AuditLog audit) {
+    JvmMetrics.builder().register(registry);
+    return new ServerMetrics(
+        registry,
+        revision ->
+            audit.add(new AuditLine("Compact", AuditLine.Outcome.OK).with("revision", revision)));
+  }
+
   private static Optional<ScheduledSnapshots> snapshots(
-      ServerConfig config, Node node, PrometheusRegistry registry) {
+      ServerConfig config, Node node, PrometheusRegistry registry, AuditLog audit) {
     Optional<ScheduledSnapshots> snapshots =
         config
             .engine()
@@ -178,7 +214,11 @@ public final class Server implements AutoCloseable {
             .map(
                 options ->
                     ScheduledSnapshots.start(
-                        config.member().name(), options, node.store(), InstantSource.system()));
+                        config.member().name(),
+                        options,
+                        node.store(),
+                        InstantSource.system(),
+                        audit));
     snapshots.ifPresent(
         saved ->
             BackupMetrics.register(
@@ -302,6 +342,7 @@ public final class Server implements AutoCloseable {
       }
       LogLine.info(LOG).addKeyValue("name", name).log("stopped");
     } finally {
+      audit.close();
       closed.complete(null);
     }
   }

@@ -1,5 +1,7 @@
 package io.metastore.app.snapshot;
 
+import io.metastore.app.audit.AuditLine;
+import io.metastore.app.audit.AuditLog;
 import io.metastore.app.config.SnapshotOptions;
 import io.metastore.backup.DiskRoom;
 import io.metastore.backup.snapshot.SnapshotFile;
@@ -52,6 +54,7 @@ public final class ScheduledSnapshots implements AutoCloseable {
   private final SnapshotOptions options;
   private final MetadataStore store;
   private final InstantSource clock;
+  private final AuditLog audit;
   private final AtomicLong failures = new AtomicLong();
   private final TaskScope scope = TaskScope.open("snapshots");
   // Null until there is one.
@@ -63,17 +66,26 @@ public final class ScheduledSnapshots implements AutoCloseable {
   private @Nullable Instant waitingSince;
 
   private ScheduledSnapshots(
-      String member, SnapshotOptions options, MetadataStore store, InstantSource clock) {
+      String member,
+      SnapshotOptions options,
+      MetadataStore store,
+      InstantSource clock,
+      AuditLog audit) {
     this.folder = new SnapshotFolder(options.directory(), member);
     this.options = options;
     this.store = store;
     this.clock = clock;
+    this.audit = audit;
   }
 
   /** Starts to save snapshots of a member. */
   public static ScheduledSnapshots start(
-      String member, SnapshotOptions options, MetadataStore store, InstantSource clock) {
-    ScheduledSnapshots snapshots = new ScheduledSnapshots(member, options, store, clock);
+      String member,
+      SnapshotOptions options,
+      MetadataStore store,
+      InstantSource clock,
+      AuditLog audit) {
+    ScheduledSnapshots snapshots = new ScheduledSnapshots(member, options, store, clock, audit);
     // Not a virtual thread, because packing takes the processor for long.
     snapshots.scope.forkPlatform("scheduled", snapshots::run);
     return snapshots;
@@ -163,6 +175,7 @@ public final class ScheduledSnapshots implements AutoCloseable {
 
   private void failed(String reason, Instant nextTry) {
     long unused = failures.incrementAndGet();
+    audit.add(new AuditLine("Snapshot", AuditLine.Outcome.FAILED).with("error", reason));
     LOG.atWarn()
         .addKeyValue("directory", options.directory())
         .addKeyValue("because", reason)
@@ -186,6 +199,7 @@ public final class ScheduledSnapshots implements AutoCloseable {
       file.complete();
     }
     newest = new Newest(now, status.bytes());
+    audit.add(new AuditLine("Snapshot", AuditLine.Outcome.OK).with("file", target));
     LOG.atInfo()
         .addKeyValue("file", target)
         .addKeyValue("revision", status.revisions().newest())

@@ -25,6 +25,7 @@ import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.SnapshotResponse;
+import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import io.metastore.tools.ExitCodes;
 import java.io.ByteArrayOutputStream;
@@ -104,6 +105,25 @@ final class SnapshotCommandTest {
       SnapshotFile.write(new Backup(), format, temp, stream);
     }
     return file;
+  }
+
+  @Test
+  void restoreIsInTheAuditLog() throws IOException {
+    Path log = temp.resolve("audit.log");
+    Object[] restore = {
+      "snapshot",
+      "restore",
+      snapshot(SnapshotFormat.ETCD),
+      "--storage=memory",
+      "--data-dir",
+      temp.resolve("audited"),
+      "--audit-log",
+      log
+    };
+    assertEquals(0, run(restore));
+    Await.until("a line", () -> log.toFile().length() > 0);
+    assertTrue(
+        Files.readString(log).contains("\"SnapshotRestore\",\"key\":\"\",\"outcome\":\"ok\""));
   }
 
   private int run(Object... args) {

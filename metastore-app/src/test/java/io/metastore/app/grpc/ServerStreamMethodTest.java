@@ -9,6 +9,7 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.app.FakeNode;
+import io.metastore.app.audit.AuditLog;
 import io.metastore.app.grpc.stub.MaintenanceGrpc;
 import io.metastore.app.metrics.CallMetrics;
 import io.metastore.core.message.SnapshotRequest;
@@ -37,7 +38,8 @@ final class ServerStreamMethodTest {
           node.store(),
           node.store(),
           EtcdServices.Currency.ALWAYS,
-          false);
+          false,
+          AuditLog.OFF);
   private final LeaderMonitor leaders = new LeaderMonitor(() -> true, Duration.ofMinutes(1));
 
   @AfterEach

@@ -20,7 +20,7 @@ final class DiskMetricsTest {
   })
   void withoutAQuotaTheDiskIsTheLimit(long quota, long free, long reserve, double expected) {
     PrometheusRegistry registry = new PrometheusRegistry();
-    ServerMetrics metrics = new ServerMetrics(registry);
+    ServerMetrics metrics = new ServerMetrics(registry, revision -> {});
     metrics.quota(quota, () -> 1000);
 
     metrics.diskMeasured("store", free, reserve);

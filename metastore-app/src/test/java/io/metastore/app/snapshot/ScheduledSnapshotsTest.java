@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.app.FakeStore;
+import io.metastore.app.audit.AuditLog;
 import io.metastore.app.config.SnapshotOptions;
 import io.metastore.app.config.value.SnapshotSchedule;
 import io.metastore.backup.BackupSink;
@@ -34,7 +35,7 @@ final class ScheduledSnapshotsTest {
 
   private ScheduledSnapshots start(Path directory) {
     SnapshotOptions options = new SnapshotOptions(directory, new SnapshotSchedule.Every(HOUR), 2);
-    return ScheduledSnapshots.start("a/b", options, store, () -> now);
+    return ScheduledSnapshots.start("a/b", options, store, () -> now, AuditLog.OFF);
   }
 
   private static void awaitNewest(ScheduledSnapshots snapshots, Instant time) {

@@ -7,6 +7,7 @@ import io.metastore.core.compact.AutoCompaction;
 import io.metastore.core.compact.PeriodicCompaction;
 import io.metastore.core.compact.RevisionCompaction;
 import io.metastore.core.consensus.ConsensusStatus;
+import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.AlarmType;
@@ -44,6 +45,7 @@ public final class StoreMaintenance {
   private final Supplier<ConsensusStatus> consensus;
   private final LongSupplier revision;
   private final Quota quota;
+  private final NodeMetrics metrics;
 
   /**
    * Creates the maintenance without starting it.
@@ -54,11 +56,13 @@ public final class StoreMaintenance {
       MetadataStore store,
       Supplier<ConsensusStatus> consensus,
       LongSupplier revision,
-      Quota quota) {
+      Quota quota,
+      NodeMetrics metrics) {
     this.store = store;
     this.consensus = consensus;
     this.revision = revision;
     this.quota = quota;
+    this.metrics = metrics;
   }
 
   /** Starts the maintenance that the options enable, as tasks of a scope. */
@@ -100,6 +104,9 @@ public final class StoreMaintenance {
         error(
             store.compact(
                 CompactionRequest.newBuilder().setRevision(compactRevision).build(), TIMEOUT));
+    if (error.isEmpty()) {
+      metrics.autoCompacted(compactRevision);
+    }
     if (error.isEmpty() || error.get() == ErrorCode.COMPACTED) {
       policy.compacted(compactRevision, System.nanoTime());
       LogLine.info(LOG).addKeyValue("revision", compactRevision).log("automatic compaction done");

@@ -25,6 +25,9 @@ public interface NodeMetrics {
   /** Called when the engine has committed a batch. */
   default void engineCommitted(long durationNanos) {}
 
+  /** Called when this member has compacted the store at a revision, without a client's request. */
+  default void autoCompacted(long revision) {}
+
   /** Called when the log was forced to disk. */
   default void logSynced(long durationNanos) {}
 

@@ -13,7 +13,8 @@
  * <p>Everything runs on the caller's thread and keeps no state between calls. Failures of the store
  * arrive as its {@link io.metastore.api.error.MetastoreException}.
  *
- * <p>May use only the public API, so it works with etcd too, and with the rights of the caller.
+ * <p>May use only the public API and {@code RestoreHeader}, so it works with etcd too, and with the
+ * rights of the caller.
  */
 @NullMarked
 package io.metastore.protocol.history;

@@ -36,6 +36,7 @@ public record Setting<T>(
     TLS("TLS"),
     HTTP("HTTP"),
     AUTH("Authentication"),
+    AUDIT("Audit log"),
     LOGGING("Logging"),
     FILE("Configuration file");
 

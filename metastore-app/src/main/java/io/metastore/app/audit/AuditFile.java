@@ -1,0 +1,99 @@
+package io.metastore.app.audit;
+
+import ch.qos.logback.core.ContextBase;
+import ch.qos.logback.core.FileAppender;
+import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
+import ch.qos.logback.core.rolling.RolloverFailure;
+import io.metastore.app.config.AuditOptions;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * File of the audit log, which Logback rotates. Logback's appender does not write it, because that
+ * appender hides failed writes and leaves half a line on a full disk. Belongs to one thread.
+ */
+final class AuditFile implements Closeable {
+  private final FixedWindowRollingPolicy rotation = new FixedWindowRollingPolicy();
+  private final Path path;
+  private final long bytesMax;
+  private long rotationBytes;
+  // Only a pipe or a device stays open between writes, so that other programs may move a file.
+  private @Nullable FileChannel channel;
+
+  AuditFile(AuditOptions options) throws IOException {
+    path = Files.isRegularFile(options.file()) ? options.file().toRealPath() : options.file();
+    bytesMax = options.fileBytesMax();
+    rotationBytes = bytesMax;
+    if (!path.toString().matches("[^%\\\\]*(?<!\\s)")) { // Logback would rename another file
+      throw new IOException(
+          "the path must not contain a percent sign or a backslash, or end with a space");
+    }
+    FileAppender<Object> named = new FileAppender<>();
+    named.setFile(path.toString());
+    rotation.setContext(new ContextBase());
+    rotation.setParent(named);
+    rotation.setFileNamePattern(path + ".%i");
+    rotation.setMaxIndex(options.kept());
+    rotation.start();
+    // This shows what is wrong with the path. Opening a pipe would wait for a reader.
+    if (!Files.isWritable(path) || Files.isDirectory(path)) {
+      open().close();
+    }
+  }
+
+  private FileChannel open() throws IOException {
+    return FileChannel.open(
+        path,
+        Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND),
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----")));
+  }
+
+  /** Appends all of the lines or, in a regular file, none. */
+  void append(ByteBuffer lines) throws IOException {
+    if (Files.isRegularFile(path) && Files.size(path) + lines.remaining() > rotationBytes) {
+      rotate();
+    }
+    FileChannel out = channel == null ? open() : channel;
+    channel = out;
+    try {
+      while (lines.hasRemaining()) {
+        out.write(lines);
+      }
+    } finally {
+      if (Files.isRegularFile(path)) {
+        channel = null;
+        try (out) {
+          if (lines.hasRemaining()) {
+            out.truncate(Math.max(0, out.size() - lines.position()));
+          }
+        }
+      }
+    }
+  }
+
+  private void rotate() throws IOException {
+    try {
+      rotation.rollover();
+    } catch (RolloverFailure e) {
+      throw new IOException(e);
+    }
+    // A file that cannot be renamed grows on. Each attempt deletes the oldest file, so they are
+    // rare.
+    rotationBytes = path.toFile().length() + bytesMax;
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (channel != null) {
+      channel.close();
+    }
+  }
+}

@@ -1,0 +1,120 @@
+package io.metastore.app.grpc;
+
+import com.google.common.primitives.Longs;
+import com.google.protobuf.Message;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
+import io.metastore.api.error.UnknownOutcomeException;
+import io.metastore.app.audit.AuditLine.Outcome;
+import io.metastore.app.audit.AuditLog;
+import io.metastore.app.audit.AuditedRequest;
+import io.metastore.app.auth.CertificateUser;
+import io.metastore.core.auth.Identity;
+import io.metastore.core.reply.OpenResponse;
+import io.metastore.core.task.Failures;
+import io.metastore.protocol.typed.RestoreHeader;
+import io.netty.util.NetUtil;
+import java.net.InetSocketAddress;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Observer of one request, which reports the caller and the outcome to the audit log. Thread-safe.
+ */
+final class CallAudit {
+  private static final Metadata.Key<String> RESTORE =
+      Metadata.Key.of(RestoreHeader.NAME, Metadata.ASCII_STRING_MARSHALLER);
+
+  private final AuditLog log;
+  private final ServerCall<?, ?> call;
+  private final Message request;
+  private final @Nullable Long restored;
+  private volatile String user; // that of the certificate, until the caller is identified
+
+  CallAudit(AuditLog log, ServerCall<?, ?> call, Metadata headers, Message request) {
+    this.log = log;
+    this.call = call;
+    this.request = request;
+    restored = Longs.tryParse(Objects.toString(headers.get(RESTORE), ""));
+    user = Objects.toString(call.getAttributes().get(CertificateUser.KEY), "");
+  }
+
+  void identified(@Nullable Identity caller) {
+    if (caller != null && !caller.user().isEmpty()) {
+      user = caller.user();
+    }
+  }
+
+  /**
+   * Returns an action that notes its caller, and whose write has an outcome even if the client
+   * leaves.
+   */
+  <Q, R> UnaryMethod.Action<Q, R> observe(UnaryMethod.Action<Q, R> action) {
+    return (caller, message, timeout) -> {
+      identified(caller);
+      CompletableFuture<R> started = action.start(caller, message, timeout);
+      return AuditedRequest.writes(request) ? new Uncancellable<>(started) : started;
+    };
+  }
+
+  void ended(Status status) {
+    ErrorCode code = ErrorCode.ofText(String.valueOf(status.getDescription()));
+    ended(null, status.isOk() ? null : MetastoreException.of(code));
+  }
+
+  void ended(@Nullable Object result, @Nullable Throwable failure) {
+    if (failure == null) {
+      report(result instanceof OpenResponse<?> open ? open.outline() : result, Outcome.OK, null);
+    } else if (Failures.cause(failure) instanceof MetastoreException e) {
+      // Locks and elections keep only the text of an error.
+      MetastoreException known =
+          e.code() == ErrorCode.OTHER
+              ? MetastoreException.of(ErrorCode.ofText(String.valueOf(e.getMessage())))
+              : e;
+      report(null, outcome(known), known.code());
+    } else {
+      report(null, Outcome.UNKNOWN, call.isCancelled() ? ErrorCode.CANCELED : ErrorCode.OTHER);
+    }
+  }
+
+  private Outcome outcome(MetastoreException failure) {
+    return switch (failure.code()) {
+      case PERMISSION_DENIED,
+          USER_EMPTY,
+          INVALID_AUTH_TOKEN,
+          AUTH_OLD_REVISION,
+          AUTH_FAILED,
+          NO_PASSWORD_USER ->
+          Outcome.DENIED;
+      case OTHER -> Outcome.UNKNOWN;
+      default -> failure instanceof UnknownOutcomeException ? Outcome.UNKNOWN : Outcome.FAILED;
+    };
+  }
+
+  private void report(@Nullable Object response, Outcome outcome, @Nullable ErrorCode error) {
+    String address =
+        call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress at
+            ? NetUtil.toSocketAddressString(at)
+            : "unix";
+    String method = String.valueOf(call.getMethodDescriptor().getBareMethodName());
+    new AuditedRequest(user, address, method, request, response, outcome, error)
+        .addTo(log, restored);
+  }
+
+  /** Copy of a future that only the original completes. */
+  private static final class Uncancellable<R> extends CompletableFuture<R> {
+    Uncancellable(CompletableFuture<R> original) {
+      var unused = original.thenApply(this::complete).exceptionally(this::completeExceptionally);
+    }
+
+    @Override
+    public boolean cancel(boolean interrupt) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,324 @@
+package io.metastore.app.rest;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.TextFormat;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.metastore.api.Keys;
+import io.metastore.api.Metastore;
+import io.metastore.app.grpc.stub.KVGrpc;
+import io.metastore.app.tls.Authority;
+import io.metastore.core.message.TxnRequest;
+import io.metastore.core.tls.KeyFiles;
+import io.metastore.protocol.history.Restoration;
+import io.metastore.testkit.Await;
+import io.metastore.testkit.Installed;
+import io.metastore.testkit.network.FreePorts;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Test of the audit log of a server. An apostrophe in a text stands for a quotation mark. */
+@Tag("long")
+@SuppressWarnings("NullAway.Init") // each test starts the server with its own flags
+final class AuditLogTest {
+  private static final String NONE_LOST = "metastore_audit_lines_lost_total 0.0";
+
+  @TempDir private Path folder;
+  private RestServer server;
+  private ManagedChannel channel;
+
+  private Path log() {
+    return folder.resolve("audit (a).log");
+  }
+
+  private void start(String... flags) throws Exception {
+    Map<String, List<String>> settings =
+        new HashMap<>(Map.of("audit-log", List.of(log().toString())));
+    Stream.of(flags)
+        .map(flag -> flag.split("=", 2))
+        .forEach(flag -> settings.put(flag[0], List.of(flag[1])));
+    server = new RestServer(folder.resolve("data"), settings);
+    channel = NettyChannelBuilder.forAddress(server.address()).usePlaintext().build();
+  }
+
+  @AfterEach
+  void stop() {
+    if (server != null) {
+      channel.shutdownNow();
+      server.close();
+    }
+  }
+
+  private String text() {
+    try {
+      return new String(Files.readAllBytes(log()), StandardCharsets.UTF_8).replace('"', '\'');
+    } catch (IOException e) {
+      return e.toString(); // the file is missing during a rotation
+    }
+  }
+
+  private void awaitLine(String... parts) {
+    Await.until(
+        "a line with " + List.of(parts),
+        () -> text().lines().anyMatch(line -> Stream.of(parts).allMatch(line::contains)));
+  }
+
+  private String post(String path, String json, String... headers) throws IOException {
+    return server.sendText("POST", "/v3/" + path, json.replace('\'', '"'), headers).text();
+  }
+
+  private String[] login(String user) throws IOException {
+    String response = post("auth/authenticate", "{'name':'" + user + "','password':'secret'}");
+    return new String[] {
+      "authorization", response.replaceAll("(?s).*\"token\":\"([^\"]*).*", "$1")
+    };
+  }
+
+  private void txn(String text) throws IOException {
+    var unused = KVGrpc.newBlockingStub(channel).txn(TextFormat.parse(text, TxnRequest.class));
+  }
+
+  private static String put(String branch, String key) {
+    return branch + " { request_put { key: '" + key + "' value: 'secret' } } ";
+  }
+
+  /** Causes some 600 KB of lines, because each byte of the keys becomes six. */
+  private void flood() throws IOException {
+    StringBuilder puts = new StringBuilder();
+    for (int i = 0; i < 100; i++) {
+      puts.append(put("success", i + "\1".repeat(1000)));
+    }
+    txn(puts.toString());
+  }
+
+  @Test
+  void loginsRefusalsAndAdministrationHaveLinesWithoutSecrets() throws Exception {
+    start();
+    post("auth/role/add", "{'name':'root'}");
+    post("auth/role/grant", "{'name':'root','perm':{'key':'YQ=='}}");
+    post("auth/user/add", "{'name':'root','password':'secret'}");
+    post("auth/user/add", "{'name':'eve','password':'secret'}");
+    post("auth/user/grant", "{'user':'root','role':'root'}");
+    post("auth/enable", "{}");
+    post("auth/authenticate", "{'name':'a\\nb','password':'secret'}");
+    String[] root = login("root");
+    String[] eve = login("eve");
+    server.sendText("PUT", "/kv/quiet", "secret", root);
+    server.sendText("PUT", "/kv/p", "secret", eve);
+    server.send("GET", "/kv/r", "authorization", "secret");
+    server.send("GET", "/tree/t", eve);
+    post("kv/txn", "{'compare':[{'key':'Yw==','target':'VALUE','value':'c2VjcmV0'}]}", eve);
+    post("lock/lock", "{'name':'bA=='}", eve);
+    post("lease/keepalive", "{'ID':255}", "authorization", "secret");
+    post("maintenance/snapshot", "{}", eve);
+    post("maintenance/snapshot", "{}", root);
+    post("kv/compaction", "{'revision':2}", root);
+    post("cluster/member/update", "{'ID':17,'peerURLs':['http://a:secret@127.0.0.1:1']}", root);
+    server.send("GET", "/kv/w?watch", eve);
+
+    awaitLine("'RoleGrantPermission','key':'a','outcome':'ok','role':'root','permission':'READ'");
+    awaitLine("'UserAdd'", "'name':'eve'");
+    awaitLine("'UserGrantRole'", "'name':'root','role':'root'");
+    awaitLine("'AuthEnable'");
+    awaitLine("'user':'a\\nb'", "'Login'", "'denied'");
+    awaitLine("'user':'root','address':'127.0.0.1:", "'Login'", "'ok'");
+    for (String refused : List.of("Put p", "Range t", "Txn c", "Lock l", "Watch w", "Snapshot ")) {
+      awaitLine("'user':'eve'", refused.replace(" ", "','key':'") + "','outcome':'denied'");
+    }
+    awaitLine("'Range','key':'r'", "invalid auth token");
+    awaitLine("'LeaseKeepAlive'", "'denied','lease':'ff'");
+    awaitLine("'root'", "'Snapshot'", "'ok'");
+    awaitLine("'root'", "'Compact'", "'ok','revision':2");
+    awaitLine("'MemberUpdate'", "'failed','member':'11'");
+    for (String hidden : List.of("secret", "quiet", root[1], eve[1])) {
+      assertFalse(text().contains(hidden), hidden);
+    }
+  }
+
+  @Test
+  void executedWritesThatOverlapAPrefixHaveLines() throws Exception {
+    start("audit-log-prefixes=x/,m/");
+    txn(
+        put("success", "quiet")
+            + put("failure", "m/quiet")
+            + "success { request_txn { compare { key: 'none' version: 7 } "
+            + put("success", "x/quiet")
+            + put("failure", "m/nested")
+            + "} }");
+    txn("success { request_delete_range { key: 'a-quiet' range_end: 'm/' } }");
+    txn("success { request_delete_range { key: 'a' range_end: 'n' } }");
+    txn("success { request_delete_range { key: 'r' range_end: '\\0' } }");
+    post("lease/grant", "{'ID':255,'TTL':600}");
+    post("lock/lock", "{'name':'bQ==','lease':255}");
+    post("lease/revoke", "{'ID':255}");
+    txn(put("success", "m/\\377"));
+    server.sendText("PUT", "/kv/m/" + "%E2%82%AC".repeat(400), "secret");
+    txn(put("success", "x/" + "k".repeat(1_400_000)));
+
+    awaitLine("'Put','key':'m/nested','outcome':'ok','revision':2");
+    awaitLine("'DeleteRange','key':'a'", "'range_end':'n'");
+    awaitLine("'DeleteRange','key':'r'");
+    awaitLine("'key_base64':'bS//'");
+    awaitLine("€','key_bytes':1202");
+    awaitLine("'key_bytes':1400002");
+    awaitLine("'Lock','key':'m','outcome':'ok','lease':'ff'");
+    awaitLine("'LeaseRevoke'", "'lease':'ff'");
+    assertEquals(8, text().lines().count(), text());
+    assertTrue(text().length() < 5000);
+  }
+
+  @Test
+  void writeOfAClientThatHasLeftHasItsOutcome() throws Exception {
+    start("audit-log-prefixes=*");
+    for (int i = 0; i < 50; i++) {
+      server.open("PUT /kv/k" + i + " HTTP/1.1\r\nhost: x\r\ncontent-length: 0\r\n\r\n").close();
+    }
+    txn(put("success", "k"));
+    server
+        .send("GET", "/kv/k?keys")
+        .text()
+        .substring("200 ".length())
+        .lines()
+        .forEach(key -> awaitLine("'key':'" + key + "'"));
+    assertFalse(text().contains("unknown"), text());
+  }
+
+  @Test
+  void restoresHaveLinesWithoutAnyPrefix() throws Exception {
+    start();
+    txn(put("success", "a/1") + put("success", "a/2"));
+    server.send("DELETE", "/kv/a/1");
+    server.sendText("POST", "/restore/a/?prefix&revision=2", "");
+    try (Metastore client = Metastore.connect(server.url())) {
+      Restoration.of(client, Keys.prefix("a/"), 1).apply(client, done -> {});
+      client.put("quiet", "");
+    }
+    post("kv/compaction", "{'revision':2}");
+    awaitLine("'Restore','key':'a/1','outcome':'ok'", "'count':1,'to_revision':2");
+    awaitLine("'Restore','key':'a/1'", "'last_key':'a/2','count':2,'to_revision':1");
+    awaitLine("'Compact'");
+    assertEquals(3, text().lines().count(), text());
+  }
+
+  @Test
+  void certificateNamesTheUser() throws Exception {
+    Installed.require(Path.of("/usr/bin/curl"), "curl");
+    Authority authority = new Authority(folder, "ca");
+    KeyFiles member = authority.member("member");
+    KeyFiles ada = authority.client("ada");
+    String url = "https://127.0.0.1:" + FreePorts.next();
+    start(
+        "audit-log-prefixes=*",
+        "listen-client-http-urls=" + url,
+        "client-cert-auth=true",
+        "cert-file=" + member.certificate(),
+        "key-file=" + member.key(),
+        "trusted-ca-file=" + authority.certificate());
+    run(
+        "curl",
+        "-sf",
+        "--noproxy",
+        "*",
+        "-XDELETE",
+        "--cacert",
+        authority.certificate(),
+        "--cert",
+        ada.certificate(),
+        "--key",
+        ada.key(),
+        url + "/kv/a?prefix");
+    awaitLine("'user':'ada'", "'key':'a'");
+  }
+
+  private static void run(Object... command) throws Exception {
+    assertEquals(
+        0, new ProcessBuilder(Stream.of(command).map(String::valueOf).toList()).start().waitFor());
+  }
+
+  @Test
+  void scheduledWorkHasLines() throws Exception {
+    start("snapshot-dir=" + folder, "auto-compaction-retention=200ms");
+    txn(put("success", "a"));
+    awaitLine("'address':'','action':'Snapshot'", "'ok'");
+    awaitLine("'address':'','action':'Compact'", "'ok'");
+  }
+
+  @Test
+  void rotationKeepsTheNewestFiles() throws Exception {
+    start("audit-log-prefixes=*", "audit-log-max-size=1MiB", "audit-log-keep=2");
+    for (int i = 0; i < 6; i++) {
+      flood();
+    }
+    txn(put("success", "last"));
+    awaitLine("'last'");
+    assertTrue(Files.size(Path.of(log() + ".2")) <= 1 << 20);
+    assertFalse(Files.exists(Path.of(log() + ".3")));
+    server.awaitText("/metrics", NONE_LOST);
+  }
+
+  @Test
+  void failedWritesAreCountedAndTheLogRecovers() throws Exception {
+    start("audit-log-prefixes=*");
+    Files.delete(log());
+    Files.createDirectory(log());
+    txn(put("success", "a") + put("success", "b"));
+    server.awaitText("/metrics", "metastore_audit_lines_lost_total 2.0");
+    Files.delete(log());
+    txn(put("success", "c"));
+    awaitLine("'LinesLost'", "'count':2");
+    awaitLine("'key':'c'");
+  }
+
+  @Test
+  void stalledDiskHoldsNeitherRequestsNorTheStop() throws Exception {
+    run("mkfifo", log());
+    start("audit-log-prefixes=*");
+    for (int i = 0; i < 8; i++) {
+      flood();
+    }
+    assertFalse(server.send("GET", "/metrics").text().contains(NONE_LOST));
+    server.close();
+    assertTrue(text().contains("'LinesLost'"));
+  }
+
+  @Test
+  void badSettingsAreRefusedWithTheReason() {
+    Map.of(
+            "audit-log=" + folder.resolve("no/log"),
+            "no such file or folder",
+            "audit-log=" + folder,
+            "cannot be written",
+            "audit-log=" + folder.resolve("%d"),
+            "percent sign",
+            "audit-log-prefixes=a,,b",
+            "must be prefixes",
+            "audit-log-prefixes=a/*",
+            "must be prefixes",
+            "audit-log-max-size=100",
+            "must be from 1MiB")
+        .forEach(
+            (flag, reason) -> {
+              String message = assertThrows(Exception.class, () -> start(flag)).toString();
+              assertTrue(message.contains(reason), message);
+            });
+    Map<String, List<String>> noFile = Map.of("audit-log-prefixes", List.of("a"));
+    assertTrue(
+        assertThrows(Exception.class, () -> new RestServer(folder, noFile))
+            .toString()
+            .contains("needs --audit-log"));
+  }
+}

@@ -29,7 +29,12 @@ final class AuditFile implements Closeable {
   private @Nullable FileChannel channel;
 
   AuditFile(AuditOptions options) throws IOException {
-    path = Files.isRegularFile(options.file()) ? options.file().toRealPath() : options.file();
+    Path given = options.file();
+    // This shows what is wrong with the path. Opening a pipe would wait for a reader.
+    if (!Files.isWritable(given) || Files.isDirectory(given)) {
+      open(given).close();
+    }
+    path = Files.isRegularFile(given) ? given.toRealPath() : given;
     bytesMax = options.fileBytesMax();
     rotationBytes = bytesMax;
     if (!path.toString().matches("[^%\\\\]*(?<!\\s)")) { // Logback would rename another file
@@ -43,13 +48,9 @@ final class AuditFile implements Closeable {
     rotation.setFileNamePattern(path + ".%i");
     rotation.setMaxIndex(options.kept());
     rotation.start();
-    // This shows what is wrong with the path. Opening a pipe would wait for a reader.
-    if (!Files.isWritable(path) || Files.isDirectory(path)) {
-      open().close();
-    }
   }
 
-  private FileChannel open() throws IOException {
+  private static FileChannel open(Path path) throws IOException {
     return FileChannel.open(
         path,
         Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND),
@@ -61,7 +62,7 @@ final class AuditFile implements Closeable {
     if (Files.isRegularFile(path) && Files.size(path) + lines.remaining() > rotationBytes) {
       rotate();
     }
-    FileChannel out = channel == null ? open() : channel;
+    FileChannel out = channel == null ? open(path) : channel;
     channel = out;
     try {
       while (lines.hasRemaining()) {
@@ -85,8 +86,7 @@ final class AuditFile implements Closeable {
     } catch (RolloverFailure e) {
       throw new IOException(e);
     }
-    // A file that cannot be renamed grows on. Each attempt deletes the oldest file, so they are
-    // rare.
+    // A file that cannot be renamed grows on. Attempts are rare, as each deletes the oldest file.
     rotationBytes = path.toFile().length() + bytesMax;
   }
 

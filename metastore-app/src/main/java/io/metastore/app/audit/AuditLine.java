@@ -28,6 +28,7 @@ public final class AuditLine {
   }
 
   private final Map<String, Object> fields = new LinkedHashMap<>();
+  private boolean lowPriority;
 
   /** Begins a line with the present time, and without a user, an address or a key. */
   public AuditLine(String action, Outcome outcome) {
@@ -39,6 +40,15 @@ public final class AuditLine {
   public AuditLine with(String name, Object value) {
     fields.put(name, value);
     return this;
+  }
+
+  /** Marks a line of a kind that clients can cause in any number. */
+  void lowerPriority() {
+    lowPriority = true;
+  }
+
+  boolean hasLowPriority() {
+    return lowPriority;
   }
 
   byte[] encode() {

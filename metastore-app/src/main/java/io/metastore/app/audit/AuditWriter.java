@@ -8,7 +8,6 @@ import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.options.FileErrors;
 import io.metastore.raft.options.StartException;
 import io.prometheus.metrics.core.metrics.Counter;
-import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -25,6 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class AuditWriter implements AuditLog {
   private static final Logger LOG = LoggerFactory.getLogger(AuditWriter.class);
   private static final int QUEUE_BYTES_MAX = 4 << 20;
+  private static final int RESERVED_BYTES = 1 << 20;
   private static final int BATCH_BYTES = 64 << 10;
   private static final Duration CLOSE_MAX = Duration.ofSeconds(1);
 
@@ -49,11 +49,6 @@ public final class AuditWriter implements AuditLog {
             .help("Lines that the audit log lacks because its disk was too slow, full or broken.")
             .withoutExemplars()
             .register(registry);
-    GaugeWithCallback.builder()
-        .name("metastore_audit_waiting_bytes")
-        .help("Size of the lines that wait for the disk of the audit log.")
-        .callback(out -> out.call(QUEUE_BYTES_MAX - freeBytes.availablePermits()))
-        .register(registry);
   }
 
   /**
@@ -89,7 +84,8 @@ public final class AuditWriter implements AuditLog {
   @Override
   public void add(AuditLine line) {
     byte[] bytes = line.encode();
-    if (freeBytes.tryAcquire(bytes.length)) {
+    boolean admitted = !line.hasLowPriority() || freeBytes.availablePermits() > RESERVED_BYTES;
+    if (admitted && freeBytes.tryAcquire(bytes.length)) {
       queue.add(bytes);
     } else {
       lost.inc();

@@ -7,12 +7,13 @@ import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.AuthenticateRequest;
 import io.metastore.core.message.DeleteRangeResponse;
 import io.metastore.core.message.LeaseRevokeRequest;
+import io.metastore.core.message.LeaseRevokeResponse;
 import io.metastore.core.message.MemberAddResponse;
 import io.metastore.core.message.MirrorCommand;
 import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.TxnResponse;
 import java.util.List;
-import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,29 +31,13 @@ public record AuditedRequest(
     @Nullable Object response,
     Outcome outcome,
     @Nullable ErrorCode error) {
-  private static final Set<String> ALWAYS_LOGGED =
-      Set.of(
-          "Authenticate",
-          "AuthEnable",
-          "AuthDisable",
-          "UserAdd",
-          "UserDelete",
-          "UserChangePassword",
-          "UserGrantRole",
-          "UserRevokeRole",
-          "RoleAdd",
-          "RoleDelete",
-          "RoleGrantPermission",
-          "RoleRevokePermission",
-          "MemberAdd",
-          "MemberRemove",
-          "MemberUpdate",
-          "MemberPromote",
-          "MoveLeader",
-          "Downgrade",
-          "FinalizeUpgrade",
-          "Snapshot",
-          "Compact");
+  private static final Pattern ALWAYS_LOGGED =
+      Pattern.compile(
+          "(Auth|User|Role|Member)(?!Get|List|Status).*"
+              + "|MoveLeader|Downgrade|FinalizeUpgrade|Snapshot|Compact");
+
+  /** A short deadline gives anybody an unknown outcome, before any check of permissions. */
+  private static final int UNKNOWN_WRITES_MAX = 128;
 
   /** Returns true if a request may write keys. */
   public static boolean writes(Message request) {
@@ -66,22 +51,26 @@ public record AuditedRequest(
    */
   public void addTo(AuditLog log, @Nullable Long restored) {
     List<KeyWrite> writes = KeyWrite.of(request, response);
-    if (restored != null && !writes.isEmpty()) {
+    if (restored != null && !writes.isEmpty() && outcome != Outcome.DENIED) {
       log.add(
           line("Restore", writes.getFirst().request())
               .with("last_key", writes.getLast().key())
               .with("count", writes.size())
               .with("to_revision", restored));
     }
-    for (KeyWrite write : writes) {
-      if (log.prefixes().stream().anyMatch(write::touches)) {
-        log.add(line(write.action(), write.request()));
-        if (outcome == Outcome.DENIED || outcome == Outcome.FAILED) {
-          return; // nothing was written, so one line is enough
-        }
-      }
+    List<KeyWrite> chosen =
+        writes.stream().filter(write -> log.prefixes().stream().anyMatch(write::touches)).toList();
+    int shown =
+        switch (outcome) {
+          case OK -> chosen.size();
+          case UNKNOWN -> UNKNOWN_WRITES_MAX;
+          case DENIED, FAILED -> 1;
+        };
+    for (KeyWrite write : chosen.subList(0, Math.min(shown, chosen.size()))) {
+      AuditLine line = line(write.action(), write.request());
+      log.add(shown < chosen.size() ? line.with("writes", chosen.size()) : line);
     }
-    if (outcome == Outcome.DENIED || isLogged(log)) {
+    if (chosen.isEmpty() && (outcome == Outcome.DENIED || isLogged(log))) {
       log.add(line(method, writes.isEmpty() ? request : writes.getFirst().request()));
     }
   }
@@ -92,20 +81,24 @@ public record AuditedRequest(
       case MirrorCommand mirror -> mirror.hasUsers() || mirror.hasEnd();
       // Neither the request nor its response names the keys that it deletes.
       case LeaseRevokeRequest unused -> !log.prefixes().isEmpty();
-      default -> ALWAYS_LOGGED.contains(method);
+      default -> ALWAYS_LOGGED.matcher(method).matches();
     };
   }
 
   private AuditLine line(String action, Message subject) {
     AuditLine line = new AuditLine(action, outcome).with("user", user).with("address", address);
+    if (outcome != Outcome.OK || writes(subject) || subject instanceof LeaseRevokeRequest) {
+      line.lowerPriority();
+    }
     switch (subject) {
-      case AuthenticateRequest login -> line.with("action", "Login").with("user", login.getName());
+      case AuthenticateRequest unused -> line.with("action", "Login");
       case MirrorCommand mirror ->
           line.with("action", "Migrate").with("operation", mirror.getChangeCase());
       default -> RequestFields.copy(subject, line);
     }
     switch (response) {
       case PutResponse put -> line.with("revision", put.getHeader().getRevision());
+      case LeaseRevokeResponse revoke -> line.with("revision", revoke.getHeader().getRevision());
       case TxnResponse txn -> line.with("revision", txn.getHeader().getRevision());
       case DeleteRangeResponse delete ->
           line.with("revision", delete.getHeader().getRevision())

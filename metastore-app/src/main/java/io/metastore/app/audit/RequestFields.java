@@ -33,8 +33,7 @@ final class RequestFields {
       case "ID", "targetID", "memberID" ->
           line.with(type.startsWith("Lease") ? "lease" : "member", Long.toHexString((Long) value));
       case "peerURLs" -> line.with("peer_urls", withoutPasswords((List<?>) value));
-      case "perm", "leader", "create_request", "request_range", "request_txn" ->
-          copy((Message) value, line);
+      case "perm", "leader", "request_range", "request_txn" -> copy((Message) value, line);
       case "compare", "success", "failure" -> copy((Message) ((List<?>) value).getFirst(), line);
       default -> {}
     }

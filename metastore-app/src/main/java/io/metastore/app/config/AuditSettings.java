@@ -59,6 +59,9 @@ final class AuditSettings {
 
   static Optional<AuditOptions> options(Resolution found) throws ConfigException {
     if (found.present(FILE)) {
+      if (found.get(FILE).toString().matches("(?i)-|stdout|stderr|true|false|on|off|none")) {
+        throw found.value(FILE).refuse("must be a path, such as audit.log or /dev/stdout");
+      }
       Path file = Resolution.absolute(found.get(FILE));
       List<String> prefixes = found.value(PREFIXES).given() ? found.get(PREFIXES) : List.of();
       return Optional.of(new AuditOptions(file, prefixes, found.get(MAX_SIZE), found.get(KEEP)));

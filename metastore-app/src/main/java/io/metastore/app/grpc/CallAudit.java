@@ -10,10 +10,10 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnknownOutcomeException;
 import io.metastore.app.audit.AuditLine.Outcome;
-import io.metastore.app.audit.AuditLog;
 import io.metastore.app.audit.AuditedRequest;
 import io.metastore.app.auth.CertificateUser;
 import io.metastore.core.auth.Identity;
+import io.metastore.core.message.AuthenticateRequest;
 import io.metastore.core.reply.OpenResponse;
 import io.metastore.core.task.Failures;
 import io.metastore.protocol.typed.RestoreHeader;
@@ -30,14 +30,14 @@ final class CallAudit {
   private static final Metadata.Key<String> RESTORE =
       Metadata.Key.of(RestoreHeader.NAME, Metadata.ASCII_STRING_MARSHALLER);
 
-  private final AuditLog log;
+  private final Callers callers;
   private final ServerCall<?, ?> call;
   private final Message request;
   private final @Nullable Long restored;
   private volatile String user; // that of the certificate, until the caller is identified
 
-  CallAudit(AuditLog log, ServerCall<?, ?> call, Metadata headers, Message request) {
-    this.log = log;
+  CallAudit(Callers callers, ServerCall<?, ?> call, Metadata headers, Message request) {
+    this.callers = callers;
     this.call = call;
     this.request = request;
     restored = Longs.tryParse(Objects.toString(headers.get(RESTORE), ""));
@@ -91,19 +91,28 @@ final class CallAudit {
           AUTH_FAILED,
           NO_PASSWORD_USER ->
           Outcome.DENIED;
+      // A certificate or a signed token may name a user that does not exist.
+      case USER_NOT_FOUND ->
+          callers.authenticationRequired() && !callers.isUser(user)
+              ? Outcome.DENIED
+              : Outcome.FAILED;
       case OTHER -> Outcome.UNKNOWN;
       default -> failure instanceof UnknownOutcomeException ? Outcome.UNKNOWN : Outcome.FAILED;
     };
   }
 
   private void report(@Nullable Object response, Outcome outcome, @Nullable ErrorCode error) {
+    if (request instanceof AuthenticateRequest login) {
+      // An unknown name is often a password in the wrong field.
+      user = outcome == Outcome.OK || callers.isUser(login.getName()) ? login.getName() : "";
+    }
     String address =
         call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress at
             ? NetUtil.toSocketAddressString(at)
             : "unix";
     String method = String.valueOf(call.getMethodDescriptor().getBareMethodName());
     new AuditedRequest(user, address, method, request, response, outcome, error)
-        .addTo(log, restored);
+        .addTo(callers.audit(), restored);
   }
 
   /** Copy of a future that only the original completes. */

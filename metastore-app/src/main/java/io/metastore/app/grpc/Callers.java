@@ -90,12 +90,16 @@ final class Callers {
     return currency.await(timeout);
   }
 
+  boolean isUser(String name) {
+    return auth.state().user(name).isPresent();
+  }
+
   AuditLog audit() {
     return audit;
   }
 
   /** Returns true if calls must be authenticated. */
-  private boolean authenticationRequired() {
+  boolean authenticationRequired() {
     return authenticating && auth.state().enabled();
   }
 

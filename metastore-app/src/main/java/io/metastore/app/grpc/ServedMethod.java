@@ -113,8 +113,9 @@ record ServedMethod(
 
   /** Returns the observer of a request; null without an audit log. */
   @Nullable CallAudit audit(ServerCall<?, ?> call, Metadata headers, MessageLite request) {
-    AuditLog log = callers.audit();
-    return AuditLog.OFF.equals(log) ? null : new CallAudit(log, call, headers, (Message) request);
+    return AuditLog.OFF.equals(callers.audit())
+        ? null
+        : new CallAudit(callers, call, headers, (Message) request);
   }
 
   /** Counts the end of a call and sends its status. */

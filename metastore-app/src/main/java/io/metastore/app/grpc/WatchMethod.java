@@ -10,6 +10,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.app.metrics.GoCodes;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.auth.Identity;
+import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
 import io.metastore.core.task.Failures;
@@ -58,7 +59,7 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
   public ServerCall.Listener<WatchRequest> startCall(
       ServerCall<WatchRequest, WatchResponse> call, Metadata headers) {
     ErrorCode refusal = method.start(headers);
-    Receiver receiver = new Receiver(call);
+    Receiver receiver = new Receiver(call, headers);
     if (refusal != null) {
       receiver.end(refusal);
       return new ServerCall.Listener<>() {};
@@ -164,11 +165,7 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
     }
 
     private String deny(WatchRequest message, @Nullable Identity caller, ErrorCode code) {
-      CallAudit audit = method.audit(receiver.call, headers, message);
-      if (audit != null) {
-        audit.identified(caller);
-        audit.ended(Statuses.of(code));
-      }
+      receiver.denied(caller, message.getCreateRequest(), code);
       return "rpc error: code = "
           + GoCodes.name(Statuses.of(code).getCode())
           + " desc = "
@@ -206,6 +203,7 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
   /** Client's end of a watch stream. The store uses it from one thread at a time. */
   private final class Receiver implements WatchReceiver {
     private final ServerCall<WatchRequest, WatchResponse> call;
+    private final Metadata headers;
     // The event loop may end the call while the store sends.
     private final ReentrantLock lock = new ReentrantLock();
     // Guarded by lock, like the field below.
@@ -214,8 +212,18 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
     // Takes precedence over the reason with which the stream ends.
     private volatile @Nullable Status refusal;
 
-    Receiver(ServerCall<WatchRequest, WatchResponse> call) {
+    Receiver(ServerCall<WatchRequest, WatchResponse> call, Metadata headers) {
       this.call = call;
+      this.headers = headers;
+    }
+
+    @Override
+    public void denied(@Nullable Identity caller, WatchCreateRequest keys, ErrorCode reason) {
+      CallAudit audit = method.audit(call, headers, keys);
+      if (audit != null) {
+        audit.identified(caller);
+        audit.ended(Statuses.of(reason));
+      }
     }
 
     @Override

@@ -10,8 +10,12 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
+import io.metastore.app.grpc.stub.AuthGrpc;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.tls.Authority;
+import io.metastore.core.message.AuthEnableRequest;
+import io.metastore.core.message.AuthUserAddRequest;
+import io.metastore.core.message.AuthUserGrantRoleRequest;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.tls.KeyFiles;
 import io.metastore.protocol.history.Restoration;
@@ -19,6 +23,7 @@ import io.metastore.testkit.Await;
 import io.metastore.testkit.Installed;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,10 +118,13 @@ final class AuditLogTest {
     post("auth/user/add", "{'name':'root','password':'secret'}");
     post("auth/user/add", "{'name':'eve','password':'secret'}");
     post("auth/user/grant", "{'user':'root','role':'root'}");
+    post("auth/user/add", "{'name':'a\\nb','password':'other'}");
     post("auth/enable", "{}");
+    post("auth/authenticate", "{'name':'root:secret'}");
     post("auth/authenticate", "{'name':'a\\nb','password':'secret'}");
     String[] root = login("root");
     String[] eve = login("eve");
+    post("auth/user/get", "{'name':'quiet'}", root);
     server.sendText("PUT", "/kv/quiet", "secret", root);
     server.sendText("PUT", "/kv/p", "secret", eve);
     server.send("GET", "/kv/r", "authorization", "secret");
@@ -149,6 +157,25 @@ final class AuditLogTest {
     }
   }
 
+  private void enableAuthentication() {
+    AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(channel);
+    auth.userAdd(AuthUserAddRequest.newBuilder().setName("root").setPassword("secret").build());
+    auth.userGrantRole(
+        AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build());
+    auth.authEnable(AuthEnableRequest.getDefaultInstance());
+  }
+
+  @Test
+  void watchThatLosesItsPermissionHasALine() throws Exception {
+    start();
+    try (Socket watch = server.open("GET /kv/w?watch HTTP/1.1\r\nhost: x\r\n\r\n")) {
+      assertEquals('H', watch.getInputStream().read());
+      enableAuthentication();
+      server.sendText("PUT", "/kv/w", "", login("root"));
+      awaitLine("'Watch','key':'w','outcome':'denied'");
+    }
+  }
+
   @Test
   void executedWritesThatOverlapAPrefixHaveLines() throws Exception {
     start("audit-log-prefixes=x/,m/");
@@ -176,7 +203,7 @@ final class AuditLogTest {
     awaitLine("€','key_bytes':1202");
     awaitLine("'key_bytes':1400002");
     awaitLine("'Lock','key':'m','outcome':'ok','lease':'ff'");
-    awaitLine("'LeaseRevoke'", "'lease':'ff'");
+    awaitLine("'LeaseRevoke'", "'lease':'ff','revision':");
     assertEquals(8, text().lines().count(), text());
     assertTrue(text().length() < 5000);
   }
@@ -215,33 +242,32 @@ final class AuditLogTest {
   }
 
   @Test
-  void certificateNamesTheUser() throws Exception {
+  void certificateOfAnUnknownUserIsARefusal() throws Exception {
     Installed.require(Path.of("/usr/bin/curl"), "curl");
     Authority authority = new Authority(folder, "ca");
     KeyFiles member = authority.member("member");
     KeyFiles ada = authority.client("ada");
     String url = "https://127.0.0.1:" + FreePorts.next();
     start(
-        "audit-log-prefixes=*",
         "listen-client-http-urls=" + url,
         "client-cert-auth=true",
         "cert-file=" + member.certificate(),
         "key-file=" + member.key(),
         "trusted-ca-file=" + authority.certificate());
+    enableAuthentication();
     run(
         "curl",
-        "-sf",
+        "-s",
         "--noproxy",
         "*",
-        "-XDELETE",
         "--cacert",
         authority.certificate(),
         "--cert",
         ada.certificate(),
         "--key",
         ada.key(),
-        url + "/kv/a?prefix");
-    awaitLine("'user':'ada'", "'key':'a'");
+        url + "/users");
+    awaitLine("'user':'ada'", "'UserList'", "'denied'");
   }
 
   private static void run(Object... command) throws Exception {
@@ -259,14 +285,16 @@ final class AuditLogTest {
 
   @Test
   void rotationKeepsTheNewestFiles() throws Exception {
+    Path target = folder.resolve("linked (b).log");
+    Files.createSymbolicLink(log(), target);
     start("audit-log-prefixes=*", "audit-log-max-size=1MiB", "audit-log-keep=2");
     for (int i = 0; i < 6; i++) {
       flood();
     }
     txn(put("success", "last"));
     awaitLine("'last'");
-    assertTrue(Files.size(Path.of(log() + ".2")) <= 1 << 20);
-    assertFalse(Files.exists(Path.of(log() + ".3")));
+    assertTrue(Files.size(Path.of(target + ".2")) <= 1 << 20);
+    assertFalse(Files.exists(Path.of(target + ".3")));
     server.awaitText("/metrics", NONE_LOST);
   }
 
@@ -291,8 +319,11 @@ final class AuditLogTest {
       flood();
     }
     assertFalse(server.send("GET", "/metrics").text().contains(NONE_LOST));
+    post("auth/role/add", "{'name':'" + "\\u0001".repeat(1024) + "'}"); // longer than the puts
     server.close();
-    assertTrue(text().contains("'LinesLost'"));
+    String text = text();
+    assertTrue(text.contains("'LinesLost'"));
+    assertTrue(text.contains("'RoleAdd'"), "writes must leave room for administration");
   }
 
   @Test
@@ -304,6 +335,8 @@ final class AuditLogTest {
             "cannot be written",
             "audit-log=" + folder.resolve("%d"),
             "percent sign",
+            "audit-log=stdout",
+            "must be a path",
             "audit-log-prefixes=a,,b",
             "must be prefixes",
             "audit-log-prefixes=a/*",

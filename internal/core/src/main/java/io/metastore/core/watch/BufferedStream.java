@@ -47,7 +47,7 @@ final class BufferedStream implements ServedWatchStream {
     this.receiver = receiver;
     this.watches = new StreamWatches(hub.memory());
     this.outbox = new Outbox(hub);
-    this.requests = new StreamRequests(hub, this, watches, outbox);
+    this.requests = new StreamRequests(hub, this, watches, outbox, receiver);
   }
 
   @Override

@@ -18,11 +18,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamPermissions {
   private final WatchHub hub;
+  private final WatchReceiver receiver;
   private Identity caller = Identity.TRUSTED;
   // A state that permits all watchers; null if they must be checked.
   private @Nullable AuthState permitting;
 
-  StreamPermissions(WatchHub hub) {
+  StreamPermissions(WatchHub hub, WatchReceiver receiver) {
+    this.receiver = receiver;
     this.hub = hub;
   }
 
@@ -55,7 +57,11 @@ final class StreamPermissions {
     }
     if (state.enabled()) {
       for (Watcher watch : watches.running()) {
-        denial(state, watch).ifPresent(code -> requests.cancelDenied(watch, reason(code)));
+        Optional<ErrorCode> code = denial(state, watch);
+        if (code.isPresent()) {
+          receiver.denied(caller, watch.keys(), code.get());
+          requests.cancelDenied(watch, reason(code.get()));
+        }
       }
     }
     permitting = state;

@@ -24,12 +24,17 @@ final class StreamRequests {
   private final Outbox outbox;
   private final StreamPermissions permissions;
 
-  StreamRequests(WatchHub hub, BufferedStream stream, StreamWatches watches, Outbox outbox) {
+  StreamRequests(
+      WatchHub hub,
+      BufferedStream stream,
+      StreamWatches watches,
+      Outbox outbox,
+      WatchReceiver receiver) {
     this.hub = hub;
     this.stream = stream;
     this.watches = watches;
     this.outbox = outbox;
-    this.permissions = new StreamPermissions(hub);
+    this.permissions = new StreamPermissions(hub, receiver);
   }
 
   /** Names the caller whose permissions limit the watchers. */

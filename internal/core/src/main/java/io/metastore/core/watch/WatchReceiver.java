@@ -1,6 +1,8 @@
 package io.metastore.core.watch;
 
 import io.metastore.api.error.ErrorCode;
+import io.metastore.core.auth.Identity;
+import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchResponse;
 
 /**
@@ -17,6 +19,9 @@ public interface WatchReceiver {
 
   /** Called when the stream can take another request. */
   void readyForRequest();
+
+  /** Called when a running watch is cancelled for lack of a permission. Must not block. */
+  default void denied(Identity caller, WatchCreateRequest keys, ErrorCode reason) {}
 
   /** Called when the server has ended the stream. No further calls follow. */
   void end(ErrorCode reason);

@@ -17,9 +17,17 @@ import java.util.function.BooleanSupplier;
 final class ReadLatency {
   /** What is known about a read before it begins. */
   enum Probe {
+    /** Neither probed nor timed, like most reads: the clock is a notable part of a cached get. */
+    UNTIMED,
+    /** Timed, but not probed. */
     NONE,
     HIT,
-    MISS
+    MISS;
+
+    /** Returns the time in nanoseconds, which stands still for a read that is not timed. */
+    long now() {
+      return this == UNTIMED ? 0 : System.nanoTime();
+    }
   }
 
   /** Several times the cost of handing a read to another thread. */
@@ -29,6 +37,10 @@ final class ReadLatency {
   private static final long NANOS_PER_BYTE = 2;
 
   private static final int READS_PER_SAMPLE = 128;
+  private static final int READS_PER_TIMING = 8;
+
+  /** Number of reads that are probed in search of a miss, which may be rare among hits. */
+  private static final int SEARCH_READS = 128;
 
   private static final int SLOW_MISS = 1024;
   private static final int FAST_MISS = -64;
@@ -38,9 +50,9 @@ final class ReadLatency {
 
   private final AtomicInteger score = new AtomicInteger();
 
-  // True from a read that speaks against the score until the next sample.
-  // A lost update costs or saves one sample.
-  private volatile boolean suspected;
+  // Rest of the search that follows a read which speaks against the score.
+  // A lost update costs or saves some samples.
+  private volatile int probesLeft;
 
   boolean isSlow() {
     return score.get() > SCORE_SLOW;
@@ -48,22 +60,31 @@ final class ReadLatency {
 
   /** Probes the caches if the next read is a sample. */
   Probe sample(BooleanSupplier isCached) {
-    if (!suspected && ThreadLocalRandom.current().nextInt(READS_PER_SAMPLE) != 0) {
-      return Probe.NONE;
+    int draw = probesLeft > 0 ? 0 : ThreadLocalRandom.current().nextInt(READS_PER_SAMPLE);
+    if (draw != 0) {
+      return draw % READS_PER_TIMING == 0 ? Probe.NONE : Probe.UNTIMED;
     }
-    suspected = false;
     return isCached.getAsBoolean() ? Probe.HIT : Probe.MISS;
   }
 
   /** Records a read with the size of its result. */
   void record(Probe probe, long nanos, int bytes) {
+    if (probe == Probe.UNTIMED) {
+      return;
+    }
     boolean slow = nanos > SLOW_NANOS + NANOS_PER_BYTE * bytes;
     if (probe != Probe.NONE) {
       int change = probe == Probe.HIT ? HIT : slow ? SLOW_MISS : FAST_MISS;
       score.updateAndGet(before -> Math.clamp((long) before + change, 0, SCORE_MAX));
     }
-    if (slow ? score.get() < SCORE_MAX - SLOW_MISS : probe == Probe.MISS && isSlow()) {
-      suspected = true;
+    if (probe == Probe.HIT) {
+      // A slow hit shows that the time goes elsewhere.
+      int left = probesLeft;
+      probesLeft = slow ? 0 : Math.max(0, left - 1);
+    } else if (slow ? score.get() < SCORE_MAX - SLOW_MISS : probe == Probe.MISS && isSlow()) {
+      probesLeft = SEARCH_READS;
+    } else if (probe == Probe.MISS) {
+      probesLeft = 0;
     }
   }
 }

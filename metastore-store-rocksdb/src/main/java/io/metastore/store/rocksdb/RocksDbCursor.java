@@ -104,9 +104,9 @@ final class RocksDbCursor implements Cursor {
       }
     } else {
       ReadLatency.Probe probe = view.latency().sample(this::isStartCached);
-      long began = System.nanoTime();
+      long began = probe.now();
       seekToStart(iterator);
-      view.latency().record(probe, System.nanoTime() - began, SEEK_BYTES);
+      view.latency().record(probe, probe.now() - began, SEEK_BYTES);
     }
     return isValid(iterator);
   }

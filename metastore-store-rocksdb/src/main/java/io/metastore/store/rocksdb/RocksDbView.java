@@ -48,9 +48,9 @@ final class RocksDbView implements StorageView {
     ReadLatency.Probe probe = latency().sample(() -> isCached(keyspace, key));
     enter();
     try {
-      long began = System.nanoTime();
+      long began = probe.now();
       byte[] value = database.rocks().get(database.family(keyspace), options, key);
-      latency().record(probe, System.nanoTime() - began, value == null ? 0 : value.length);
+      latency().record(probe, probe.now() - began, value == null ? 0 : value.length);
       return Optional.ofNullable(value);
     } catch (RocksDBException e) {
       throw failure(e);

@@ -27,8 +27,9 @@ final class ReadLatencyTest {
   }
 
   @Test
-  void slowDiskIsNoticedWithinFiveReadsAndForgottenWhenMissesAreFast() {
-    for (int i = 0; i < 5; i++) {
+  void slowDiskIsNoticedWithinFiveTimedReadsAndForgottenWhenMissesAreFast() {
+    record(1, Probe.NONE, SLOW);
+    for (int i = 0; i < 4; i++) {
       record(1, latency.sample(() -> false), SLOW);
     }
     assertTrue(latency.isSlow());
@@ -38,9 +39,12 @@ final class ReadLatencyTest {
 
   @Test
   void rareMissesAmongHitsAreNoticed() {
+    record(1, Probe.NONE, SLOW);
     for (int i = 0; i < 5; i++) {
-      record(1, Probe.MISS, SLOW);
-      record(100, Probe.HIT, FAST);
+      for (int hit = 0; hit < 100; hit++) {
+        record(1, latency.sample(() -> true), FAST);
+      }
+      record(1, latency.sample(() -> false), SLOW);
     }
     assertTrue(latency.isSlow());
   }

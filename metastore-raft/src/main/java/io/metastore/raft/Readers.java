@@ -59,6 +59,7 @@ final class Readers implements AutoCloseable {
     replies.close();
     scans.close();
     lists.close();
-    diskPools.forEach(ThreadPool::close);
+    // Scans before gets: an interrupted close drops tasks, for which a prefetch would wait forever.
+    diskPools.reversed().forEach(ThreadPool::close);
   }
 }

@@ -34,6 +34,9 @@ public final class Prefetch {
   /** Size of the records after which no read begins. More could evict the first of them. */
   private static final long BYTES_MAX = 8L << 20;
 
+  /** Size of the copied keys after which further ones are left out. */
+  private static final long KEY_BYTES_MAX = 2L << 20;
+
   /** Number of keys that are read of a range or a lease. Most of those in a write have no more. */
   private static final int FIRST_KEYS = 4;
 
@@ -44,6 +47,7 @@ public final class Prefetch {
   private final List<LongSupplier> reads = new ArrayList<>();
   private final Set<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
   private final Set<Long> leases = new TreeSet<>();
+  private long keyBytes;
 
   private final AtomicInteger begun = new AtomicInteger();
   private final AtomicLong bytes = new AtomicLong();
@@ -58,7 +62,8 @@ public final class Prefetch {
 
   /** Adds the newest record of a key. */
   public void addKey(byte[] key) {
-    if (!isKnown.test(key) && keys.add(key)) {
+    if (keyBytes < KEY_BYTES_MAX && !isKnown.test(key) && keys.add(key)) {
+      keyBytes += key.length;
       addRow(Keyspace.CURRENT, key);
     }
   }
@@ -67,7 +72,8 @@ public final class Prefetch {
   public void addRange(ByteString key, ByteString rangeEnd) {
     if (KeyRanges.isSingle(rangeEnd)) {
       addKey(key.toByteArray());
-    } else {
+    } else if (keyBytes < KEY_BYTES_MAX) {
+      keyBytes += key.size() + rangeEnd.size();
       addFirstRows(Keyspace.CURRENT, KeyRanges.of(key, rangeEnd), row -> row.value().length);
     }
   }
@@ -95,8 +101,17 @@ public final class Prefetch {
 
   private void addRow(Keyspace keyspace, byte[] key) {
     // A probe that misses costs as much as a hand-over, so the first miss is the last.
-    if (!reads.isEmpty() || !view.isCached(keyspace, key)) {
+    if (!reads.isEmpty() || !isCached(keyspace, key)) {
       reads.add(() -> read(keyspace, key));
+    }
+  }
+
+  private boolean isCached(Keyspace keyspace, byte[] key) {
+    try {
+      return view.isCached(keyspace, key);
+    } catch (RuntimeException e) {
+      LOG.debug("a probe failed; the caller may not need its record", e);
+      return false;
     }
   }
 
@@ -143,7 +158,7 @@ public final class Prefetch {
         threads.execute(() -> runRead(reads.get(next)));
         continued = true;
       }
-    } catch (RejectedExecutionException e) {
+    } catch (RejectedExecutionException | OutOfMemoryError e) {
       LOG.debug("no thread for a prefetch; its caller reads in turn", e);
     } finally {
       if (!continued) {

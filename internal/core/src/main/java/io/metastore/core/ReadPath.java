@@ -313,7 +313,7 @@ final class ReadPath {
   private void prefetch(TxnRequest request, PublishedView view) {
     if (views.diskReaders().areNeeded()) {
       Prefetch records = views.diskReaders().forReader(view.view());
-      TxnRecords.add(request, records);
+      TxnRecords.add(request, /* replyExpected= */ true, records);
       records.run();
     }
   }

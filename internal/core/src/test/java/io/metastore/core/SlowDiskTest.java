@@ -133,6 +133,22 @@ final class SlowDiskTest {
   }
 
   @Test
+  void getsOfAnotherMembersTransactionAreNotFetched() {
+    AtomicInteger misses = new AtomicInteger();
+    rig.disk.slowDown(misses::incrementAndGet);
+    TxnRequest.Builder txn = Ops.txn(Ops.put("k1", ""), Ops.put("k2", ""), Ops.range(get("k3")));
+    replay(Stream.of(Proposal.newBuilder().setTxn(txn)));
+    assertEquals(2, misses.get());
+  }
+
+  @Test
+  void getsOfThisMembersTransactionArePrefetched() throws Exception {
+    rig.disk.slowDown(() -> {});
+    rig.store.txn(Ops.txn(Ops.put("k1", ""), Ops.range(get("k2"))).build(), TIMEOUT).get();
+    assertEquals(List.of(), rig.disk.stalls());
+  }
+
+  @Test
   void keysOfARevokedLeaseArePrefetched() throws Exception {
     rig.disk.slowDown(() -> {});
     rig.store.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(LEASE).build(), TIMEOUT).get();

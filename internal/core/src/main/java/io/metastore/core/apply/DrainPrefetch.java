@@ -7,6 +7,7 @@ import io.metastore.core.txn.TxnRecords;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Prefetches the records that the next entries of a drain will read, while the disk is slow (ADR
@@ -17,14 +18,16 @@ final class DrainPrefetch {
   private static final int READS_MAX = 512;
 
   private final List<ByteBuffer> entries = new ArrayList<>();
+  private final LocalProposals local;
   private final MvccWriter writer;
 
   // Positions in the entries.
   private int running = -1;
   private int firstUnfetched;
 
-  DrainPrefetch(List<Commit> commits, MvccWriter writer) {
+  DrainPrefetch(List<Commit> commits, LocalProposals local, MvccWriter writer) {
     commits.forEach(commit -> entries.addAll(commit.entries()));
+    this.local = local;
     this.writer = writer;
   }
 
@@ -43,16 +46,18 @@ final class DrainPrefetch {
   private void addEntries(Prefetch records) {
     firstUnfetched = running;
     while (firstUnfetched < entries.size() && records.size() < READS_MAX) {
-      EntryCodec.proposals(entries.get(firstUnfetched++))
-          .forEach(proposal -> add(proposal, records));
+      ByteBuffer entry = entries.get(firstUnfetched++);
+      Optional<List<Proposal>> own = local.find(EntryCodec.header(entry));
+      own.orElseGet(() -> EntryCodec.proposals(entry))
+          .forEach(proposal -> add(proposal, own.isPresent(), records));
     }
   }
 
-  private static void add(Proposal proposal, Prefetch records) {
+  private static void add(Proposal proposal, boolean replyExpected, Prefetch records) {
     switch (proposal.getRequestCase()) {
       case PUT -> TxnRecords.add(proposal.getPut(), records);
       case DELETE_RANGE -> TxnRecords.add(proposal.getDeleteRange(), records);
-      case TXN -> TxnRecords.add(proposal.getTxn(), records);
+      case TXN -> TxnRecords.add(proposal.getTxn(), replyExpected, records);
       case LEASE_GRANT -> records.addLease(proposal.getLeaseGrant().getID());
       case LEASE_REVOKE -> records.addLeaseWithKeys(proposal.getLeaseRevoke().getID());
       case LEASE_CHECKPOINT ->

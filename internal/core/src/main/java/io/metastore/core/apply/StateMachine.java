@@ -206,7 +206,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
     List<LocalReplies> answers = new ArrayList<>(commits.size());
     long lastIndex = store.state().appliedIndex();
     int proposalCount = 0;
-    DrainPrefetch prefetch = new DrainPrefetch(commits, writer);
+    DrainPrefetch prefetch = new DrainPrefetch(commits, local, writer);
     for (Commit commit : commits) {
       if (commit.index() <= lastIndex) {
         throw new IllegalStateException(

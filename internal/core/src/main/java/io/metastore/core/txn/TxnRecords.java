@@ -10,12 +10,16 @@ import io.metastore.core.mvcc.Prefetch;
 public final class TxnRecords {
   private TxnRecords() {}
 
-  /** Adds the records of a transaction to a prefetch. */
-  public static void add(TxnRequest txn, Prefetch records) {
+  /**
+   * Adds the records of a transaction to a prefetch.
+   *
+   * @param replyExpected false to leave out the gets, which only the member that replies runs
+   */
+  public static void add(TxnRequest txn, boolean replyExpected, Prefetch records) {
     txn.getCompareList()
         .forEach(compare -> records.addRange(compare.getKey(), compare.getRangeEnd()));
-    txn.getSuccessList().forEach(op -> add(op, records));
-    txn.getFailureList().forEach(op -> add(op, records));
+    txn.getSuccessList().forEach(op -> add(op, replyExpected, records));
+    txn.getFailureList().forEach(op -> add(op, replyExpected, records));
   }
 
   /** Adds the records of a put, alone or in a transaction. */
@@ -29,13 +33,16 @@ public final class TxnRecords {
     records.addRange(delete.getKey(), delete.getRangeEnd());
   }
 
-  private static void add(RequestOp op, Prefetch records) {
+  private static void add(RequestOp op, boolean replyExpected, Prefetch records) {
     switch (op.getRequestCase()) {
-      case REQUEST_RANGE ->
+      case REQUEST_RANGE -> {
+        if (replyExpected) {
           records.addRange(op.getRequestRange().getKey(), op.getRequestRange().getRangeEnd());
+        }
+      }
       case REQUEST_PUT -> add(op.getRequestPut(), records);
       case REQUEST_DELETE_RANGE -> add(op.getRequestDeleteRange(), records);
-      case REQUEST_TXN -> add(op.getRequestTxn(), records);
+      case REQUEST_TXN -> add(op.getRequestTxn(), replyExpected, records);
       case REQUEST_NOT_SET -> {}
     }
   }

@@ -200,6 +200,11 @@ public final class EtcdMethods {
 
   private EtcdMethods() {}
 
+  /** Returns true if the API promises {@code NOT_CAPABLE} from a server that lacks a method. */
+  static boolean isOptional(MethodDescriptor<?, ?> method) {
+    return method.equals(ORIGINS) || method.equals(REVISION_AT);
+  }
+
   static <Q extends Message, R extends Message> MethodDescriptor<Q, R> unary(
       String name, Q request, R response) {
     return method(MethodType.UNARY, name, request, response).build();

@@ -136,8 +136,7 @@ record GrpcAdminPort(ClusterConnection connection, MemberCalls direct) implement
     return send(EtcdMethods.AUTH_STATUS, AuthStatusRequest.getDefaultInstance(), timeout)
         .exceptionallyCompose(
             failure ->
-                failure instanceof RefusedException refused
-                        && refused.code() == ErrorCode.NOT_CAPABLE
+                failure instanceof RefusedException refused && refused.code() == ErrorCode.OTHER
                     ? authStatusByLogin(timeout)
                     : CompletableFuture.failedFuture(failure));
   }

@@ -167,6 +167,8 @@ final class RetryingCall<Q, R> implements EndpointFailover.Traffic {
         && deadline.timeRemaining(TimeUnit.NANOSECONDS) > retry.toNanos()) {
       retryTimer.set(retry, this::attempt);
       retry = Comparators.min(retry.multipliedBy(2), RETRY_MAX);
+    } else if (status.getCode() == Status.Code.UNIMPLEMENTED && EtcdMethods.isOptional(method)) {
+      answer.completeExceptionally(MetastoreException.of(ErrorCode.NOT_CAPABLE));
     } else if (attempts.isEmpty() || !memberFailed) {
       ErrorCode code = StatusErrors.code(status);
       answer.completeExceptionally(

@@ -74,7 +74,6 @@ final class StatusErrors {
       case RESOURCE_EXHAUSTED -> ErrorCode.REQUEST_TOO_LARGE;
       case PERMISSION_DENIED -> ErrorCode.PERMISSION_DENIED;
       case UNAUTHENTICATED -> ErrorCode.INVALID_AUTH_TOKEN;
-      case UNIMPLEMENTED -> ErrorCode.NOT_CAPABLE;
       // etcd has no error code for the others.
       default -> ErrorCode.OTHER;
     };

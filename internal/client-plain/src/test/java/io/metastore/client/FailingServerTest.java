@@ -22,8 +22,10 @@ import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.metastore.api.Administration;
 import io.metastore.api.ConnectOptions;
+import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
 import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.api.error.UnknownOutcomeException;
 import io.metastore.core.message.Member;
@@ -38,6 +40,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -193,6 +196,20 @@ final class FailingServerTest {
     answers("MoveLeader").addAll(List.of(answer(notLeader), EMPTY));
     store.admin().moveLeader(2);
     assertEquals(0, answers("MoveLeader").size());
+  }
+
+  @Test
+  void onlyAMissingMethodForOriginsIsReportedAsNotCapable() {
+    List.of("Put", "Origins", "RevisionAt")
+        .forEach(method -> answers(method).add(answer(Status.UNIMPLEMENTED)));
+    assertEquals(
+        List.of(ErrorCode.OTHER, ErrorCode.NOT_CAPABLE, ErrorCode.NOT_CAPABLE),
+        Stream.<Executable>of(
+                () -> store.put("k", ""),
+                () -> store.origins(Keys.prefix("k"), List.of(2L)),
+                () -> store.revisionAt(Instant.EPOCH))
+            .map(call -> assertThrows(RefusedException.class, call).code())
+            .toList());
   }
 
   private static SnapshotResponse piece(ByteString blob, long remaining) {

@@ -48,7 +48,8 @@ public record TypedTime(ZonedDateTime time, boolean zoneAssumed) {
               + "(?:(?:^|T|,? )(?<hour>\\d\\d?):(?<minute>\\d\\d)"
               + "(?::(?<second>\\d\\d)(?:[.,](?<fraction>\\d{1,9}))?)?(?: ?(?<half>[ap])m\\b)?)?"
               // As in the output of Go and Java, the name of a zone may follow its offset.
-              + " ?(?:(?:UTC|GMT)?(?<offset>[-+][\\d:]+)(?: [a-z]+|\\[.+])?|(?<zone>[a-z][-+\\w/]*))?");
+              + " ?(?:(?:UTC|GMT)?(?<offset>[-+][\\d:]+)(?: (?![ap]m$)[a-z]+|\\[.+])?"
+              + "|(?<zone>[a-z][-+\\w/]*))?");
 
   private static final DateTimeFormatter SHOWN =
       new DateTimeFormatterBuilder()

@@ -57,6 +57,7 @@ final class TypedTimeTest {
       2026-12-22-14:05       | write a time
       2026-02-30             | FEBRUARY 30
       14:05 pm               | 1 - 12
+      2:05 +01:00 pm         | write a time
       1M ago                 | write an age
       1 month ago            | write an age
       1,5h ago               | write an age

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,14 +72,15 @@ public final class ArchivedStore implements AutoCloseable {
     }
     engine.commit(AppliedEntries.restoring(header.getAppliedOriginsList()));
     StateMachine store = StateMachine.openUpTo(engine, point.revision());
-    try {
-      new Replay(store, point, promises).run(files, series);
-      if (store.state().isPartial()) {
+    try (Replay replay = new Replay(store, point, promises, header.getRevisionMicros() != 0)) {
+      PublishedView view = replay.run(files, series);
+      if (view.state().isPartial()) {
+        view.close();
         throw new BackupException(
             "at that point the cluster had only a part of another one, from which it was migrated;"
                 + " choose a later point");
       }
-      return new ArchivedStore(series, store, store.acquire());
+      return new ArchivedStore(series, store, view);
     } catch (IOException | RuntimeException e) {
       store.close();
       throw e;
@@ -114,8 +116,11 @@ public final class ArchivedStore implements AutoCloseable {
         () -> new BackupException(series.folder() + " has no snapshot before that point"));
   }
 
-  /** Application of the log up to a point. */
-  private static final class Replay implements LogPiece.Entries {
+  /**
+   * Application of the log up to a point. An entry that is later than the point but makes no
+   * revision may have its time from a wrong clock, so the next revision decides whether it counts.
+   */
+  private static final class Replay implements LogPiece.Entries, AutoCloseable {
     private final StateMachine store;
     private final RestorePoint point;
     private final List<LogPosition> promises;
@@ -126,15 +131,33 @@ public final class ArchivedStore implements AutoCloseable {
     private boolean arrived;
     // True if the last entry that was read has a time from its leader.
     private boolean timed;
+    // The store before the first such entry since the last revision.
+    private @Nullable PublishedView candidate;
 
-    Replay(StateMachine store, RestorePoint point, List<LogPosition> promises) {
+    Replay(StateMachine store, RestorePoint point, List<LogPosition> promises, boolean timed) {
+      this.timed = timed;
       this.store = store;
       this.point = point;
       this.promises = promises;
       this.last = store.state().appliedIndex();
     }
 
-    void run(SeriesFiles files, ArchiveSeries series) throws IOException {
+    /** Returns the store at the point, which the caller must close. */
+    PublishedView run(SeriesFiles files, ArchiveSeries series) throws IOException {
+      try {
+        applyLog(files, series);
+      } catch (BackupException | IllegalStateException e) {
+        if (candidate == null) {
+          throw e;
+        }
+        LOG.debug("the log after the point cannot be applied", e);
+      }
+      PublishedView result = candidate == null ? store.acquire() : candidate;
+      candidate = null;
+      return result;
+    }
+
+    private void applyLog(SeriesFiles files, ArchiveSeries series) throws IOException {
       // The snapshot is within a part of the log, so the hash before the next part is not known.
       LogPosition at = LogPosition.newBuilder().setIndex(last).build();
       SeriesFiles unread = files;
@@ -208,23 +231,45 @@ public final class ArchivedStore implements AutoCloseable {
               entry.getIndex(),
               entry.getTerm(),
               EntryGroup.split(entry.getGroup().asReadOnlyByteBuffer()));
-      timed = commit.timeMicros() != 0;
+      timed = commit.entries().isEmpty() ? timed : commit.timeMicros() != 0;
       // Parts of the log that different members have written may overlap.
       if (arrived || entry.getIndex() <= last) {
         return;
       }
-      if (timed
-          ? commit.timeMicros() > point.timeMicros()
-          : entry.getTimeMillis() > point.timeMillis()) {
+      boolean later =
+          timed
+              ? commit.timeMicros() > point.timeMicros()
+              : entry.getTimeMillis() > point.timeMillis();
+      if (later && !timed) {
         flush();
         arrived = true;
         return;
       }
+      if (later && candidate == null) {
+        flush();
+        candidate = store.acquire();
+      }
       batch.add(commit);
       batchBytes += entry.getGroup().size();
       last = entry.getIndex();
-      if (batch.size() == BATCH_MAX || batchBytes >= BATCH_BYTES_MAX) {
+      if (candidate != null || batch.size() == BATCH_MAX || batchBytes >= BATCH_BYTES_MAX) {
         flush();
+      }
+      if (candidate != null && store.state().revision() != candidate.state().revision()) {
+        if (later) {
+          arrived = true;
+        } else {
+          close();
+        }
+      }
+    }
+
+    /** Gives up the candidate. */
+    @Override
+    public void close() {
+      if (candidate != null) {
+        candidate.close();
+        candidate = null;
       }
     }
 

@@ -127,6 +127,17 @@ final class ArchiveTest {
   }
 
   @Test
+  void aLaterTimeEndsARestoreOnlyIfTheNextRevisionIsLaterToo() throws Exception {
+    rig.write(List.of(Texts.delete("x", "y")), 99_000);
+    rig.write(List.of(Texts.put("timed", "")), 10_500);
+    rig.write(List.of(Texts.delete("x", "y")), 11_500);
+    rig.write(List.of(Texts.put("timed", "")), 12_500);
+    rig.part(series, ArchiveRig.MEMBER, 9, 13);
+    assertEquals(9, restoredHeader(atMillis(10_499)).getAppliedIndex());
+    assertEquals(11, restoredHeader(atMillis(10_500)).getAppliedIndex());
+  }
+
+  @Test
   void usersAreThoseOfThePoint() throws Exception {
     AuthUserAddRequest user =
         AuthUserAddRequest.newBuilder()

@@ -15,6 +15,7 @@ import io.metastore.core.mvcc.MvccWriter;
 import io.metastore.core.mvcc.OverlayView;
 import io.metastore.core.mvcc.ReadState;
 import io.metastore.core.mvcc.StoreMeta;
+import io.metastore.protocol.RecordedUser;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -94,7 +95,7 @@ public final class OriginWriter {
     } else if (recording && time > 0 && writer.revision() != before && !proposal.hasMirror()) {
       // Of all revokes, only the leader's are bound to a term.
       long lease = proposal.getOnlyInTerm() == 0 ? 0 : proposal.getLeaseRevoke().getID();
-      add(writer.view(), writer.revision(), time, proposal.getUser(), lease);
+      add(writer.view(), writer.revision(), time, RecordedUser.of(proposal.getUser()), lease);
     }
   }
 

@@ -273,6 +273,16 @@ final class OriginsTest {
   }
 
   @Test
+  void aHugeNameIsCutBetweenCharacters() throws IOException {
+    Store store = storeAt(1);
+    String longest = "a" + "😀".repeat(999);
+    store.apply(START, put(longest), put(longest + "😀"));
+    assertEquals(
+        List.of(longest, longest + "…"),
+        store.origins().stream().map(OriginRecord::getUser).toList());
+  }
+
+  @Test
   void timesInTheFutureAreReported() throws IOException {
     Store store = storeAt(1);
     List.of(10, 900, 30).forEach(clock -> store.apply(clock, put("")));

@@ -5,6 +5,7 @@ import io.metastore.api.Metastore;
 import io.metastore.api.RevisionOrigin;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
+import io.metastore.protocol.RecordedUser;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,7 +90,7 @@ public record OriginFilter(
         // The same holds for all older changes.
         return new Page<>(selected, origins, 0, true);
       }
-      if ((user.isEmpty() || user.equals(origin.user()))
+      if ((user.isEmpty() || user.map(RecordedUser::of).equals(origin.user()))
           && !origin.time().isAfter(until.orElse(Instant.MAX))) {
         if (selected.size() == limit) {
           return new Page<>(selected, origins, revision.apply(change), true);

@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /**
- * Estimate of whether reads that miss RocksDB's caches wait for a slow disk (ADR 80).
+ * Estimate of whether reads that miss RocksDB's caches wait for a slow disk (ADR 71).
  *
  * <p>The time of a read alone does not tell: on a busy machine cached reads are sometimes slow too.
  * So some reads are samples, for which the caches are probed first. A slow miss raises a score. A

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /**
  * Prefetches the records that the next entries of a drain will read, while the disk is slow (ADR
- * 80). Belongs to the apply thread.
+ * 71). Belongs to the apply thread.
  */
 final class DrainPrefetch {
   /** Number of reads after which no further entry is added, so that the caches keep them all. */

@@ -5,7 +5,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * Threads that wait for a slow disk in the place of those that serve many clients (ADR 80). Each
+ * Threads that wait for a slow disk in the place of those that serve many clients (ADR 71). Each
  * kind of work has its own, so that none queues behind another. Thread-safe.
  *
  * @param slow true while the engine has slow reads; the threads are used only then

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reader of the history for watchers. While the disk is slow, it looks ahead and prefetches the
- * records of the wanted events (ADR 80). The distance doubles with each step, so a caller that
+ * records of the wanted events (ADR 71). The distance doubles with each step, so a caller that
  * stops early has used at least half of them.
  *
  * <p>Belongs to one thread, which holds the view.

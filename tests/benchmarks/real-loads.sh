@@ -90,6 +90,8 @@ check_settings() {
     [[ $row =~ ^((start|large|connect|kube|(far-)?(random|mix|cas|put)):[1-9][0-9]*|kill|silent|stop|idle)$ ]] ||
       refuse "ROWS has the unknown row '$row': the top of $0 lists the rows"
     [[ $MEMBERS -ge 3 || ! $row =~ ^(kill|silent|stop)$ ]] || refuse "the row $row needs at least 3 MEMBERS"
+    [[ -n $TABLE_ONLY || $row != kube:* ]] || command -v "$KUBE_APISERVER" >/dev/null ||
+      refuse "the row $row needs $KUBE_APISERVER: set KUBE_APISERVER, or leave the row out of ROWS"
   done
   for name in "${servers[@]}"; do
     [[ $name =~ ^[A-Za-z0-9_]+$ && -v SERVER_$name ]] || refuse "set SERVER_$name to the command of the server $name"

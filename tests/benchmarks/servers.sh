@@ -9,7 +9,7 @@
 #                  Results stay in WORK/results.
 #   PORT           client port of every server's first member, the next one is its peer port (23790);
 #                  the other members' ports follow
-#   TLS            1 for mutual TLS with clients and between members, 0 for none (0)
+#   TLS            1 for mutual TLS with clients and between up to five members, 0 for none (0)
 # shellcheck shell=bash
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)

@@ -7,6 +7,7 @@ import java.util.Arrays;
 final class UnaryCall extends Http2Stream {
   private final Requester.Reply reply;
   private byte[] answer = new byte[0];
+  private int size;
 
   UnaryCall(EtcdMethod method, byte[] request, Requester.Reply reply) {
     super(method);
@@ -26,18 +27,20 @@ final class UnaryCall extends Http2Stream {
 
   @Override
   void received(ByteBuf in, int length) {
-    int before = answer.length;
-    // Nearly every answer is one frame, and then this is the only copy.
-    answer = Arrays.copyOf(answer, before + length);
-    in.readBytes(answer, before, length);
+    if (size + length > answer.length) {
+      // Nearly every answer is one frame, and then this is the only copy.
+      answer = Arrays.copyOf(answer, Math.max(size + length, 2 * size));
+    }
+    in.readBytes(answer, size, length);
+    size += length;
   }
 
   @Override
   void succeeded() {
-    if (answer.length < MESSAGE_HEADER_BYTES || answer[0] != 0) {
+    if (size < MESSAGE_HEADER_BYTES || answer[0] != 0) {
       reply.onError("INTERNAL: success without an uncompressed message");
     } else {
-      reply.onMessage(Arrays.copyOfRange(answer, MESSAGE_HEADER_BYTES, answer.length));
+      reply.onMessage(Arrays.copyOfRange(answer, MESSAGE_HEADER_BYTES, size));
     }
   }
 

@@ -52,7 +52,7 @@ final class RollingUpgradeIT {
   @TempDir private Path temp;
 
   @ParameterizedTest
-  @CsvSource({"0.1.0, 3", "0.0.2, 2"})
+  @CsvSource({"0.2.0, 4", "0.1.0, 3", "0.0.2, 2"})
   void clusterRollsForwardAndBackUntilItIsFinalized(String release, int version) throws Exception {
     Path previous = RELEASES.resolve(release);
     assumeTrue(
@@ -136,7 +136,8 @@ final class RollingUpgradeIT {
       check("a new member has the snapshot of an old leader");
       cluster.lead(0);
       check("a new member leads two old ones");
-      assertEquals(List.of(false, false, false), whoHasTimes());
+      boolean hadTimes = previousVersion >= ClusterVersion.V4.number();
+      assertEquals(List.of(hadTimes, hadTimes, hadTimes), whoHasTimes());
     }
 
     private void oldMemberJoinsNewOnes() throws Exception {

@@ -6,6 +6,8 @@
  * <p>The author of a plug-in extends {@link io.metastore.testkit.storage.StorageEngineContract} in
  * a test class and runs it with JUnit.
  */
+// The qualified export names modules that are built after this one.
+@SuppressWarnings("module")
 module io.metastore.testkit {
   requires transitive io.metastore.api;
   requires transitive org.junit.jupiter.api;
@@ -19,6 +21,9 @@ module io.metastore.testkit {
   exports io.metastore.testkit.network;
   exports io.metastore.testkit.storage;
   exports io.metastore.testkit.watch;
+  exports io.metastore.testkit.rotation to
+      io.metastore.app,
+      io.metastore.raft;
 
   // JUnit creates the nested test classes by reflection; they are not public.
   opens io.metastore.testkit.storage to

@@ -1,6 +1,7 @@
 package io.metastore.raft.explorer;
 
 import com.google.protobuf.ByteString;
+import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.PutResponse;
@@ -21,6 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Clients that call random members. They read and write a few shared keys, whose history must be
@@ -43,6 +45,8 @@ final class Clients {
   private final Duration timeout;
   private final HistoryRecorder history = new HistoryRecorder();
   private final AtomicInteger calls = new AtomicInteger();
+  // The highest revision in any answer so far.
+  private final AtomicLong seenRevision = new AtomicLong();
   // The revision of each acknowledged key.
   private final Map<String, Long> created = new ConcurrentHashMap<>();
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
@@ -117,7 +121,13 @@ final class Clients {
   private Result<PutResponse> put(Run run, String key, String value) throws InterruptedException {
     Result<PutResponse> result =
         Result.of(run, node -> node.store().put(putOf(key, value), timeout), timeout);
-    result.value().ifPresent(done -> stage.trace.count("acknowledged writes"));
+    if (result.value().isPresent()) {
+      seenRevision.accumulateAndGet(result.value().get().getHeader().getRevision(), Math::max);
+      stage.trace.count("acknowledged writes");
+      if (run.status().filter(ConsensusStatus::learner).isPresent()) {
+        stage.trace.count("acknowledged writes at learners");
+      }
+    }
     return result;
   }
 
@@ -138,6 +148,7 @@ final class Clients {
     RangeRequest request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
     HistoryRecorder.Running running = history.begin(caller, key, new Action.Get());
     long frames = stage.links.frames();
+    long seen = seenRevision.get();
     Result<RangeResponse> result =
         Result.of(run, node -> node.store().range(request, timeout), timeout);
     running.end(
@@ -145,8 +156,20 @@ final class Clients {
             .value()
             .<Outcome>map(found -> outcome(found.getKvsList(), key))
             .orElse(new Outcome.Failed(result.failure())));
+    result.value().ifPresent(found -> requireFresh(run, found.getHeader().getRevision(), seen));
     if (result.value().isPresent() && !stage.plan.readLeases()) {
       requireQuorum(run, frames);
+    }
+  }
+
+  /** The history shows a stale read only if the missing write has the same key. */
+  private void requireFresh(Run run, long revision, long seenBefore) {
+    seenRevision.accumulateAndGet(revision, Math::max);
+    if (revision < seenBefore) {
+      stage.trace.violation(
+          Invariant.FRESH_READ,
+          "%s answers a read at revision %d, after a client has seen revision %d"
+              .formatted(run.name(), revision, seenBefore));
     }
   }
 

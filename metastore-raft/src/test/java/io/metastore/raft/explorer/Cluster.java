@@ -51,7 +51,7 @@ final class Cluster implements AutoCloseable {
     ClusterOptions joining =
         options(Stream.concat(members.stream(), Stream.of(member)).toList(), true);
     // The earlier ones too, because all members that they know may be removed.
-    members.stream().skip(stage.plan.founders()).forEach(earlier -> earlier.configure(joining));
+    members.stream().filter(Member::joins).forEach(earlier -> earlier.configure(joining));
     member.configure(joining);
     members.add(member);
     return member;
@@ -78,6 +78,23 @@ final class Cluster implements AutoCloseable {
             member.replaceDirectory(Optional.empty());
             member.configure(options(members, true));
           });
+    }
+  }
+
+  /** Makes an only founder join after the loss of its directory. It would found a new cluster. */
+  void keepFromFounding(Member member) {
+    if (founders().equals(List.of(member))) {
+      member.configure(options(members, true));
+    }
+  }
+
+  /** Holds the messages between a member and all members that are not on its side. */
+  void isolate(Member member, List<Member> side, long millis) {
+    for (Member other : members) {
+      if (!side.contains(other)) {
+        stage.links.cut(member.name(), other.name(), millis);
+        stage.links.cut(other.name(), member.name(), millis);
+      }
     }
   }
 
@@ -117,7 +134,7 @@ final class Cluster implements AutoCloseable {
   /** Takes a member and runs code on another thread. Does nothing if the member is taken. */
   void with(Member member, Tasks.Body code) {
     if (member.take()) {
-      stage.tasks.fork(
+      stage.tasks.forkPlatform(
           () -> {
             try {
               code.run();

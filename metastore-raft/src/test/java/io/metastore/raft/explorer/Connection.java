@@ -86,6 +86,7 @@ final class Connection implements AutoCloseable {
   /** Passes frames between the sender's socket and the receiver until both are done. */
   void relay(Socket near) throws IOException, InterruptedException {
     awaitOpen(from, to);
+    stage.links.setUp();
     DataInputStream in = connect();
     near.getOutputStream().write(in.readNBytes(Packet.GREETING_BYTES));
     stage.tasks.fork(() -> readRequests(near));
@@ -191,6 +192,9 @@ final class Connection implements AutoCloseable {
   }
 
   private void deliver(Request request, boolean shown) throws IOException, InterruptedException {
+    if (request.hasEntries()) {
+      stage.links.awaitOpen(Links.ENTRIES, to);
+    }
     if (!receiver.isOn()) {
       throw new EOFException(to + " is down");
     }

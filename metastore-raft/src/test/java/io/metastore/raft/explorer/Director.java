@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -18,7 +20,7 @@ import java.util.function.Predicate;
  * <p>Thread-safe. Only {@link #run} blocks.
  */
 final class Director implements Moment.Listener {
-  private static final int STEPS = 16;
+  private static final int STEPS = 12;
 
   /**
    * Moments cause faults, and faults cause moments. Without a limit for each step there would be no
@@ -31,23 +33,16 @@ final class Director implements Moment.Listener {
   /** Number of committed entries that show a working cluster, whose pipeline has begun. */
   private static final int COMMITS_MIN = 4;
 
-  private static final String ALL = "all";
-
-  /** Faults for the one member that two majorities have in common. */
-  private static final List<Fault> AT_PIVOT =
-      List.of(
-          Fault.SHAKE,
-          Fault.STALL,
-          Fault.CRASH,
-          Fault.LOSE,
-          Fault.LOSE,
-          Fault.ROLL_BACK,
-          Fault.PURGE);
+  /** Longest time for which a stranded member waits for the others. */
+  private static final long STRAND_MILLIS_MAX = 6000;
 
   private final Stage stage;
   private final Cluster cluster;
+  private final Steps steps;
   private final Losses losses;
   private final Operator operator;
+  // Taken while a member is being stranded, which other steps would disturb.
+  private final Semaphore stranding = new Semaphore(1);
   private final AtomicInteger reactions = new AtomicInteger();
   // Length of the isolation that waits for the next entries; 0 if there is none.
   private final AtomicLong deposingMillis = new AtomicLong();
@@ -57,6 +52,7 @@ final class Director implements Moment.Listener {
   Director(Stage stage, Cluster cluster) {
     this.stage = stage;
     this.cluster = cluster;
+    this.steps = new Steps(stage, cluster);
     this.losses = new Losses(stage, cluster);
     this.operator = new Operator(stage, cluster, losses);
   }
@@ -64,14 +60,16 @@ final class Director implements Moment.Listener {
   /** Takes all steps. */
   void run() throws InterruptedException {
     Dice pace = new Dice(stage.plan.seed(), "pace");
-    for (int i = 0; i < STEPS && !stage.trace.isViolated(); i++) {
+    for (int i = 0; i < STEPS && !stage.isOver(); i++) {
       stage.sleep(pace.between(30, 400));
+      stranding.acquire();
+      stranding.release();
       if (pace.chance(0.8)) {
         awaitCommit();
       }
       cluster.unlisted().ifPresent(cluster::start);
       reactions.set(0);
-      take(stage.choices.at("step", dice -> step(dice, victim(dice))));
+      take(stage.choices.at("step", dice -> steps.any(dice)));
     }
     stage.sleep(2 * Plan.ELECTION.toMillis());
   }
@@ -99,21 +97,14 @@ final class Director implements Moment.Listener {
             member + " " + moment,
             dice ->
                 dice.chance(stage.plan.momentRate()) && reactions.incrementAndGet() <= REACTIONS_MAX
-                    ? reaction(dice, member)
+                    ? steps.reaction(dice, member)
                     : Decision.NONE));
-  }
-
-  /** Often nobody learns in time what the member has just done. */
-  private Decision reaction(Dice dice, String member) {
-    return dice.chance(0.25)
-        ? step(dice, Fault.ISOLATE, member)
-        : step(dice, dice.chance(0.7) ? member : victim(dice));
   }
 
   private void depose(List<Member> leader) {
     long millis = deposingMillis.getAndSet(0);
     if (millis > 0) {
-      leader.forEach(member -> isolate(member, leader, millis));
+      leader.forEach(member -> cluster.isolate(member, leader, millis));
     }
   }
 
@@ -129,60 +120,6 @@ final class Director implements Moment.Listener {
     }
   }
 
-  private String victim(Dice dice) {
-    String any = anyone(dice);
-    return dice.chance(0.5) ? stage.logs.latestLeader().orElse(any) : any;
-  }
-
-  private String anyone(Dice dice) {
-    List<Member> present = cluster.present();
-    return dice.oneOf(present.isEmpty() ? cluster.members() : present).name();
-  }
-
-  private Decision step(Dice dice, String member) {
-    return step(dice, dice.oneOf(stage.plan.faults()), member);
-  }
-
-  private Decision step(Dice dice, Fault fault, String member) {
-    String verb = fault.verb();
-    long millis = dice.between(100, dice.chance(0.3) ? 1500 : 400);
-    String other = anyone(dice);
-    String group = dice.chance(0.3) && !other.equals(member) ? member + "," + other : member;
-    return switch (fault) {
-      case ISOLATE -> Decision.of(verb, group, millis + 2 * Plan.ELECTION.toMillis());
-      case DEPOSE, SUSPEND -> Decision.of(verb, millis + 4 * Plan.ELECTION.toMillis());
-      case SHIFT ->
-          Decision.of(
-              verb, other, dice.oneOf(AT_PIVOT).verb(), millis + 4 * Plan.ELECTION.toMillis());
-      case CUT, MISROUTE ->
-          other.equals(member) ? Decision.NONE : Decision.of(verb, member, other, millis);
-      case SEVER ->
-          Decision.of(
-              verb,
-              stage.logs.latestLeader().orElse(member),
-              dice.chance(0.8) ? ALL : other,
-              (millis + Plan.ELECTION.toMillis()) / 2);
-      case SHAKE -> Decision.of(verb, member, millis / 3);
-      case STALL, STOP -> Decision.of(verb, member, millis);
-      case CRASH, KILL, LOSE, ROLL_BACK ->
-          Decision.of(verb, dice.chance(0.25) ? member + "," + ALL : group, millis / 2);
-      case REMOVE -> Decision.of(verb, member);
-      case TRANSFER -> Decision.of(verb, other);
-      case PROMOTE -> among(dice, verb, Director::isLearner);
-      case REVIVE -> among(dice, verb, Member::hasLeft);
-      case ADD_VOTER, ADD_LEARNER, PURGE -> Decision.of(verb);
-    };
-  }
-
-  private static boolean isLearner(Member member) {
-    return member.run().flatMap(Run::status).filter(ConsensusStatus::learner).isPresent();
-  }
-
-  private Decision among(Dice dice, String verb, Predicate<Member> suitable) {
-    List<Member> members = cluster.members().stream().filter(suitable).toList();
-    return members.isEmpty() ? Decision.NONE : Decision.of(verb, dice.oneOf(members).name());
-  }
-
   private void take(Decision step) {
     if (step.equals(Decision.NONE)) {
       return;
@@ -193,6 +130,7 @@ final class Director implements Moment.Listener {
           stage.tasks.fork(() -> operator.add(fault == Fault.ADD_LEARNER));
       case DEPOSE -> deposingMillis.set(step.millis());
       case SUSPEND -> suspendingMillis.set(step.millis());
+      case SLOW_CONNECT -> stage.links.slowSetUp(Long.parseLong(step.word(1)), step.millis());
       case PURGE -> cluster.serving().forEach(run -> stage.tasks.fork(() -> purge(run)));
       default -> named(step.word(1)).forEach(member -> take(fault, member, step));
     }
@@ -202,13 +140,13 @@ final class Director implements Moment.Listener {
   private List<Member> named(String names) {
     List<String> listed = List.of(names.split(",", -1));
     return cluster.members().stream()
-        .filter(member -> listed.contains(ALL) || listed.contains(member.name()))
+        .filter(member -> listed.contains(Steps.ALL) || listed.contains(member.name()))
         .toList();
   }
 
   private void take(Fault fault, Member member, Decision step) {
     switch (fault) {
-      case ISOLATE -> isolate(member, named(step.word(1)), step.millis());
+      case ISOLATE -> cluster.isolate(member, named(step.word(1)), step.millis());
       case CUT -> stage.links.cut(member.name(), step.word(2), step.millis());
       case MISROUTE ->
           named(step.word(2))
@@ -220,6 +158,10 @@ final class Director implements Moment.Listener {
           named(step.word(2))
               .forEach(other -> stage.tasks.fork(() -> sever(member, other, step.millis())));
       case SHIFT -> stage.tasks.fork(() -> shift(member, Fault.of(step.word(2)), step.millis()));
+      case STRAND -> stage.tasks.fork(() -> strandAlone(member, step));
+      case THROTTLE -> stage.links.cut(Links.ENTRIES, member.name(), step.millis());
+      case LAG -> member.run().ifPresent(run -> run.pauses().lag(step.millis()));
+      case DIVERGE -> cluster.with(member, () -> diverge(member, step.millis()));
       case SHAKE -> member.run().ifPresent(run -> run.pauses().shake(step.millis()));
       case STALL -> member.run().ifPresent(run -> run.pauses().stall(step.millis()));
       case CRASH, KILL, STOP, LOSE, ROLL_BACK -> {
@@ -233,7 +175,7 @@ final class Director implements Moment.Listener {
       case REMOVE -> stage.tasks.fork(() -> operator.remove(member));
       case TRANSFER -> stage.tasks.fork(() -> operator.transferTo(member));
       case REVIVE -> cluster.start(member);
-      case ADD_VOTER, ADD_LEARNER, DEPOSE, SUSPEND, PURGE ->
+      case ADD_VOTER, ADD_LEARNER, DEPOSE, SUSPEND, SLOW_CONNECT, PURGE ->
           throw new IllegalArgumentException(step.toString());
     }
   }
@@ -260,22 +202,75 @@ final class Director implements Moment.Listener {
     List<Member> ahead = voters.subList(0, minority);
     long lagMillis = Plan.ELECTION.toMillis();
     for (Member member : behind) {
-      isolate(member, behind, lagMillis);
+      cluster.isolate(member, behind, lagMillis);
       ahead.forEach(other -> stage.links.cut(other.name(), member.name(), lagMillis + millis));
     }
     stage.links.delay(lagMillis);
     if (stage.choices.isOpen()) {
-      ahead.forEach(member -> isolate(member, ahead, millis));
+      ahead.forEach(member -> cluster.isolate(member, ahead, millis));
       take(Decision.of(fault.verb(), voters.get(voters.size() / 2).name(), lagMillis / 2));
     }
   }
 
-  private void isolate(Member member, List<Member> side, long millis) {
-    for (Member other : cluster.members()) {
-      if (!side.contains(other)) {
-        stage.links.cut(member.name(), other.name(), millis);
-        stage.links.cut(other.name(), member.name(), millis);
+  private void strandAlone(Member member, Decision step) throws InterruptedException {
+    if (stranding.tryAcquire()) {
+      try {
+        strand(member, Fault.of(step.word(2)), Fault.of(step.word(3)), step.millis());
+      } finally {
+        stranding.release();
       }
+    }
+  }
+
+  /** Leaves a member behind, if the others can go on without it. */
+  private void strand(Member member, Fault before, Fault after, long millis)
+      throws InterruptedException {
+    Set<String> voters = stage.logs.committedVoters();
+    if (voters.contains(member.name()) && voters.size() < 3) {
+      return;
+    }
+    boolean lags = before == Fault.LAG;
+    take(Decision.of(before.verb(), member.name(), lags ? STRAND_MILLIS_MAX : millis / 8));
+    if (lags) {
+      // The member's log gets entries, and then a configuration, which all wait to be applied.
+      awaitCommit();
+      beginTermWithout(member);
+    }
+    cluster.isolate(member, List.of(member), STRAND_MILLIS_MAX);
+    // A log is purged by whole segments, and each term begins a segment.
+    beginTermWithout(member);
+    take(after == Fault.PURGE ? Decision.of(after.verb()) : Decision.of(after.verb(), member.name(), millis));
+    stage.links.delay(Plan.HEARTBEAT.toMillis());
+    stage.links.open(member.name());
+    if (lags) {
+      take(Decision.of(before.verb(), member.name(), millis));
+    }
+    stage.trace.count("stranded members");
+  }
+
+  /** Moves the leadership to another voter than a member, or else restarts the leader. */
+  private void beginTermWithout(Member member) throws InterruptedException {
+    String leader = stage.logs.latestLeader().orElse("");
+    Optional<Member> successor =
+        named(String.join(",", stage.logs.committedVoters())).stream()
+            .filter(voter -> !voter.equals(member) && !voter.name().equals(leader))
+            .findFirst();
+    if (successor.isPresent()) {
+      operator.transferTo(successor.get());
+    } else {
+      take(Decision.of(Fault.STOP.verb(), leader, 1));
+    }
+    awaitCommit();
+  }
+
+  private void diverge(Member member, long downMillis) throws IOException, InterruptedException {
+    if (losses.diverge(member)) {
+      member.stop();
+      member.markStoreWrong();
+      stage.trace.event(member.name() + " has a wrong store");
+      stage.trace.count("wrong stores");
+      stage.links.delay(downMillis);
+      member.start();
     }
   }
 
@@ -293,6 +288,7 @@ final class Director implements Moment.Listener {
     stage.trace.event(member.name() + " is down");
     if (loses) {
       member.replaceDirectory(copy);
+      cluster.keepFromFounding(member);
       losses.replaced(member);
       String what = copy.isPresent() ? "rolled back" : "lost";
       stage.trace.event("the directory of " + member.name() + " is " + what);

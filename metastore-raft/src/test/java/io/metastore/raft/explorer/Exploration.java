@@ -2,6 +2,7 @@ package io.metastore.raft.explorer;
 
 import io.metastore.raft.directory.StoreFolders;
 import io.metastore.testkit.network.FreePorts;
+import io.metastore.testkit.rotation.Rotation;
 import io.metastore.testkit.storage.Seed;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,11 +26,15 @@ public final class Exploration implements Callable<List<String>> {
   private static final String SEED = "seed ";
   private static final int EVENTS_SHOWN = 60;
 
-  /** The first schedule loads the classes, and nothing is known about the machine yet. */
-  private static final int FIRST_TEMPO = 3;
+  /** More than a build explores, so that the next commit repeats no schedule. */
+  private static final long SEEDS_PER_BUILD = 10_000;
+
+  /** A schedule waits most of its time, so one processor serves several. */
+  private static final int LANES = Math.min(24, 6 * Runtime.getRuntime().availableProcessors());
 
   private final Duration budget;
   private final long firstSeed;
+  private final int lanesMax;
   private final boolean keepGoing;
   private final Path traces;
   private final Optional<List<String>> replayed;
@@ -37,8 +42,11 @@ public final class Exploration implements Callable<List<String>> {
   private final Map<String, Long> counts = new TreeMap<>();
 
   /** Creates an exploration without starting it. */
-  public Exploration(Properties settings) throws IOException {
-    budget = Duration.ofSeconds(Long.parseLong(settings.getProperty(PREFIX + "seconds", "45")));
+  public Exploration(Properties settings) throws IOException, InterruptedException {
+    Optional<Rotation> rotation = Rotation.ofThisBuild();
+    String seconds = settings.getProperty(PREFIX + "seconds", rotation.isPresent() ? "300" : "45");
+    budget = Duration.ofSeconds(Long.parseLong(seconds));
+    lanesMax = Integer.parseInt(settings.getProperty(PREFIX + "lanes", String.valueOf(LANES)));
     keepGoing = Boolean.parseBoolean(settings.getProperty(PREFIX + "keep-going"));
     traces = Path.of(settings.getProperty(PREFIX + "traces", "target/explorer")).toAbsolutePath();
     String replay = settings.getProperty(PREFIX + "replay");
@@ -46,6 +54,8 @@ public final class Exploration implements Callable<List<String>> {
     firstSeed =
         replayed
             .map(lines -> Long.parseLong(lines.getFirst().substring(SEED.length())))
+            .or(() -> Optional.ofNullable(settings.getProperty("metastore.seed")).map(Long::valueOf))
+            .or(() -> rotation.map(build -> build.number() * SEEDS_PER_BUILD))
             .orElseGet(() -> Seed.of("ExplorerIT"));
   }
 
@@ -53,29 +63,14 @@ public final class Exploration implements Callable<List<String>> {
   @Override
   public List<String> call() throws Exception {
     System.out.printf("explorer: %d s from -Dmetastore.seed=%d%n", budget.toSeconds(), firstSeed);
-    List<String> reports = new ArrayList<>();
-    List<Integer> ports = Stream.generate(FreePorts::next).limit(2 * Cluster.MEMBERS_MAX).toList();
     Path memory = Path.of("/dev/shm");
     Path folder =
         Files.isWritable(memory)
             ? Files.createTempDirectory(memory, "metastore-explorer")
             : Files.createTempDirectory("metastore-explorer");
-    try {
-      Backups backups = Backups.create(folder);
-      long seed = firstSeed;
-      int tempo = FIRST_TEMPO;
-      do {
-        Stage stage =
-            new Stage(Plan.of(replayed.isPresent() ? firstSeed : seed++), tempo, replayed);
-
-        try {
-          Schedule.run(stage, folder.resolve("members"), ports, backups);
-        } catch (Exception e) {
-          throw new IllegalStateException("the explorer has failed, see " + save(stage), e);
-        }
-        tempo = stage.slowness.tempo();
-        finish(stage).ifPresent(reports::add);
-      } while (elapsed().compareTo(budget) < 0 && (keepGoing || reports.isEmpty()));
+    List<String> reports;
+    try (Lanes lanes = new Lanes(folder, lanesMax)) {
+      reports = explore(lanes);
     } finally {
       StoreFolders.delete(folder);
     }
@@ -87,6 +82,29 @@ public final class Exploration implements Callable<List<String>> {
     return reports;
   }
 
+  private List<String> explore(Lanes lanes) throws Exception {
+    List<String> reports = new ArrayList<>();
+    long seed = firstSeed;
+    do {
+      if (seed == firstSeed || (lanes.hasRoom() && goesOn(reports))) {
+        lanes.start(Plan.of(replayed.isPresent() ? firstSeed : seed), replayed);
+        seed++;
+      }
+      for (Lanes.Ended ended : lanes.observe()) {
+        if (ended.failure().isPresent()) {
+          throw new IllegalStateException(
+              "the explorer has failed, see " + save(ended.stage()), ended.failure().get());
+        }
+        finish(ended.stage()).ifPresent(reports::add);
+      }
+    } while (goesOn(reports) || (!lanes.isEmpty() && (keepGoing || reports.isEmpty())));
+    return reports;
+  }
+
+  private boolean goesOn(List<String> reports) {
+    return elapsed().compareTo(budget) < 0 && (keepGoing || reports.isEmpty());
+  }
+
   private Duration elapsed() {
     return Duration.ofNanos(System.nanoTime() - startNanos);
   }
@@ -96,9 +114,10 @@ public final class Exploration implements Callable<List<String>> {
     stage.trace.count("schedules");
     stage.trace.counts().forEach((what, count) -> counts.merge(what, count, Long::sum));
     System.out.printf(
-        "explorer: %d s, seed %d, tempo %d, %d elections, %d commits: %s%n",
+        "explorer: %d s, seed %d, %d founders, tempo %d, %d elections, %d commits: %s%n",
         elapsed().toSeconds(),
         stage.plan.seed(),
+        stage.plan.founders(),
         stage.tempo,
         stage.trace.counts().getOrDefault("elections", 0L),
         stage.trace.counts().getOrDefault("commits", 0L),

@@ -7,8 +7,9 @@ import java.util.List;
  * takes the same system properties:
  *
  * <pre>
- *   metastore.seed                  seed of the first schedule
- *   metastore.explorer.seconds      time after which no further schedule begins; 45
+ *   metastore.seed                  seed of the first schedule; in CI it follows from the commit
+ *   metastore.explorer.seconds      time after which no further schedule begins; 45, in CI 300
+ *   metastore.explorer.lanes        most schedules at a time; six for each processor, at most 24
  *   metastore.explorer.patience     seconds within which members must catch up; 90
  *   metastore.explorer.keep-going   true to go on after a violation
  *   metastore.explorer.traces       folder for the traces of violations; target/explorer

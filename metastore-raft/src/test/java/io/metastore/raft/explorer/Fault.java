@@ -17,16 +17,27 @@ enum Fault {
    * sides. That member is all that the old and the new majority have in common.
    */
   SHIFT,
+  /**
+   * A member is left behind: it has a fault, and is then isolated while the others begin a new
+   * term. When it returns, their logs are purged or their entries are slow.
+   */
+  STRAND,
   /** Messages from one member to another are held. */
   CUT,
   /** The running leader looks dead to one or all others: connections are closed, and refused. */
   SEVER,
+  /** Entries on their way to a member are held, while heartbeats and snapshots pass. */
+  THROTTLE,
+  /** New connections take long to set up, while open ones are fast. */
+  SLOW_CONNECT,
   /** The address of one member leads to another. */
   MISROUTE,
   /** The threads of a member pause where they leave locks. */
   SHAKE,
   /** A member's disk syncs nothing. */
   STALL,
+  /** A member applies nothing to its store, while its log goes on. */
+  LAG,
   /** Members lose their power, and with it the part of the log that is not synced. */
   CRASH,
   /** The processes of members end at once; their files keep what was written. */
@@ -37,6 +48,8 @@ enum Fault {
   LOSE,
   /** Members crash, and the first of them starts with an earlier copy of its directory. */
   ROLL_BACK,
+  /** A member is closed, and starts with the mark of a wrong store, which it must rebuild. */
+  DIVERGE,
   ADD_VOTER,
   ADD_LEARNER,
   PROMOTE,

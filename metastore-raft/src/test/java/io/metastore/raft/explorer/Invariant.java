@@ -17,11 +17,15 @@ enum Invariant {
   ENTRY_ON_DISK("a follower confirms only entries that are on its disk"),
   COMMIT_QUORUM("a committed entry was synced and confirmed by a majority of the voters"),
   EQUAL_ENTRIES("members commit and apply only what a leader has committed"),
+  CONFIGURATION_KEPT("the configuration that a running member has stored never goes back"),
   READ_QUORUM("a read without a lease waits for a majority of the voters"),
+  FRESH_READ("a read has every revision that a client has seen before the read began"),
   LINEARIZABILITY("reads and writes are linearizable"),
   DURABILITY("every acknowledged write is applied once"),
   NO_ANONYMOUS("no anonymous client is served"),
   KEEPS_RUNNING("a member starts, and ends only if it is stopped or removed"),
+  ELECTIONS_END("without faults, a leader that is elected soon commits an entry"),
+  REBUILD("a member whose store is rebuilt serves again"),
   CATCH_UP("all members have the same data soon after the faults end");
 
   private final String claim;

@@ -15,6 +15,9 @@ import java.util.function.Supplier;
  * #heal}. Thread-safe.
  */
 final class Links {
+  /** Stands for a sender in a cut that holds only requests with entries, of any leader. */
+  static final String ENTRIES = "entries";
+
   private record Link(String from, String to) {}
 
   private final int tempo;
@@ -27,6 +30,8 @@ final class Links {
   private final List<String> awaited = new ArrayList<>();
   private final Map<String, Long> lastFrames = new HashMap<>();
   private long frames;
+  private long setUpMillis;
+  private long slowUntilNanos = System.nanoTime();
   private boolean healed;
 
   /**
@@ -41,6 +46,35 @@ final class Links {
   void cut(String from, String to, long millis) {
     long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis * tempo);
     locked(() -> cutUntilNanos.merge(new Link(from, to), until, Math::max));
+  }
+
+  /** Ends the cuts from and to a member, except that of its entries. */
+  void open(String member) {
+    lock.lock();
+    try {
+      cutUntilNanos
+          .keySet()
+          .removeIf(link -> !link.from().equals(ENTRIES) && (link.from().equals(member) || link.to().equals(member)));
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Makes each connection that begins within {@code forMillis} wait for {@code millis}. */
+  void slowSetUp(long millis, long forMillis) {
+    lock.lock();
+    try {
+      setUpMillis = millis;
+      slowUntilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(forMillis * tempo);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Waits for as long as a new connection takes now. */
+  void setUp() throws InterruptedException {
+    delay(locked(() -> slowUntilNanos - System.nanoTime() > 0 ? setUpMillis : 0));
   }
 
   boolean isCut(String from, String to) {

@@ -96,6 +96,17 @@ final class LogEvents {
     run.applied(entry.getIndex());
   }
 
+  /** A start may store older configurations again, because it applies its log again. */
+  void storing(LogEntryProto entry) {
+    long before = run.stores(entry.getIndex());
+    if (entry.getIndex() < before) {
+      stage.trace.violation(
+          Invariant.CONFIGURATION_KEPT,
+          "%s stores the configuration of entry %d over that of entry %d"
+              .formatted(name, entry.getIndex(), before));
+    }
+  }
+
   void voteWritten(RaftStorageMetadata vote) {
     stage.elections.written(name, vote.getTerm(), stage.name(String.valueOf(vote.getVotedFor())));
   }
@@ -119,6 +130,7 @@ final class LogEvents {
             names(used.getPreviousPeers(), RaftPeer::getAddress));
     stage.trace.event("%s leads term %d, last %s, voters %s".formatted(name, term, last, voters));
     stage.trace.count("elections");
+    stage.trace.count("elections among " + voters.current().size());
     stage.logs.elected(name, term, last, voters, used.getLogEntryIndex());
     stage.moment(Moment.ELECTED, name);
   }

@@ -9,25 +9,27 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Limits within which MetaStore promises to survive lost and rolled-back directories.
+ * Limits within which MetaStore promises to survive lost and rolled-back directories, and wrong stores.
  *
  * <ul>
  *   <li>Members that have lost data and have not caught up are a minority, or one of two voters.
  *   <li>The others have met the member before. Else its next start looks like its first.
  *   <li>After the copy to which it goes back, the member has started and met all others.
+ *   <li>A wrong store is the only damage until it is rebuilt, and the others have a majority.
  * </ul>
  *
  * <p>Thread-safe.
  */
 final class Losses {
-  private static final int VOTERS_MIN = 2;
 
   private final Stage stage;
   private final Cluster cluster;
   private final Guarded guarded = new Guarded();
 
-  // Both guarded. A member has caught up when it has applied an entry after its index here.
+  // All guarded. A member has caught up when it has applied an entry after its index here.
   private final Map<Member, Long> losses = new HashMap<>();
+  // For a member with a wrong store, the number of its last run before that.
+  private final Map<Member, Integer> wrongStores = new HashMap<>();
   private boolean foundersHaveMet;
 
   Losses(Stage stage, Cluster cluster) {
@@ -46,6 +48,7 @@ final class Losses {
           lost.add(member);
           boolean allowed =
               foundersHaveMet
+                  && !hasWrongStore()
                   && isKnown(member, cluster.present())
                   && survives(lost.size(), voters().size());
           if (allowed) {
@@ -53,6 +56,29 @@ final class Losses {
           }
           return allowed;
         });
+  }
+
+  /** Returns true, and counts the damage, if a member's store may be marked as wrong now. */
+  boolean diverge(Member member) {
+    return guarded.get(
+        () -> {
+          Set<Member> voters = voters();
+          boolean allowed =
+              member.run().filter(run -> run.appliedIndex() >= 0).isPresent()
+                  && !member.isRemovalAsked()
+                  && (voters.size() >= 3 || !voters.contains(member))
+                  && lost().isEmpty()
+                  && !hasWrongStore();
+          if (allowed) {
+            wrongStores.put(member, member.runs());
+          }
+          return allowed;
+        });
+  }
+
+  private boolean hasWrongStore() {
+    wrongStores.entrySet().removeIf(wrong -> wrong.getKey().isRebuiltAfter(wrong.getValue()));
+    return !wrongStores.isEmpty();
   }
 
   /** Called when the data is gone, before the member starts again. */
@@ -77,7 +103,7 @@ final class Losses {
         () -> {
           Set<Member> voters = voters();
           voters.remove(member);
-          boolean allowed = voters.size() >= VOTERS_MIN && survives(lost().size(), voters.size());
+          boolean allowed = !hasWrongStore() && survives(lost().size(), voters.size());
           if (allowed) {
             member.askRemoval();
           }

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -61,6 +62,7 @@ final class Member {
 
   private volatile boolean removalAsked;
   private volatile boolean left;
+  private volatile boolean marked;
 
   Member(Stage stage, String name, Path directory, int advertisedPort, int port) {
     this.stage = stage;
@@ -74,6 +76,11 @@ final class Member {
   /** Sets the options with which the member starts from now on. */
   void configure(ClusterOptions options) {
     cluster = Optional.of(options);
+  }
+
+  /** Returns true if the member joins the others when it starts without data. */
+  boolean joins() {
+    return cluster.orElseThrow().joining();
   }
 
   NodeOptions options() {
@@ -90,11 +97,11 @@ final class Member {
         cluster.orElseThrow(),
         TuningOptions.DEFAULTS.withElections(
             stage.scaled(Plan.HEARTBEAT), stage.scaled(Plan.ELECTION)),
-        // A member with a wrong store must end, and not hide that by fetching a new one.
+        // A store that goes wrong by itself must end its member, and not be hidden by a rebuild.
         MaintenanceOptions.none()
             .with(
                 new DivergenceOptions(
-                    stage.scaled(COMPARISON), false, Duration.ZERO, false, false)),
+                    stage.scaled(COMPARISON), Files.exists(mark()), Duration.ZERO, false, false)),
         "3.6.0",
         NodeMetrics.NONE);
   }
@@ -175,7 +182,38 @@ final class Member {
     Image image = crashed.get().image(powerLost);
     stop();
     image.write();
-    copies.add(new Copy(image, runs, Map.copyOf(memory.met())));
+    if (!Files.exists(mark())) {
+      copies.add(new Copy(image, runs, Map.copyOf(memory.met())));
+    }
+  }
+
+  /** Leaves the file by which a stopped member remembers that its store is wrong. */
+  void markStoreWrong() throws IOException {
+    Files.write(mark(), new byte[0]);
+    marked = true;
+  }
+
+  private Path mark() {
+    return directory.resolve("wrong-store");
+  }
+
+  /** Returns true if the store was ever marked as wrong. */
+  boolean wasMarked() {
+    return marked;
+  }
+
+  /** Returns true if the member runs, has started since a run, and its store is not marked. */
+  boolean isRebuiltAfter(int number) {
+    // A run that is switched off may remove the mark, which its image then brings back.
+    return run()
+            .filter(now -> now.number() > number && now.node().isPresent())
+            .filter(now -> !Files.exists(mark()) && now.isOn())
+            .isPresent();
+  }
+
+  /** Returns the number of the latest run. */
+  int runs() {
+    return runs;
   }
 
   /** Replaces the directory of a stopped member by an earlier copy, or else by nothing. */

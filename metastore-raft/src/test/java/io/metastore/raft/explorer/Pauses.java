@@ -22,6 +22,7 @@ final class Pauses {
   private final AtomicLong suspensionMillis = new AtomicLong();
   private volatile long shakenUntilNanos = System.nanoTime();
   private volatile long stalledUntilNanos = System.nanoTime();
+  private volatile long laggingUntilNanos = System.nanoTime();
 
   Pauses(Stage stage, String member) {
     this.stage = stage;
@@ -37,6 +38,10 @@ final class Pauses {
 
   void stall(long millis) {
     stalledUntilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis * stage.tempo);
+  }
+
+  void lag(long millis) {
+    laggingUntilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis * stage.tempo);
   }
 
   /** Makes the next append wait for a later term, for a limited time. */
@@ -57,8 +62,9 @@ final class Pauses {
     }
   }
 
-  /** Ends the shaking and the stall. */
+  /** Ends the shaking, the stall and the lag. */
   void end() {
+    laggingUntilNanos = System.nanoTime();
     shakenUntilNanos = System.nanoTime();
     stalledUntilNanos = System.nanoTime();
   }
@@ -84,6 +90,12 @@ final class Pauses {
   void syncing() {
     pause("disk", DISK_RATE, 2);
     while (stalledUntilNanos - System.nanoTime() > 0 && stage.choices.isOpen() && sleep(5)) {}
+  }
+
+  /** Called before the commit stage applies entries. */
+  void applying() {
+    pause("apply", stage.plan.lagRate(), 2);
+    while (laggingUntilNanos - System.nanoTime() > 0 && stage.choices.isOpen() && sleep(10)) {}
   }
 
   private void pause(String place, double rate, long millisMin) {

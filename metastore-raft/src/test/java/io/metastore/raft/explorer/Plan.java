@@ -10,17 +10,22 @@ import java.util.List;
  * leaves out some kinds of faults, so that the others meet more often (Groce et al., "Swarm
  * Testing", 2012).
  *
+ * @param learners number of learners that join before the faults begin
+ * @param slowElection true if the faults follow an election in which new connections are slow
  * @param early true if the faults begin before the first election
  * @param strict true if the leader refuses changes of members that could cost the majority
  * @param messageRate probability that an ordinary message is disturbed
  * @param leakRate probability that a request on a cut link gets through at the next term
  * @param momentRate probability that a {@link Moment} causes a fault
+ * @param lagRate probability that a member pauses before it applies entries
  * @param faults kinds of faults; a kind that is listed twice is twice as likely
  */
 record Plan(
     long seed,
     int founders,
+    int learners,
     Origin origin,
+    boolean slowElection,
     boolean early,
     boolean preVote,
     boolean readLeases,
@@ -29,6 +34,7 @@ record Plan(
     double messageRate,
     double leakRate,
     double momentRate,
+    double lagRate,
     List<Fault> faults) {
 
   static final Duration HEARTBEAT = Duration.ofMillis(30);
@@ -48,25 +54,19 @@ record Plan(
 
   static Plan of(long seed) {
     Dice dice = new Dice(seed, "plan");
+    int founders = dice.oneOf(List.of(1, 1, 2, 2, 3, 3, 3, 3, 3, 3, 4, 5));
     Origin origin =
         dice.chance(0.8)
             ? Origin.EMPTY
-            : dice.oneOf(List.of(Origin.ONE_BACKUP, Origin.TWO_BACKUPS));
+            : founders > 1 && dice.chance(0.5) ? Origin.TWO_BACKUPS : Origin.ONE_BACKUP;
     boolean early = origin == Origin.TWO_BACKUPS || dice.chance(0.2);
-    List<Fault> faults =
-        new ArrayList<>(List.of(Fault.ISOLATE, Fault.ISOLATE, Fault.DEPOSE, Fault.DEPOSE));
-    faults.addAll(Collections.nCopies(5, Fault.SEVER));
-    faults.addAll(Collections.nCopies(3, Fault.SHIFT));
-    faults.addAll(Collections.nCopies(3, Fault.SUSPEND));
-    for (Fault fault : Fault.values()) {
-      if (dice.chance(0.6)) {
-        faults.addAll(Collections.nCopies((int) dice.between(1, 4), fault));
-      }
-    }
+    boolean hasLearners = !early && founders < 4 && dice.chance(founders == 1 ? 0.8 : 0.2);
     return new Plan(
         seed,
-        dice.oneOf(List.of(3, 3, 3, 3, 4, 5)),
+        founders,
+        hasLearners ? dice.oneOf(List.of(1, 1, 2)) : 0,
         origin,
+        /* slowElection= */ !early && founders > 1 && dice.chance(0.3),
         early,
         /* preVote= */ dice.chance(0.75),
         /* readLeases= */ dice.chance(0.25),
@@ -75,6 +75,31 @@ record Plan(
         dice.oneOf(List.of(0.002, 0.01, 0.03)),
         dice.oneOf(List.of(0.0, 0.5, 1.0, 1.0)),
         dice.oneOf(List.of(0.1, 0.25, 0.5)),
-        List.copyOf(faults));
+        dice.oneOf(List.of(0.0, 0.02, 0.1)),
+        faults(dice, founders));
+  }
+
+  private static List<Fault> faults(Dice dice, int founders) {
+    List<Fault> faults = new ArrayList<>();
+    // These need a majority without the member that they hit.
+    if (founders > 2) {
+      faults.addAll(List.of(Fault.ISOLATE, Fault.ISOLATE, Fault.DEPOSE, Fault.DEPOSE));
+      faults.addAll(Collections.nCopies(5, Fault.SEVER));
+      faults.addAll(Collections.nCopies(3, Fault.SHIFT));
+      faults.addAll(Collections.nCopies(3, Fault.SUSPEND));
+    }
+    faults.addAll(Collections.nCopies(4, Fault.STRAND));
+    if (founders < 3 || dice.chance(0.25)) {
+      faults.addAll(Collections.nCopies(4, Fault.ADD_VOTER));
+      faults.addAll(Collections.nCopies(2, Fault.ADD_LEARNER));
+      faults.addAll(Collections.nCopies(3, Fault.PROMOTE));
+      faults.addAll(Collections.nCopies(founders < 3 ? 5 : 12, Fault.REMOVE));
+    }
+    for (Fault fault : Fault.values()) {
+      if (dice.chance(0.6)) {
+        faults.addAll(Collections.nCopies((int) dice.between(1, 4), fault));
+      }
+    }
+    return List.copyOf(faults);
   }
 }

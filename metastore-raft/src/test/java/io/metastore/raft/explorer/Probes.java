@@ -3,6 +3,7 @@ package io.metastore.raft.explorer;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -16,6 +17,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIndex;
+import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 
 /**
@@ -176,6 +178,20 @@ public final class Probes {
         .get()
         .filter(run -> !run.isGone())
         .ifPresent(run -> new LogEvents(run).applying((LogEntryProto) entry));
+  }
+
+  /** Precedes the commit stage's work on entries, on the run's own thread. */
+  public static void draining(Object stage, Object entries) {
+    CURRENT.get().filter(Run::isOn).ifPresent(run -> run.pauses().applying());
+  }
+
+  /** Precedes the write of a configuration to its own file. */
+  public static void storing(Object storage, Object entry) {
+    Path folder = ((RaftStorage) storage).getStorageDir().getRoot().toPath();
+    CURRENT
+        .get()
+        .filter(run -> !run.isGone() && run.owns(folder))
+        .ifPresent(run -> new LogEvents(run).storing((LogEntryProto) entry));
   }
 
   /** Precedes the change from a candidate to a leader, under the server's monitor. */

@@ -25,25 +25,18 @@ final class Probing extends ClassVisitor {
    * that object is not the server, the probe of a request gets both arguments.
    */
   private static final Map<String, String> BEFORE =
-      Map.of(
-          "RaftServerImpl.start/0",
-          "starting",
-          "RaftServerImpl.changeToLeader/0",
-          "elected",
-          "Failover.stand/2",
-          "standing",
-          "RaftServerImpl.applyLogToStateMachine/1",
-          "applying",
-          "RatisStateMachine.commit/1",
-          "applyingInBatch",
-          APPEND,
-          "handling",
-          "RaftServerImpl.installSnapshot/1",
-          "handling",
-          "RaftServerImpl.requestVote/1",
-          "handling",
-          "SegmentedRaftLog.appendEntryImpl/2",
-          "appending");
+      Map.ofEntries(
+          Map.entry("RaftServerImpl.start/0", "starting"),
+          Map.entry("RaftServerImpl.changeToLeader/0", "elected"),
+          Map.entry("Failover.stand/2", "standing"),
+          Map.entry("RaftServerImpl.applyLogToStateMachine/1", "applying"),
+          Map.entry("RatisStateMachine.commit/1", "applyingInBatch"),
+          Map.entry("ApplyLoop.apply/1", "draining"),
+          Map.entry("RaftStorageImpl.writeRaftConfiguration/1", "storing"),
+          Map.entry(APPEND, "handling"),
+          Map.entry("RaftServerImpl.installSnapshot/1", "handling"),
+          Map.entry("RaftServerImpl.requestVote/1", "handling"),
+          Map.entry("SegmentedRaftLog.appendEntryImpl/2", "appending"));
 
   /** Methods that change a part of a server's state. */
   private static final Map<String, String> CHANGES =

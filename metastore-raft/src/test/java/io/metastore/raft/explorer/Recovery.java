@@ -23,7 +23,7 @@ final class Recovery {
 
   private final Stage stage;
   private final Cluster cluster;
-  private String obstacle = "";
+  private Stage.Obstacle obstacle = Stage.Obstacle.of("");
   private List<KeyValue> data = List.of();
   private int attempts;
 
@@ -34,14 +34,15 @@ final class Recovery {
 
   /** Returns all keys; empty after a violation, or if the machine is too slow. */
   Optional<List<KeyValue>> await() throws Exception {
-    boolean ended = stage.expect(() -> stage.trace.isViolated() || isComplete(), this::report);
-    return ended && !stage.trace.isViolated() ? Optional.of(data) : Optional.empty();
+    return stage.expect(this::isComplete, this::report) ? Optional.of(data) : Optional.empty();
   }
 
-  private String report() {
-    return cluster.members().stream()
-        .map(member -> member.name() + " " + member.run().flatMap(Run::status))
-        .collect(Collectors.joining(", ", obstacle + "; ", ""));
+  private Stage.Obstacle report() {
+    return new Stage.Obstacle(
+        obstacle.rule(),
+        cluster.members().stream()
+            .map(member -> member.name() + " " + member.run().flatMap(Run::status))
+            .collect(Collectors.joining(", ", obstacle.evidence() + "; ", "")));
   }
 
   private boolean isComplete() throws InterruptedException {
@@ -80,7 +81,11 @@ final class Recovery {
       }
       Result<RangeResponse> read = read(run.get(), request);
       if (read.value().isEmpty()) {
-        return blocked(member.name() + " lacks revision " + revision + ": " + read);
+        obstacle =
+            new Stage.Obstacle(
+                member.wasMarked() ? Invariant.REBUILD : Invariant.CATCH_UP,
+                member.name() + " lacks revision " + revision + ": " + read);
+        return false;
       }
       data = read.value().get().getKvsList();
       versions.put(data, member.name());
@@ -106,7 +111,7 @@ final class Recovery {
   }
 
   private boolean blocked(String reason) {
-    obstacle = reason;
+    obstacle = Stage.Obstacle.of(reason);
     return false;
   }
 }

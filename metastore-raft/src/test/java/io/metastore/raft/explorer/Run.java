@@ -7,8 +7,10 @@ import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
@@ -30,6 +32,7 @@ final class Run {
   private final Pauses pauses;
   private final LogDisk disk;
   private final CompletableFuture<Node> node = new CompletableFuture<>();
+  private final AtomicLong configurationIndex = new AtomicLong(-1);
   private volatile boolean on = true;
   private volatile boolean gone;
   private volatile long appliedIndex = -1;
@@ -148,8 +151,21 @@ final class Run {
     return appliedIndex;
   }
 
+  /** Notes the index of a configuration that this run stores. Returns that of the one before. */
+  long stores(long index) {
+    return configurationIndex.getAndSet(index);
+  }
+
+  boolean owns(Path file) {
+    return file.startsWith(options.member().dataDirectory());
+  }
+
   InetSocketAddress address() {
     return options.member().peerListen().orElseThrow();
+  }
+
+  int number() {
+    return number;
   }
 
   Stage stage() {

@@ -9,6 +9,9 @@ import java.util.Optional;
 
 /** One cluster from its founding through its faults to the last check. For one thread. */
 final class Schedule {
+  /** Longer than any election timeout, and shorter than a member waits for a connection. */
+  private static final long SET_UP_MILLIS = Plan.ELECTION.toMillis() * 22 / 10;
+
   private final Stage stage;
   private final Plan plan;
   private final Cluster cluster;
@@ -80,22 +83,52 @@ final class Schedule {
 
   /** Waits for a working cluster that n1 leads, so that a replay begins in the same state. */
   private boolean prepare() throws Exception {
-    if (new Recovery(stage, cluster).await().isEmpty()) {
+    if (!recovers()) {
+      return false;
+    }
+    Operator operator = new Operator(stage, cluster, new Losses(stage, cluster));
+    for (int i = 0; i < plan.learners(); i++) {
+      operator.add(/* learner= */ true);
+      if (!recovers()) {
+        return false;
+      }
+    }
+    if (plan.slowElection() && !electsWithSlowConnections()) {
       return false;
     }
     if (plan.authentication()
         && !stage.expect(
-            () -> Stranger.lockOut(cluster), () -> "authentication is not turned on")) {
+            () -> Stranger.lockOut(cluster), () -> Stage.Obstacle.of("authentication is not turned on"))) {
       return false;
     }
-    new Operator(stage, cluster, new Losses(stage, cluster))
-        .transferTo(cluster.members().getFirst());
+    operator.transferTo(cluster.members().getFirst());
     return true;
+  }
+
+  private boolean recovers() throws Exception {
+    return new Recovery(stage, cluster).await().isPresent();
+  }
+
+  /** Cuts the leader off for a moment. The cluster must recover while new connections stay slow. */
+  private boolean electsWithSlowConnections() throws Exception {
+    long cutMillis = 3 * Plan.ELECTION.toMillis();
+    stage.trace.event("new connections are slow, and the leader is cut off");
+    stage.links.slowSetUp(SET_UP_MILLIS, 2 * Plan.PATIENCE.toMillis());
+    stage
+        .logs
+        .latestLeader()
+        .flatMap(cluster.network()::member)
+        .ifPresent(leader -> cluster.isolate(leader, List.of(leader), cutMillis));
+    stage.sleep(cutMillis);
+    boolean recovered = recovers();
+    stage.links.slowSetUp(0, 0);
+    stage.trace.count("elections with slow connections");
+    return recovered;
   }
 
   /** Gives the founder with the wrong backup the right one, as its operator would. */
   private void restoreAgain(Member member) throws Exception {
-    if (!stage.expect(member::take, () -> member.name() + " hangs in its start or end")) {
+    if (!stage.expect(member::take, () -> Stage.Obstacle.of(member.name() + " hangs in its start or end"))) {
       return;
     }
     member.crash(false);

@@ -26,7 +26,7 @@ final class Slowness {
   }
 
   /** Measures what elections and connections wait for: a thread that wakes, and one that starts. */
-  private void sample() throws InterruptedException {
+  void sample() throws InterruptedException {
     long due = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS);
     TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
     Thread.ofPlatform().start(() -> {}).join();

@@ -13,6 +13,16 @@ import java.util.function.Supplier;
 final class Stage {
   static final String TOO_SLOW = "schedules without their last checks on a slow machine";
 
+  /** Number of leaders in a row without a commit that chance does not explain. */
+  private static final int IDLE_LEADERS_MAX = 20;
+
+  /** Reason why a cluster without faults does not work, and the invariant that this violates. */
+  record Obstacle(Invariant rule, String evidence) {
+    static Obstacle of(String evidence) {
+      return new Obstacle(Invariant.CATCH_UP, evidence);
+    }
+  }
+
   final Plan plan;
 
   /** Factor for all times in timeouts and decisions; more than 1 on a slow machine. */
@@ -27,6 +37,7 @@ final class Stage {
   final Tasks tasks = new Tasks();
 
   private final Map<String, String> names = new ConcurrentHashMap<>();
+  private volatile boolean cancelled;
   private volatile Moment.Listener listener = (moment, member) -> {};
 
   Stage(Plan plan, int tempo, Optional<List<String>> replayed) {
@@ -76,22 +87,42 @@ final class Stage {
     }
   }
 
+  /** Ends the schedule early, without its last checks. */
+  void cancel() {
+    cancelled = true;
+  }
+
+  /** Returns true if there is no reason to go on with the schedule. */
+  boolean isOver() {
+    return cancelled || trace.isViolated();
+  }
+
   /**
    * Waits for something that a cluster without faults must do. If it does not happen, that is a
    * violation, unless the machine was too slow for the timeouts of this schedule.
    *
    * @param obstacle returns the reason for the report
-   * @return false if it has not happened
+   * @return false if it has not happened, or the schedule is over
    */
-  boolean expect(Callable<Boolean> condition, Supplier<String> obstacle) throws Exception {
+  boolean expect(Callable<Boolean> condition, Supplier<Obstacle> obstacle) throws Exception {
     slowness.reset();
-    if (tasks.await(condition)) {
-      return true;
+    long term = logs.latestTerm();
+    Callable<Boolean> ended =
+        () -> {
+          if (logs.leadersWithoutCommit(term) >= IDLE_LEADERS_MAX && slowness.factor() <= tempo) {
+            trace.violation(
+                Invariant.ELECTIONS_END, IDLE_LEADERS_MAX + " leaders in a row commit nothing");
+          }
+          return isOver() || condition.call();
+        };
+    if (tasks.await(ended)) {
+      return !isOver();
     }
+    Obstacle found = obstacle.get();
     if (slowness.factor() <= tempo) {
-      trace.violation(Invariant.CATCH_UP, obstacle.get());
+      trace.violation(found.rule(), found.evidence());
     } else {
-      trace.event("too slow by a factor of " + slowness.factor() + ": " + obstacle.get());
+      trace.event("too slow by a factor of " + slowness.factor() + ": " + found.evidence());
       trace.count(TOO_SLOW);
     }
     return false;

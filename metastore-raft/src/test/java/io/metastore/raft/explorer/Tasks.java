@@ -26,8 +26,16 @@ final class Tasks implements AutoCloseable {
 
   /** Starts a thread, which belongs to no member. After the close it is interrupted at once. */
   Thread fork(Body body) {
-    Thread thread =
-        Thread.ofVirtual().inheritInheritableThreadLocals(false).unstarted(() -> run(body));
+    return start(Thread.ofVirtual(), body);
+  }
+
+  /** Starts a thread for long work. On a virtual thread it would hold up the frames of all. */
+  void forkPlatform(Body body) {
+    start(Thread.ofPlatform().daemon(), body);
+  }
+
+  private Thread start(Thread.Builder builder, Body body) {
+    Thread thread = builder.inheritInheritableThreadLocals(false).unstarted(() -> run(body));
     thread.setContextClassLoader(Tasks.class.getClassLoader());
     threads.add(thread);
     thread.start();

@@ -1,4 +1,4 @@
-package io.metastore.app.cluster;
+package io.metastore.testkit.rotation;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -16,15 +16,15 @@ import java.util.Optional;
  *
  * @param origin where the number comes from, in words
  */
-record Rotation(long number, String origin) {
+public record Rotation(long number, String origin) {
   /** System property that sets the number. */
-  static final String PROPERTY = "metastore.it.rotation";
+  public static final String PROPERTY = "metastore.it.rotation";
 
   /** Digits of a commit's id that make a number. */
   private static final int ID_DIGITS = 7;
 
   /** Returns the rotation of this build; empty for a developer's, whose faults are random. */
-  static Optional<Rotation> ofThisBuild() throws InterruptedException {
+  public static Optional<Rotation> ofThisBuild() throws InterruptedException {
     Long given = Long.getLong(PROPERTY);
     if (given != null) {
       return Optional.of(new Rotation(given, "as requested"));
@@ -35,7 +35,7 @@ record Rotation(long number, String origin) {
   }
 
   /** Returns the rotation of a source tree. Without a repository it changes daily. */
-  static Rotation of(Path root, LocalDate today) throws InterruptedException {
+  public static Rotation of(Path root, LocalDate today) throws InterruptedException {
     return ofCommit(root).orElse(new Rotation(today.toEpochDay(), "the day, without a commit"));
   }
 
@@ -54,7 +54,7 @@ record Rotation(long number, String origin) {
   }
 
   /** Returns the output of a command; empty if git is missing or fails. */
-  static Optional<String> git(Path folder, String... arguments) throws InterruptedException {
+  public static Optional<String> git(Path folder, String... arguments) throws InterruptedException {
     List<String> command = new ArrayList<>(List.of("git", "-C", folder.toString()));
     command.addAll(List.of(arguments));
     ProcessBuilder builder =

@@ -25,10 +25,12 @@ final class ExtremesIT {
   private final long seed = Seed.of("ExtremesIT");
   private final List<String> findings = new ArrayList<>();
 
-  @TempDir private Path folder;
-
   @Test
-  void noLegalRequestAndNoRoutineStepTakesAMemberDown() throws Exception {
+  void noLegalRequestAndNoRoutineStepTakesAMemberDown(@TempDir Path folder) throws Exception {
+    runRounds(folder);
+  }
+
+  void runRounds(Path folder) throws Exception {
     Duration time = Duration.ofSeconds(Long.getLong(PROPERTY + "seconds", 0));
     int only = Integer.getInteger(PROPERTY + "round", 0);
 
@@ -36,18 +38,18 @@ final class ExtremesIT {
     if (only > 0) {
       Round round = Round.of(seed).limit(only).toList().getLast();
       do {
-        run(only, round);
+        run(only, round, folder);
       } while (System.nanoTime() - start < time.toNanos());
     } else {
       Iterator<Round> rounds = Round.of(seed).iterator();
       for (int i = 1; i <= ROUNDS_MIN || System.nanoTime() - start < time.toNanos(); i++) {
-        run(i, rounds.next());
+        run(i, rounds.next(), folder);
       }
     }
     assertTrue(findings.isEmpty(), () -> String.join("\n", findings));
   }
 
-  private void run(int number, Round round) throws Exception {
+  private void run(int number, Round round, Path folder) throws Exception {
     String name = "-Dmetastore.seed=" + seed + " -D" + PROPERTY + "round=" + number;
     System.out.println("ExtremesIT: " + name + ", members: " + round.first().size());
     Path own = Files.createDirectory(folder.resolve("round"));

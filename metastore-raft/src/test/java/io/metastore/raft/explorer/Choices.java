@@ -24,6 +24,7 @@ final class Choices {
   private final Trace trace;
   private final Map<String, Integer> visits = new ConcurrentHashMap<>();
   private volatile boolean open;
+  private volatile boolean calm;
 
   /**
    * Creates choices that are not open yet.
@@ -48,13 +49,18 @@ final class Choices {
     open = value;
   }
 
+  /** Begins or ends a time without new decisions. Faults that have begun go on. */
+  void setCalm(boolean value) {
+    calm = value;
+  }
+
   boolean isOpen() {
     return open;
   }
 
   /** Returns the decision at the next point with a name, and records it. */
   Decision at(String name, Function<Dice, Decision> choice) {
-    if (!open) {
+    if (!open || calm) {
       return Decision.NONE;
     }
     String point = name + " #" + visits.merge(name, 1, Integer::sum);

@@ -1,6 +1,5 @@
 package io.metastore.raft.explorer;
 
-import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.raft.Nodes;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -11,7 +10,6 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 
 /**
  * Chooses the steps of a schedule and carries them out. Most come at random times. Others follow a
@@ -41,7 +39,7 @@ final class Director implements Moment.Listener {
   private final Steps steps;
   private final Losses losses;
   private final Operator operator;
-  // Taken while a member is being stranded, which other steps would disturb.
+  // Taken while a member is being stranded, which other faults would spoil.
   private final Semaphore stranding = new Semaphore(1);
   private final AtomicInteger reactions = new AtomicInteger();
   // Length of the isolation that waits for the next entries; 0 if there is none.
@@ -62,16 +60,21 @@ final class Director implements Moment.Listener {
     Dice pace = new Dice(stage.plan.seed(), "pace");
     for (int i = 0; i < STEPS && !stage.isOver(); i++) {
       stage.sleep(pace.between(30, 400));
-      stranding.acquire();
-      stranding.release();
       if (pace.chance(0.8)) {
         awaitCommit();
       }
+      awaitStranding();
       cluster.unlisted().ifPresent(cluster::start);
       reactions.set(0);
       take(stage.choices.at("step", dice -> steps.any(dice)));
     }
     stage.sleep(2 * Plan.ELECTION.toMillis());
+    awaitStranding();
+  }
+
+  private void awaitStranding() throws InterruptedException {
+    stranding.acquire();
+    stranding.release();
   }
 
   /** Gives the cluster some time to work again. Faults that only pile up show little. */
@@ -214,9 +217,11 @@ final class Director implements Moment.Listener {
 
   private void strandAlone(Member member, Decision step) throws InterruptedException {
     if (stranding.tryAcquire()) {
+      stage.choices.setCalm(true);
       try {
         strand(member, Fault.of(step.word(2)), Fault.of(step.word(3)), step.millis());
       } finally {
+        stage.choices.setCalm(false);
         stranding.release();
       }
     }
@@ -229,6 +234,7 @@ final class Director implements Moment.Listener {
     if (voters.contains(member.name()) && voters.size() < 3) {
       return;
     }
+    awaitCommit();
     boolean lags = before == Fault.LAG;
     take(Decision.of(before.verb(), member.name(), lags ? STRAND_MILLIS_MAX : millis / 8));
     if (lags) {
@@ -239,8 +245,13 @@ final class Director implements Moment.Listener {
     cluster.isolate(member, List.of(member), STRAND_MILLIS_MAX);
     // A log is purged by whole segments, and each term begins a segment.
     beginTermWithout(member);
-    take(after == Fault.PURGE ? Decision.of(after.verb()) : Decision.of(after.verb(), member.name(), millis));
-    stage.links.delay(Plan.HEARTBEAT.toMillis());
+    if (after == Fault.PURGE) {
+      cluster.serving().stream()
+          .filter(run -> !run.name().equals(member.name()))
+          .forEach(this::purge);
+    } else {
+      take(Decision.of(after.verb(), member.name(), millis));
+    }
     stage.links.open(member.name());
     if (lags) {
       take(Decision.of(before.verb(), member.name(), millis));

@@ -1,7 +1,6 @@
 package io.metastore.raft.explorer;
 
 import io.metastore.raft.directory.StoreFolders;
-import io.metastore.testkit.network.FreePorts;
 import io.metastore.testkit.rotation.Rotation;
 import io.metastore.testkit.storage.Seed;
 import java.io.IOException;
@@ -15,7 +14,6 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 
 /**
  * Schedules with consecutive seeds, for a time. {@link Explorer} lists the settings. Public for
@@ -54,7 +52,9 @@ public final class Exploration implements Callable<List<String>> {
     firstSeed =
         replayed
             .map(lines -> Long.parseLong(lines.getFirst().substring(SEED.length())))
-            .or(() -> Optional.ofNullable(settings.getProperty("metastore.seed")).map(Long::valueOf))
+            .or(
+                () ->
+                    Optional.ofNullable(settings.getProperty("metastore.seed")).map(Long::valueOf))
             .or(() -> rotation.map(build -> build.number() * SEEDS_PER_BUILD))
             .orElseGet(() -> Seed.of("ExplorerIT"));
   }

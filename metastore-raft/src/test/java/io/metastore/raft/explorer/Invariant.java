@@ -24,7 +24,7 @@ enum Invariant {
   DURABILITY("every acknowledged write is applied once"),
   NO_ANONYMOUS("no anonymous client is served"),
   KEEPS_RUNNING("a member starts, and ends only if it is stopped or removed"),
-  ELECTIONS_END("without faults, a leader that is elected soon commits an entry"),
+  ELECTIONS_END("a leader that could be elected can lead, also if new connections are slow"),
   REBUILD("a member whose store is rebuilt serves again"),
   CATCH_UP("all members have the same data soon after the faults end");
 

@@ -23,7 +23,12 @@ import java.util.stream.Stream;
  */
 final class Lanes implements AutoCloseable {
   /** The first schedule loads the classes, and nothing is known about the machine yet. */
-  private static final int FIRST_TEMPO = 2;
+  private static final int FIRST_TEMPO = 3;
+
+  private static final int TEMPO_MAX = 4;
+
+  /** Weight of the latest measurement. A busy machine also has fast moments. */
+  private static final double WEIGHT = 0.25;
 
   /** Number of samples of the machine's speed between two starts. They take half a second. */
   private static final int SAMPLES = 12;
@@ -39,19 +44,25 @@ final class Lanes implements AutoCloseable {
   private final BlockingQueue<Ended> ended = new LinkedBlockingQueue<>();
   private final Queue<Lane> free = new ArrayDeque<>();
   private final Map<Stage, Lane> running = new HashMap<>();
-  private int tempo = FIRST_TEMPO;
+  // Moving average of the factor by which the machine is too slow.
+  private double factor = FIRST_TEMPO;
 
   /** Creates the lanes in a folder. */
   Lanes(Path folder, int lanesMax) throws Exception {
     this.backups = Backups.create(folder);
     for (int i = 0; i < lanesMax; i++) {
-      List<Integer> ports = Stream.generate(FreePorts::next).limit(2 * Cluster.MEMBERS_MAX).toList();
+      List<Integer> ports =
+          Stream.generate(FreePorts::next).limit(2 * Cluster.MEMBERS_MAX).toList();
       free.add(new Lane(folder.resolve("lane-" + i), ports));
     }
   }
 
   boolean hasRoom() {
-    return running.isEmpty() || (!free.isEmpty() && slowness.factor() == 1);
+    return running.isEmpty() || (!free.isEmpty() && tempo() == 1);
+  }
+
+  private int tempo() {
+    return Math.min(TEMPO_MAX, (int) Math.ceil(factor - WEIGHT));
   }
 
   boolean isEmpty() {
@@ -60,7 +71,7 @@ final class Lanes implements AutoCloseable {
 
   /** Starts a schedule. There must be room for it. */
   void start(Plan plan, Optional<List<String>> replayed) {
-    Stage stage = new Stage(plan, tempo, replayed);
+    Stage stage = new Stage(plan, tempo(), replayed);
     Lane lane = free.remove();
     running.put(stage, lane);
     threads.execute(() -> ended.add(new Ended(stage, run(stage, lane))));
@@ -81,11 +92,11 @@ final class Lanes implements AutoCloseable {
     for (int i = 0; i < SAMPLES; i++) {
       slowness.sample();
     }
+    factor += WEIGHT * (Math.min(slowness.factor(), 2 * TEMPO_MAX) - factor);
     List<Ended> done = new ArrayList<>();
     ended.drainTo(done);
     for (Ended one : done) {
       free.add(running.remove(one.stage()));
-      tempo = one.stage().slowness.tempo();
     }
     return done;
   }

@@ -54,7 +54,10 @@ final class Links {
     try {
       cutUntilNanos
           .keySet()
-          .removeIf(link -> !link.from().equals(ENTRIES) && (link.from().equals(member) || link.to().equals(member)));
+          .removeIf(
+              link ->
+                  !link.from().equals(ENTRIES)
+                      && (link.from().equals(member) || link.to().equals(member)));
       changed.signalAll();
     } finally {
       lock.unlock();

@@ -48,10 +48,19 @@ final class LogEvents {
     report(entry, Position.of(log.getLastEntryTermIndex()));
     if (entry.hasConfigurationEntry()) {
       stage.trace.event(name + " appends " + Position.of(entry) + ", voters " + voters(entry));
+      countChange(entry.getConfigurationEntry());
       // Not for the entry with which a term begins: an election has moments of its own.
       if (Position.of(log.getLastEntryTermIndex()).term() == entry.getTerm()) {
         stage.moment(Moment.CONFIGURATION, name);
       }
+    }
+  }
+
+  private void countChange(RaftConfigurationProto configuration) {
+    int before = configuration.getOldPeersCount();
+    int after = configuration.getPeersCount();
+    if (before > 0 && before != after && stage.logs.latestLeader().equals(Optional.of(name))) {
+      stage.trace.count("changes from " + before + " to " + after + " voters");
     }
   }
 

@@ -217,14 +217,9 @@ final class LogInvariants {
     return guarded.get(() -> lastCommitOfTerm.isEmpty() ? 0 : lastCommitOfTerm.lastKey());
   }
 
-  /** Returns the number of leaders that were elected after a term, and after the last commit. */
-  int leadersWithoutCommit(long afterTerm) {
-    return guarded.get(() -> leaders.tailMap(Math.max(afterTerm, lastCommitTerm()), false).size());
-  }
-
-  /** Returns the latest term that has had a leader; 0 if there is none. */
-  long latestTerm() {
-    return guarded.get(() -> leaders.isEmpty() ? 0 : leaders.lastKey());
+  /** Returns the number of leaders that were elected after the last one that has committed. */
+  int leadersWithoutCommit() {
+    return guarded.get(() -> leaders.tailMap(lastCommitTerm(), false).size());
   }
 
   /** Returns the leader of a term, if there has been one so far. */

@@ -9,7 +9,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Limits within which MetaStore promises to survive lost and rolled-back directories, and wrong stores.
+ * Limits within which MetaStore promises to survive lost and rolled-back directories, and wrong
+ * stores.
  *
  * <ul>
  *   <li>Members that have lost data and have not caught up are a minority, or one of two voters.

@@ -206,9 +206,9 @@ final class Member {
   boolean isRebuiltAfter(int number) {
     // A run that is switched off may remove the mark, which its image then brings back.
     return run()
-            .filter(now -> now.number() > number && now.node().isPresent())
-            .filter(now -> !Files.exists(mark()) && now.isOn())
-            .isPresent();
+        .filter(now -> now.number() > number && now.node().isPresent())
+        .filter(now -> !Files.exists(mark()) && now.isOn())
+        .isPresent();
   }
 
   /** Returns the number of the latest run. */

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -34,7 +37,20 @@ final class Recovery {
 
   /** Returns all keys; empty after a violation, or if the machine is too slow. */
   Optional<List<KeyValue>> await() throws Exception {
-    return stage.expect(this::isComplete, this::report) ? Optional.of(data) : Optional.empty();
+    return await(() -> false);
+  }
+
+  /** Does the same, but also returns empty when a condition says that the wait is in vain. */
+  Optional<List<KeyValue>> await(BooleanSupplier inVain) throws Exception {
+    AtomicBoolean complete = new AtomicBoolean();
+    Callable<Boolean> ended =
+        () -> {
+          complete.set(!inVain.getAsBoolean() && isComplete());
+          return complete.get() || inVain.getAsBoolean();
+        };
+    return stage.expect(ended, this::report) && complete.get()
+        ? Optional.of(data)
+        : Optional.empty();
   }
 
   private Stage.Obstacle report() {

@@ -9,9 +9,6 @@ import java.util.Optional;
 
 /** One cluster from its founding through its faults to the last check. For one thread. */
 final class Schedule {
-  /** Longer than any election timeout, and shorter than a member waits for a connection. */
-  private static final long SET_UP_MILLIS = Plan.ELECTION.toMillis() * 22 / 10;
-
   private final Stage stage;
   private final Plan plan;
   private final Cluster cluster;
@@ -93,12 +90,13 @@ final class Schedule {
         return false;
       }
     }
-    if (plan.slowElection() && !electsWithSlowConnections()) {
+    if (plan.slowElection() && !new SlowElection(stage, cluster).run()) {
       return false;
     }
     if (plan.authentication()
         && !stage.expect(
-            () -> Stranger.lockOut(cluster), () -> Stage.Obstacle.of("authentication is not turned on"))) {
+            () -> Stranger.lockOut(cluster),
+            () -> Stage.Obstacle.of("authentication is not turned on"))) {
       return false;
     }
     operator.transferTo(cluster.members().getFirst());
@@ -109,26 +107,10 @@ final class Schedule {
     return new Recovery(stage, cluster).await().isPresent();
   }
 
-  /** Cuts the leader off for a moment. The cluster must recover while new connections stay slow. */
-  private boolean electsWithSlowConnections() throws Exception {
-    long cutMillis = 3 * Plan.ELECTION.toMillis();
-    stage.trace.event("new connections are slow, and the leader is cut off");
-    stage.links.slowSetUp(SET_UP_MILLIS, 2 * Plan.PATIENCE.toMillis());
-    stage
-        .logs
-        .latestLeader()
-        .flatMap(cluster.network()::member)
-        .ifPresent(leader -> cluster.isolate(leader, List.of(leader), cutMillis));
-    stage.sleep(cutMillis);
-    boolean recovered = recovers();
-    stage.links.slowSetUp(0, 0);
-    stage.trace.count("elections with slow connections");
-    return recovered;
-  }
-
   /** Gives the founder with the wrong backup the right one, as its operator would. */
   private void restoreAgain(Member member) throws Exception {
-    if (!stage.expect(member::take, () -> Stage.Obstacle.of(member.name() + " hangs in its start or end"))) {
+    if (!stage.expect(
+        member::take, () -> Stage.Obstacle.of(member.name() + " hangs in its start or end"))) {
       return;
     }
     member.crash(false);

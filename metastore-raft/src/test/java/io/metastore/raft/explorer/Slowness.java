@@ -8,7 +8,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * that is no fault of the product. Thread-safe.
  */
 final class Slowness {
-  private static final int TEMPO_MAX = 4;
 
   /** Longest mean time for a sample at which members work well with the shortest timeouts. */
   private static final long SAMPLE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(15);
@@ -42,10 +41,5 @@ final class Slowness {
   /** Returns the factor by which timeouts would have had to be longer since the reset. */
   int factor() {
     return (int) (1 + nanos.get() / Math.max(1, samples.get()) / SAMPLE_NANOS_MAX);
-  }
-
-  /** Returns the factor for all times of the next schedule. */
-  int tempo() {
-    return Math.min(TEMPO_MAX, factor());
   }
 }

@@ -13,9 +13,6 @@ import java.util.function.Supplier;
 final class Stage {
   static final String TOO_SLOW = "schedules without their last checks on a slow machine";
 
-  /** Number of leaders in a row without a commit that chance does not explain. */
-  private static final int IDLE_LEADERS_MAX = 20;
-
   /** Reason why a cluster without faults does not work, and the invariant that this violates. */
   record Obstacle(Invariant rule, String evidence) {
     static Obstacle of(String evidence) {
@@ -106,16 +103,7 @@ final class Stage {
    */
   boolean expect(Callable<Boolean> condition, Supplier<Obstacle> obstacle) throws Exception {
     slowness.reset();
-    long term = logs.latestTerm();
-    Callable<Boolean> ended =
-        () -> {
-          if (logs.leadersWithoutCommit(term) >= IDLE_LEADERS_MAX && slowness.factor() <= tempo) {
-            trace.violation(
-                Invariant.ELECTIONS_END, IDLE_LEADERS_MAX + " leaders in a row commit nothing");
-          }
-          return isOver() || condition.call();
-        };
-    if (tasks.await(ended)) {
+    if (tasks.await(() -> isOver() || condition.call())) {
       return !isOver();
     }
     Obstacle found = obstacle.get();

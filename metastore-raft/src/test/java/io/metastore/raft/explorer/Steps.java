@@ -37,7 +37,10 @@ final class Steps {
     return step(dice, victim(dice));
   }
 
-  /** Returns a step for a moment of a member. Often nobody learns in time what the member has just done. */
+  /**
+   * Returns a step for a moment of a member. Often nobody learns in time what the member has just
+   * done.
+   */
   Decision reaction(Dice dice, String member) {
     return dice.chance(0.25)
         ? step(dice, Fault.ISOLATE, member)
@@ -76,7 +79,8 @@ final class Steps {
               dice.oneOf(BEFORE_STRANDING).verb(),
               (dice.chance(0.7) ? Fault.PURGE : Fault.THROTTLE).verb(),
               millis + 4 * Plan.ELECTION.toMillis());
-      case SLOW_CONNECT -> Decision.of(verb, dice.between(50, 4 * Plan.ELECTION.toMillis()), 2 * millis);
+      case SLOW_CONNECT ->
+          Decision.of(verb, dice.between(50, 4 * Plan.ELECTION.toMillis()), 2 * millis);
       case CUT, MISROUTE ->
           other.equals(member) ? Decision.NONE : Decision.of(verb, member, other, millis);
       case SEVER ->

@@ -28,7 +28,7 @@ final class Lanes implements AutoCloseable {
   private static final int TEMPO_MAX = 4;
 
   /** Weight of the latest measurement. A busy machine also has fast moments. */
-  private static final double WEIGHT = 0.25;
+  private static final double WEIGHT = 0.1;
 
   /** Number of samples of the machine's speed between two starts. They take half a second. */
   private static final int SAMPLES = 12;
@@ -58,11 +58,11 @@ final class Lanes implements AutoCloseable {
   }
 
   boolean hasRoom() {
-    return running.isEmpty() || (!free.isEmpty() && tempo() == 1);
+    return running.isEmpty() || (!free.isEmpty() && tempo() == 1 && slowness.factor() == 1);
   }
 
   private int tempo() {
-    return Math.min(TEMPO_MAX, (int) Math.ceil(factor - WEIGHT));
+    return Math.min(TEMPO_MAX, (int) Math.round(factor));
   }
 
   boolean isEmpty() {
@@ -89,8 +89,9 @@ final class Lanes implements AutoCloseable {
   /** Measures the machine for a moment, and returns the schedules that have ended. */
   List<Ended> observe() throws InterruptedException {
     slowness.reset();
-    for (int i = 0; i < SAMPLES; i++) {
-      slowness.sample();
+    // On a virtual thread, which waits behind the frames of all schedules.
+    try (Tasks sampling = new Tasks()) {
+      sampling.fork(() -> slowness.sample(SAMPLES)).join();
     }
     factor += WEIGHT * (Math.min(slowness.factor(), 2 * TEMPO_MAX) - factor);
     List<Ended> done = new ArrayList<>();

@@ -24,8 +24,15 @@ final class Slowness {
     }
   }
 
+  /** Takes a number of samples. */
+  void sample(int count) throws InterruptedException {
+    for (int i = 0; i < count; i++) {
+      sample();
+    }
+  }
+
   /** Measures what elections and connections wait for: a thread that wakes, and one that starts. */
-  void sample() throws InterruptedException {
+  private void sample() throws InterruptedException {
     long due = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS);
     TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
     Thread.ofPlatform().start(() -> {}).join();

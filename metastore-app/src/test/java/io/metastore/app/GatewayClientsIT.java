@@ -2,10 +2,11 @@ package io.metastore.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.nio.file.Files;
+import io.metastore.app.differential.OurNode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -55,11 +56,11 @@ final class GatewayClientsIT {
   @TempDir private static Path folder;
 
   @SuppressWarnings("NullAway.Init") // NullAway does not know when JUnit calls start
-  private static ServerProcess server;
+  private static OurNode server;
 
   @BeforeAll
   static void start() throws Exception {
-    server = ServerProcess.start(Files.createDirectory(folder.resolve("data")), "--storage=memory");
+    server = OurNode.startReady(folder, "memory", Map.of());
   }
 
   @AfterAll
@@ -69,7 +70,7 @@ final class GatewayClientsIT {
 
   private static String run(String module, String... tests) throws Exception {
     List<String> arguments = new ArrayList<>();
-    arguments.add(String.valueOf(server.clientPort()));
+    arguments.add(String.valueOf(server.port()));
     arguments.add(LONG);
     arguments.addAll(List.of(tests));
     return Python.run(folder, module, module, RUNNER, arguments.toArray(String[]::new));

@@ -273,7 +273,7 @@ final class JetcdIT {
             server
                 .client()
                 .getMaintenanceClient()
-                .statusMember("http://" + server.process().endpoint()));
+                .statusMember("http://" + server.node().endpoint()));
     assertEquals(Versions.ETCD_SERVER, status.getVersion());
     assertEquals(status.getHeader().getMemberId(), status.getLeader());
   }

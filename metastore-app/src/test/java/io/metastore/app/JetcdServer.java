@@ -4,27 +4,26 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
-import java.nio.file.Files;
+import io.metastore.app.differential.OurNode;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Server process with a jetcd client.
+ * Server in this JVM with a jetcd client.
  *
- * @param process server
+ * @param node server
  * @param client client that is connected to it
  */
-record JetcdServer(ServerProcess process, Client client) implements AutoCloseable {
+record JetcdServer(OurNode node, Client client) implements AutoCloseable {
   /** Longest time for a response, in seconds. */
   static final long DEADLINE_SECONDS = 300;
 
   /** Starts a server with its data in a folder that is named for the engine. */
   static JetcdServer start(Path folder, String engine) throws Exception {
-    ServerProcess process =
-        ServerProcess.start(Files.createDirectory(folder.resolve(engine)), "--storage=" + engine);
-    return new JetcdServer(
-        process, Client.builder().endpoints("http://" + process.endpoint()).build());
+    OurNode node = OurNode.startReady(folder.resolve(engine), engine, Map.of());
+    return new JetcdServer(node, Client.builder().endpoints("http://" + node.endpoint()).build());
   }
 
   /** Waits for a response. */
@@ -40,6 +39,6 @@ record JetcdServer(ServerProcess process, Client client) implements AutoCloseabl
   @Override
   public void close() {
     client.close();
-    process.close();
+    node.close();
   }
 }

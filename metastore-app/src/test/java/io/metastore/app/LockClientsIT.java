@@ -175,13 +175,13 @@ final class LockClientsIT {
 
   @Test
   void contendersOfTheRustClientHoldTheLockOneAtATime() throws Exception {
-    String url = "http://" + server.process().endpoint();
+    String url = "http://" + server.node().endpoint();
     assertEquals("held 5 times\n", Python.run(folder, "etcd_client", "etcd-client-py", RUST, url));
   }
 
   @Test
   void contendersOfThePythonClientHoldTheLockOneAtATime() throws Exception {
-    String address = server.process().endpoint();
+    String address = server.node().endpoint();
     assertEquals("held 5 times\n", Python.run(folder, "aetcd", "aetcd", PYTHON, address));
   }
 }

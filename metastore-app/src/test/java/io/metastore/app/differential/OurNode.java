@@ -5,11 +5,17 @@ import io.metastore.app.plugin.StorageEngines;
 import io.metastore.app.server.Server;
 import io.metastore.raft.Node;
 import io.metastore.testkit.network.FreePorts;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** MetaStore server in this process, on free ports. */
+/**
+ * Server with a real member in this JVM, on free ports. It starts much faster than a process, so a
+ * test uses it unless the process is what the test checks.
+ */
 public final class OurNode implements AutoCloseable {
   private final Server server;
 
@@ -22,26 +28,61 @@ public final class OurNode implements AutoCloseable {
     return folder.resolve("ours");
   }
 
-  /** Starts a server with its data in a folder. */
+  /** Starts a server with its data in a folder. Like etcd, it has no limit for failed logins. */
   public static OurNode start(Path folder, String engine) throws Exception {
-    ServerConfig config =
-        ServerConfig.of(
-            Map.of(
-                "data-dir", List.of(dataDirectory(folder).toString()),
-                "listen-client-urls", List.of("http://127.0.0.1:" + FreePorts.next()),
-                "listen-peer-urls", List.of("http://127.0.0.1:" + FreePorts.next()),
-                "request-timeout", List.of("60000"),
-                // The lowest cost, for fast hashes.
-                "bcrypt-cost", List.of("4"),
-                "max-failed-logins", List.of("0")),
-            Map.of());
+    return start(folder, engine, Map.of("max-failed-logins", "0"));
+  }
+
+  /**
+   * Starts a server with settings by the names of their flags. They replace those of this class.
+   */
+  public static OurNode start(Path folder, String engine, Map<String, String> settings)
+      throws Exception {
+    return start(folder, engine, settings, Node::start);
+  }
+
+  /** Starts a server whose member a test starts itself. */
+  public static OurNode start(
+      Path folder, String engine, Map<String, String> settings, Server.NodeStarter nodes)
+      throws Exception {
+    Map<String, List<String>> all = new HashMap<>();
+    all.put("data-dir", List.of(dataDirectory(folder).toString()));
+    all.put("listen-client-urls", List.of("http://127.0.0.1:" + FreePorts.next()));
+    all.put("listen-peer-urls", List.of("http://127.0.0.1:" + FreePorts.next()));
+    all.put("storage", List.of(engine));
+    all.put("request-timeout", List.of("60000"));
+    // The lowest cost, for fast hashes.
+    all.put("bcrypt-cost", List.of("4"));
+    settings.forEach((name, value) -> all.put(name, List.of(value)));
+    ServerConfig config = ServerConfig.of(all, Map.of());
     return new OurNode(
-        Server.start(config, StorageEngines.installed(config).named(engine, engine), Node::start));
+        Server.start(config, StorageEngines.installed(config).named(engine, "storage"), nodes));
+  }
+
+  /** Starts a server, and waits until its member has a leader. */
+  public static OurNode startReady(Path folder, String engine, Map<String, String> settings)
+      throws Exception {
+    OurNode node = start(folder, engine, settings);
+    if (!node.server.node().awaitReady(Duration.ofMinutes(5))) {
+      node.close();
+      throw new AssertionError("the member in " + folder + " is not ready");
+    }
+    return node;
+  }
+
+  /** Returns the first address for clients. */
+  public InetSocketAddress address() {
+    return server.addresses().getFirst();
+  }
+
+  /** Returns the host and port for clients. */
+  public String endpoint() {
+    return "127.0.0.1:" + port();
   }
 
   /** Returns the port for clients. */
   public int port() {
-    return server.addresses().getFirst().getPort();
+    return address().getPort();
   }
 
   @Override

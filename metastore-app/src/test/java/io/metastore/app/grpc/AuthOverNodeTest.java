@@ -14,13 +14,11 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.AbstractStub;
 import io.grpc.stub.MetadataUtils;
 import io.metastore.api.error.ErrorCode;
-import io.metastore.app.config.ServerConfig;
+import io.metastore.app.differential.OurNode;
 import io.metastore.app.grpc.stub.AuthGrpc;
 import io.metastore.app.grpc.stub.ElectionGrpc;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.grpc.stub.WatchGrpc;
-import io.metastore.app.plugin.StorageEngines;
-import io.metastore.app.server.Server;
 import io.metastore.core.message.AuthDisableRequest;
 import io.metastore.core.message.AuthEnableRequest;
 import io.metastore.core.message.AuthRoleAddRequest;
@@ -40,12 +38,7 @@ import io.metastore.core.message.UserAddOptions;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
-import io.metastore.raft.Node;
-import io.metastore.raft.options.NodeOptions;
-import io.metastore.raft.options.StartException;
-import io.metastore.testkit.network.FreePorts;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +60,7 @@ final class AuthOverNodeTest {
       RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
 
   @TempDir Path directory;
-  private Optional<Server> server = Optional.empty();
+  private Optional<OurNode> server = Optional.empty();
   private Optional<ManagedChannel> channel = Optional.empty();
 
   private static Metadata.Key<String> key(String name) {
@@ -75,37 +68,15 @@ final class AuthOverNodeTest {
   }
 
   private void start(String engine) throws Exception {
-    int port = FreePorts.next();
-    ServerConfig config =
-        ServerConfig.of(
-            Map.of(
-                "listen-client-urls", List.of("http://127.0.0.1:" + port),
-                "listen-peer-urls", List.of("http://127.0.0.1:" + FreePorts.next()),
-                "data-dir", List.of(directory.resolve(engine).toString()),
-                "storage", List.of(engine),
-                "request-timeout", List.of("60000"),
-                "bcrypt-cost", List.of("4")),
-            Map.of());
-    server =
-        Optional.of(
-            Server.start(
-                config,
-                StorageEngines.installed(config).named(engine, "storage"),
-                AuthOverNodeTest::startReady));
-    channel = Optional.of(NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build());
-  }
-
-  /** Waits for the leader. Calls would do so, too, but not for as long as a slow machine needs. */
-  private static Node startReady(NodeOptions options) throws StartException, InterruptedException {
-    Node node = Node.start(options);
-    assertTrue(node.awaitReady(Duration.ofMinutes(5)));
-    return node;
+    OurNode node = OurNode.startReady(directory.resolve(engine), engine, Map.of());
+    server = Optional.of(node);
+    channel = Optional.of(NettyChannelBuilder.forAddress(node.address()).usePlaintext().build());
   }
 
   @AfterEach
   void stop() {
     channel.ifPresent(ManagedChannel::shutdownNow);
-    server.ifPresent(Server::close);
+    server.ifPresent(OurNode::close);
   }
 
   private ManagedChannel channel() {

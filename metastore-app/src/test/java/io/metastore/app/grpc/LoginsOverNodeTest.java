@@ -10,21 +10,16 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
-import io.metastore.app.config.ServerConfig;
+import io.metastore.app.differential.OurNode;
 import io.metastore.app.grpc.stub.AuthGrpc;
 import io.metastore.app.grpc.stub.WatchGrpc;
-import io.metastore.app.plugin.StorageEngines;
-import io.metastore.app.server.Server;
 import io.metastore.core.message.AuthEnableRequest;
 import io.metastore.core.message.AuthUserAddRequest;
 import io.metastore.core.message.AuthUserGrantRoleRequest;
 import io.metastore.core.message.AuthenticateRequest;
 import io.metastore.core.message.AuthenticateResponse;
-import io.metastore.raft.Node;
 import io.metastore.testkit.TestThread;
-import io.metastore.testkit.network.FreePorts;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -39,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class LoginsOverNodeTest {
   private static final int LOGINS = 100;
 
-  private Server server;
+  private OurNode server;
   private ManagedChannel channel;
 
   /** Call that has started, and whose request is sent later. */
@@ -69,23 +64,8 @@ final class LoginsOverNodeTest {
 
   @BeforeEach
   void start(@TempDir Path directory) throws Exception {
-    int port = FreePorts.next();
-    ServerConfig config =
-        ServerConfig.of(
-            Map.of(
-                "listen-client-urls", List.of("http://127.0.0.1:" + port),
-                "listen-peer-urls", List.of("http://127.0.0.1:" + FreePorts.next()),
-                "data-dir", List.of(directory.resolve("data").toString()),
-                "storage", List.of("memory"),
-                "request-timeout", List.of("60000"),
-                "max-failed-logins", List.of("2"),
-                "bcrypt-cost", List.of("4")),
-            Map.of());
-    server =
-        Server.start(
-            config, StorageEngines.installed(config).named("memory", "storage"), Node::start);
-    assertTrue(server.node().awaitReady(Duration.ofMinutes(5)));
-    channel = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
+    server = OurNode.startReady(directory, "memory", Map.of("max-failed-logins", "2"));
+    channel = NettyChannelBuilder.forAddress(server.address()).usePlaintext().build();
     AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(channel);
     assertTrue(
         auth.userAdd(AuthUserAddRequest.newBuilder().setName("root").setPassword("right").build())

@@ -11,29 +11,22 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.metastore.api.error.ErrorCode;
-import io.metastore.app.config.ServerConfig;
+import io.metastore.app.differential.OurNode;
 import io.metastore.app.grpc.stub.AuthGrpc;
 import io.metastore.app.grpc.stub.KVGrpc;
-import io.metastore.app.plugin.StorageEngines;
-import io.metastore.app.server.Server;
 import io.metastore.core.message.AuthEnableRequest;
 import io.metastore.core.message.AuthUserAddRequest;
 import io.metastore.core.message.AuthUserGrantRoleRequest;
 import io.metastore.core.message.AuthenticateRequest;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.RangeRequest;
-import io.metastore.raft.Node;
-import io.metastore.raft.options.NodeOptions;
-import io.metastore.raft.options.StartException;
 import io.metastore.testkit.Etcd;
 import io.metastore.testkit.Installed;
 import io.metastore.testkit.network.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPairGenerator;
-import java.time.Duration;
 import java.util.Base64;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
@@ -124,29 +117,6 @@ final class SignedTokensOfEtcdTest {
         "-----BEGIN " + type + "-----\n" + body + "\n-----END " + type + "-----\n");
   }
 
-  private Server start(String tokens) throws Exception {
-    ServerConfig config =
-        ServerConfig.of(
-            Map.of(
-                "listen-client-urls", List.of("http://127.0.0.1:" + FreePorts.next()),
-                "listen-peer-urls", List.of("http://127.0.0.1:" + FreePorts.next()),
-                "data-dir", List.of(folder.resolve("ours").toString()),
-                "auth-token", List.of(tokens),
-                "request-timeout", List.of("60000"),
-                "bcrypt-cost", List.of("4")),
-            Map.of());
-    return Server.start(
-        config,
-        StorageEngines.installed(config).named("memory", "storage"),
-        SignedTokensOfEtcdTest::startReady);
-  }
-
-  private static Node startReady(NodeOptions options) throws StartException, InterruptedException {
-    Node node = Node.start(options);
-    assertTrue(node.awaitReady(Duration.ofMinutes(5)));
-    return node;
-  }
-
   @Test
   @DisplayName("67: etcd accepts our signed tokens, and we those of etcd, until users change")
   void tokensAreInterchangeable() throws Exception {
@@ -154,9 +124,9 @@ final class SignedTokensOfEtcdTest {
     String tokens = keys();
     String client = "http://127.0.0.1:" + FreePorts.next();
     try (Etcd etcd = Etcd.start(folder, client, "--auth-token=" + tokens);
-        Server server = start(tokens);
+        OurNode server = OurNode.startReady(folder, "memory", Map.of("auth-token", tokens));
         Root there = Root.of(etcd.port());
-        Root here = Root.of(server.addresses().getFirst().getPort())) {
+        Root here = Root.of(server.port())) {
       String ours = here.enable();
       String theirs = there.enable();
       here.use(theirs);

@@ -12,12 +12,11 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
-import io.metastore.app.config.ServerConfig;
+import io.metastore.app.differential.OurNode;
 import io.metastore.app.grpc.stub.ClusterGrpc;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.grpc.stub.MaintenanceGrpc;
 import io.metastore.app.grpc.stub.WatchGrpc;
-import io.metastore.app.plugin.StorageEngines;
 import io.metastore.app.server.Server;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.auth.AuthState;
@@ -59,7 +58,7 @@ final class StaleMemberIT {
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
 
   @TempDir Path directory;
-  private final List<Server> servers = new ArrayList<>();
+  private final List<OurNode> servers = new ArrayList<>();
   private final List<ManagedChannel> channels = new ArrayList<>();
   private final String firstPeerUrl = url(FreePorts.next());
   private final CompletableFuture<Node> first = new CompletableFuture<>();
@@ -71,7 +70,7 @@ final class StaleMemberIT {
   @AfterEach
   void stop() {
     channels.forEach(ManagedChannel::shutdownNow);
-    servers.reversed().forEach(Server::close);
+    servers.reversed().forEach(OurNode::close);
   }
 
   private static String url(int port) {
@@ -80,17 +79,11 @@ final class StaleMemberIT {
 
   private ManagedChannel start(String name, Map<String, String> flags, Server.NodeStarter nodes)
       throws Exception {
-    int port = FreePorts.next();
-    Map<String, List<String>> all = new HashMap<>();
-    flags.forEach((flag, value) -> all.put(flag, List.of(value)));
-    all.put("name", List.of(name));
-    all.put("listen-client-urls", List.of(url(port)));
-    all.put("data-dir", List.of(directory.resolve(name).toString()));
-    all.put("storage", List.of("memory"));
-    ServerConfig config = ServerConfig.of(all, Map.of());
-    servers.add(
-        Server.start(config, StorageEngines.installed(config).named("memory", "storage"), nodes));
-    channels.add(NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build());
+    Map<String, String> settings = new HashMap<>(flags);
+    settings.put("name", name);
+    OurNode server = OurNode.start(directory.resolve(name), "memory", settings, nodes);
+    servers.add(server);
+    channels.add(NettyChannelBuilder.forAddress(server.address()).usePlaintext().build());
     return channels.getLast();
   }
 

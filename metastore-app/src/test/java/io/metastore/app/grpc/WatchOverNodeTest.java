@@ -7,22 +7,16 @@ import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
-import io.metastore.app.config.ServerConfig;
+import io.metastore.app.differential.OurNode;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.grpc.stub.WatchGrpc;
-import io.metastore.app.plugin.StorageEngines;
-import io.metastore.app.server.Server;
 import io.metastore.core.message.Event;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchProgressRequest;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
-import io.metastore.raft.Node;
-import io.metastore.testkit.network.FreePorts;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,21 +28,9 @@ final class WatchOverNodeTest {
   @ParameterizedTest
   @ValueSource(strings = {"memory", "rocksdb"})
   void historyLiveEventsProgressAndTheEnd(String engine) throws Exception {
-    int port = FreePorts.next();
-    ServerConfig config =
-        ServerConfig.of(
-            Map.of(
-                "listen-client-urls", List.of("http://127.0.0.1:" + port),
-                "listen-peer-urls", List.of("http://127.0.0.1:" + FreePorts.next()),
-                "data-dir", List.of(directory.resolve(engine).toString()),
-                "request-timeout", List.of("60000"),
-                "storage", List.of(engine)),
-            Map.of());
+    OurNode server = OurNode.start(directory, engine);
     ManagedChannel channel =
-        NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
-    Server server =
-        Server.start(
-            config, StorageEngines.installed(config).named(engine, "storage"), Node::start);
+        NettyChannelBuilder.forAddress(server.address()).usePlaintext().build();
     try (WatchClient client = WatchClient.open(WatchGrpc.newStub(channel))) {
       KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel).withWaitForReady();
       put(kv, "a", "1");

@@ -11,16 +11,13 @@ import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.metastore.app.TestServer;
-import io.metastore.app.config.ServerConfig;
 import io.metastore.app.config.value.LogFormat;
 import io.metastore.app.config.value.LogLevel;
+import io.metastore.app.differential.OurNode;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.logging.Logging;
-import io.metastore.app.plugin.StorageEngines;
-import io.metastore.app.server.Server;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.task.TaskScope;
-import io.metastore.raft.Node;
 import io.metastore.testkit.network.FreePorts;
 import io.metastore.testkit.storage.Seed;
 import java.io.IOException;
@@ -28,7 +25,6 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -108,28 +104,15 @@ final class MalformedInputTest {
     Logging.start(LogLevel.ERROR, LogFormat.CONSOLE); // one line for each input is too much
     Errors errors = new Errors();
     Logger root = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
-    ServerConfig config =
-        ServerConfig.of(
-            Map.of(
-                "data-dir", List.of(folder.toString()),
-                "listen-client-urls",
-                    List.of(
-                        "https://127.0.0.1:"
-                            + FreePorts.next()
-                            + ",http://127.0.0.1:"
-                            + FreePorts.next()),
-                "listen-peer-urls", List.of("http://127.0.0.1:" + FreePorts.next()),
-                "bcrypt-cost", List.of("4"),
-                "request-timeout", List.of("60000"),
-                "auto-tls", List.of("true")),
-            Map.of());
-    List<Integer> ports = config.member().clientUrls().stream().map(URI::getPort).toList();
+    List<Integer> ports = List.of(FreePorts.next(), FreePorts.next());
+    String urls = "https://127.0.0.1:" + ports.getFirst() + ",http://127.0.0.1:" + ports.getLast();
     long seed = Seed.random("MalformedInputTest").nextLong();
-    try (Server server =
-        Server.start(
-            config, StorageEngines.installed(config).named("memory", "memory"), Node::start)) {
+    Map<String, String> settings = Map.of("listen-client-urls", urls, "auto-tls", "true");
+    try (OurNode server = OurNode.start(folder, "memory", settings)) {
       ManagedChannel channel =
-          NettyChannelBuilder.forAddress(server.addresses().getLast()).usePlaintext().build();
+          NettyChannelBuilder.forAddress(server.address().getHostString(), ports.getLast())
+              .usePlaintext()
+              .build();
       errors.start();
       root.addAppender(errors);
       readAsOtherClient(channel, ports.getLast());

@@ -1,9 +1,6 @@
 package io.metastore.app.rest;
 
-import io.metastore.app.config.ServerConfig;
-import io.metastore.app.plugin.StorageEngines;
-import io.metastore.app.server.Server;
-import io.metastore.raft.Node;
+import io.metastore.app.differential.OurNode;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import java.io.BufferedReader;
@@ -30,7 +27,7 @@ final class RestServer implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 60_000;
 
   private final int port = FreePorts.next();
-  private final Server server;
+  private final OurNode server;
 
   /** Response. The names of its headers are in lower case. */
   @SuppressWarnings("ArrayRecordComponent") // answers are compared by text()
@@ -52,22 +49,16 @@ final class RestServer implements AutoCloseable {
 
   /** Starts a server with its data in a folder, and with more settings. */
   RestServer(Path folder, Map<String, List<String>> more) throws Exception {
-    Map<String, List<String>> settings = new HashMap<>(more);
-    settings.put("listen-client-urls", List.of("http://127.0.0.1:" + port));
-    settings.put("listen-peer-urls", List.of("http://127.0.0.1:" + FreePorts.next()));
-    settings.put("data-dir", List.of(folder.toString()));
-    settings.put("storage", List.of("memory"));
-    settings.put("bcrypt-cost", List.of("4"));
-    settings.put("request-timeout", List.of("60000"));
-    ServerConfig config = ServerConfig.of(settings, Map.of());
-    server =
-        Server.start(
-            config, StorageEngines.installed(config).named("memory", "storage"), Node::start);
+    Map<String, String> settings = new HashMap<>();
+    more.forEach((name, values) -> settings.put(name, String.join(",", values)));
+    settings.put("listen-client-urls", "http://127.0.0.1:" + port);
+    settings.put("data-dir", folder.toString());
+    server = OurNode.start(folder, "memory", settings);
   }
 
   /** Returns the address of the client port. */
   InetSocketAddress address() {
-    return server.addresses().getFirst();
+    return server.address();
   }
 
   /** Returns the URL of the server. */

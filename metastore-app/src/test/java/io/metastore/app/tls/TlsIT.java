@@ -7,15 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.metastore.app.config.ServerConfig;
-import io.metastore.app.plugin.StorageEngines;
+import io.metastore.app.differential.OurNode;
 import io.metastore.app.port.PortSecurity;
-import io.metastore.app.server.Server;
 import io.metastore.core.tls.CertificateRequest;
 import io.metastore.core.tls.CertificateRequest.Usage;
 import io.metastore.core.tls.CertifiedKey;
 import io.metastore.core.tls.KeyFiles;
-import io.metastore.raft.Node;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
@@ -52,7 +49,7 @@ final class TlsIT {
   private static KeyFiles serverFiles;
   private static Path trusted;
   private static Path revocations;
-  private static Server server;
+  private static OurNode server;
   private static String url;
 
   @BeforeAll
@@ -62,24 +59,19 @@ final class TlsIT {
     trusted = Files.copy(authority.certificate(), folder.resolve("trusted.crt"));
     revocations = folder.resolve("revoked.crl");
     authority.revoke(revocations, authority.client("revoked"));
-    ServerConfig config =
-        ServerConfig.of(
-            Map.of(
-                "data-dir", List.of(folder.resolve("data").toString()),
-                "listen-client-urls", List.of("https://127.0.0.1:" + FreePorts.next()),
-                "listen-peer-urls", List.of("http://127.0.0.1:" + FreePorts.next()),
-                "cert-file", List.of(serverFiles.certificate().toString()),
-                "key-file", List.of(serverFiles.key().toString()),
-                "trusted-ca-file", List.of(trusted.toString()),
-                "client-crl-file", List.of(revocations.toString()),
-                "client-cert-allowed-hostname", List.of("127.0.0.1"),
-                "client-cert-auth", List.of("true"),
-                "bcrypt-cost", List.of("4")),
-            Map.of("METASTORE_REQUEST_TIMEOUT", "60000"));
-    url = config.member().clientUrls().getFirst().toString();
+    url = "https://127.0.0.1:" + FreePorts.next();
     server =
-        Server.start(
-            config, StorageEngines.installed(config).named("memory", "memory"), Node::start);
+        OurNode.start(
+            folder,
+            "memory",
+            Map.of(
+                "listen-client-urls", url,
+                "cert-file", serverFiles.certificate().toString(),
+                "key-file", serverFiles.key().toString(),
+                "trusted-ca-file", trusted.toString(),
+                "client-crl-file", revocations.toString(),
+                "client-cert-allowed-hostname", "127.0.0.1",
+                "client-cert-auth", "true"));
   }
 
   @AfterAll

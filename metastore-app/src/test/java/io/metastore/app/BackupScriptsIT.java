@@ -33,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
  * processes are killed.
  */
 final class BackupScriptsIT {
-  private static final List<String> NAMES = List.of("n1", "n2", "n3");
   private static final int WRITES_FIRST = 100;
   private static final Path SCRIPTS = Path.of("../examples/backup").toAbsolutePath();
 
@@ -199,34 +198,19 @@ final class BackupScriptsIT {
 
   /** Restores a cluster, and starts it. */
   private List<ServerProcess> restored(Path backup) throws Exception {
-    List<String> cluster = new ArrayList<>();
-    for (String name : NAMES) {
-      Path folder = Files.createDirectory(temp.resolve(name));
-      cluster.add(name + "=http://127.0.0.1:" + ServerProcess.peerPort(folder));
-    }
+    ServerProcesses cluster = ServerProcesses.plan(temp, ServerProcesses.THREE);
     Path data = temp.resolve("data");
-    List<ServerProcess> members = new ArrayList<>();
-    for (String name : NAMES) {
+    for (String name : cluster.names()) {
       script(
           "restore.sh",
-          Map.of("DATA", data.toString(), "CLUSTER", String.join(",", cluster)),
+          Map.of("DATA", data.toString(), "CLUSTER", cluster.initialCluster()),
           backup.toString(),
           name);
       // The cluster of a restored member is in its data directory.
-      members.add(
-          ServerProcess.launch(
-              temp.resolve(name),
-              FreePorts.next(),
-              Map.of(),
-              "--name=" + name,
-              "--data-dir=" + data.resolve(name),
-              "--initial-cluster=" + String.join(",", cluster)));
+      servers.add(cluster.launch(name, "--data-dir=" + data.resolve(name)));
     }
-    servers.addAll(members);
-    for (ServerProcess member : members) {
-      member.awaitServing();
-    }
-    return members;
+    cluster.awaitServing();
+    return cluster.names().stream().map(cluster::process).toList();
   }
 
   /** Returns the number of the last key, up to which all members have all keys. */

@@ -15,10 +15,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -39,10 +37,14 @@ final class ClusterIT {
   /** Long election timeout, for a test in which a pause of the machine must not cause elections. */
   private static final String LATE = "--election-timeout=10000";
 
-  @TempDir private Path temp;
-  private final Map<String, ServerProcess> members = new LinkedHashMap<>();
-  private final List<String> names = new ArrayList<>(List.of("n1", "n2", "n3"));
+  private final Path temp;
+  private final ServerProcesses members;
   private String elections = SOON;
+
+  ClusterIT(@TempDir Path temp) {
+    this.temp = temp;
+    members = ServerProcesses.plan(temp, ServerProcesses.THREE);
+  }
 
   @BeforeEach
   void etcdctlIsInstalled() {
@@ -51,15 +53,7 @@ final class ClusterIT {
 
   @AfterEach
   void stopAll() {
-    members.values().forEach(ServerProcess::close);
-  }
-
-  private Path folder(String name) throws IOException {
-    return Files.createDirectories(temp.resolve(name));
-  }
-
-  private String peerUrl(String name) throws IOException {
-    return "http://127.0.0.1:" + ServerProcess.peerPort(folder(name));
+    members.close();
   }
 
   private void start(String name, String... flags) throws Exception {
@@ -67,20 +61,10 @@ final class ClusterIT {
   }
 
   private ServerProcess launch(String name, String... flags) throws IOException {
-    List<String> all = new ArrayList<>();
-    for (String member : names) {
-      all.add(member + "=" + peerUrl(member));
-    }
     List<String> arguments = new ArrayList<>(List.of(flags));
-    arguments.add("--name=" + name);
-    arguments.add("--initial-cluster=" + String.join(",", all));
     arguments.add("--heartbeat-interval=50");
     arguments.add(elections);
-    ServerProcess member =
-        ServerProcess.launch(
-            folder(name), FreePorts.next(), Map.of(), arguments.toArray(String[]::new));
-    members.put(name, member);
-    return member;
+    return members.launch(name, arguments.toArray(String[]::new));
   }
 
   private String etcdctl(String endpoints, String... arguments) throws Exception {
@@ -102,11 +86,11 @@ final class ClusterIT {
   }
 
   private String endpoint(String name) {
-    return Optional.ofNullable(members.get(name)).orElseThrow().endpoint();
+    return members.process(name).endpoint();
   }
 
   private String endpoints() {
-    return members.values().stream().map(ServerProcess::endpoint).collect(Collectors.joining(","));
+    return members.running().stream().map(this::endpoint).collect(Collectors.joining(","));
   }
 
   /** Repeats a put until it is acknowledged. Without a leader, a write may time out. */
@@ -140,7 +124,7 @@ final class ClusterIT {
   private String leader() throws Exception {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
     while (true) {
-      for (String name : members.keySet()) {
+      for (String name : members.running()) {
         // endpoint, id, version, size, is leader, is learner, term, index, applied index, errors
         String[] status = etcdctl(endpoint(name), "endpoint", "status").split(", ", -1);
         if (status.length > 4 && status[4].equals("true")) {
@@ -153,7 +137,7 @@ final class ClusterIT {
 
   /** Returns the id in a line of etcdctl's member list. A learner would refuse the command. */
   private String id(String name) throws Exception {
-    String peerUrl = peerUrl(name);
+    String peerUrl = members.peerUrl(name);
     return etcdctl(endpoint("n1"), "member", "list")
         .lines()
         .filter(line -> line.contains(", " + name + ", ") || line.contains(peerUrl))
@@ -165,23 +149,21 @@ final class ClusterIT {
   @ParameterizedTest
   @ValueSource(strings = {"memory", "rocksdb"})
   void threeMembersServeThroughTheKillOfTheirLeader(String engine) throws Exception {
-    for (String name : names) {
+    for (String name : members.names()) {
       var unused = launch(name, "--storage=" + engine);
     }
-    for (String name : names) {
-      Optional.ofNullable(members.get(name)).orElseThrow().awaitServing();
-    }
-    for (String name : names) {
+    members.awaitServing();
+    for (String name : members.names()) {
       put(name, "by-" + name, "v");
     }
-    for (String name : names) {
+    for (String name : members.names()) {
       assertEquals(
           "by-n1\nby-n2\nby-n3",
           etcdctl(endpoint(name), "get", "--prefix", "by", "--keys-only").replace("\n\n", "\n"));
     }
     String killed = leader();
-    Optional.ofNullable(members.remove(killed)).orElseThrow().kill();
-    String left = members.keySet().iterator().next();
+    members.process(killed).kill();
+    String left = members.running().getFirst();
     put(left, "after", "v");
     start(killed, "--storage=" + engine);
     await(killed, "after", "get", "after");
@@ -190,29 +172,25 @@ final class ClusterIT {
 
   /** Returns the settings of a member as a configuration file. */
   private Path configuration(String name) throws IOException {
-    List<String> all = new ArrayList<>();
-    for (String member : names) {
-      all.add(member + "=" + peerUrl(member));
-    }
     return Files.write(
         temp.resolve(name + ".yaml"),
         List.of(
             "name: " + name,
-            "data-dir: " + folder(name).resolve("data"),
+            "data-dir: " + members.data(name),
             "listen-client-urls: http://127.0.0.1:" + FreePorts.next(),
-            "listen-peer-urls: " + peerUrl(name),
-            "initial-cluster: " + String.join(",", all)));
+            "listen-peer-urls: " + members.peerUrl(name),
+            "initial-cluster: " + members.initialCluster()));
   }
 
   @Test
   void theLastMemberContinuesAfterTheScriptOfTheManual() throws Exception {
-    names.remove("n3");
-    for (String name : names) {
+    members.list(List.of("n1", "n2"));
+    for (String name : members.names()) {
       var unused = launch(name);
     }
     put("n1", "k", "v");
-    for (String name : names) {
-      Optional.ofNullable(members.remove(name)).orElseThrow().kill();
+    for (String name : members.names()) {
+      members.process(name).kill();
     }
     Command script =
         Command.run(
@@ -224,8 +202,9 @@ final class ClusterIT {
     assertTrue(script.output().contains("the only one of a new cluster"), script::toString);
     start("n1");
     await("n1", "v", "get", "k");
-    Files.move(folder("n2").resolve("data"), folder("n2").resolve("old-data"));
-    String added = etcdctl(endpoint("n1"), "member", "add", "n2", "--peer-urls=" + peerUrl("n2"));
+    Files.move(members.data("n2"), members.folder("n2").resolve("old-data"));
+    String added =
+        etcdctl(endpoint("n1"), "member", "add", "n2", "--peer-urls=" + members.peerUrl("n2"));
     assertTrue(added.contains("added to cluster"), added);
     start("n2", "--initial-cluster-state=existing");
     await("n2", "v", "get", "k");
@@ -236,16 +215,21 @@ final class ClusterIT {
   @Test
   void membersAreAddedPromotedAndRemovedByEtcdctl() throws Exception {
     elections = LATE;
-    names.remove("n3");
-    names.remove("n2");
+    members.list(List.of("n1"));
     start("n1");
     put("n1", "k", "v");
-    names.add("n2");
+    members.list(List.of("n1", "n2"));
     String added =
-        etcdctl(endpoint("n1"), "member", "add", "n2", "--learner", "--peer-urls=" + peerUrl("n2"));
+        etcdctl(
+            endpoint("n1"),
+            "member",
+            "add",
+            "n2",
+            "--learner",
+            "--peer-urls=" + members.peerUrl("n2"));
     assertTrue(added.contains("added to cluster"), added);
     String unstarted = etcdctl(endpoint("n1"), "member", "list");
-    assertTrue(unstarted.contains("unstarted, , " + peerUrl("n2")), unstarted);
+    assertTrue(unstarted.contains("unstarted, , " + members.peerUrl("n2")), unstarted);
     start("n2", "--initial-cluster-state=existing");
     await("n2", "v", "get", "--consistency=s", "k");
     String refused = etcdctl(endpoint("n2"), "get", "k");
@@ -261,7 +245,7 @@ final class ClusterIT {
     assertTrue(moved.contains("Leadership transferred"), moved);
     String removed = etcdctl(endpoint("n1"), "member", "remove", id("n1"));
     assertTrue(removed.contains("removed from cluster"), removed);
-    ServerProcess gone = Optional.ofNullable(members.remove("n1")).orElseThrow();
+    ServerProcess gone = members.process("n1");
     assertEquals(1, gone.exitCode());
     String errors = gone.errors();
     assertTrue(errors.contains("was removed from cluster"), errors);
@@ -270,13 +254,13 @@ final class ClusterIT {
 
   @Test
   void aMemberThatJoinsWaitsForAnotherToAnswerAndMayBeStoppedMeanwhile() throws Exception {
-    names.remove("n3");
-    names.remove("n2");
+    members.list(List.of("n1"));
     start("n1");
-    names.add("n2");
-    String added = etcdctl(endpoint("n1"), "member", "add", "n2", "--peer-urls=" + peerUrl("n2"));
+    members.list(List.of("n1", "n2"));
+    String added =
+        etcdctl(endpoint("n1"), "member", "add", "n2", "--peer-urls=" + members.peerUrl("n2"));
     assertTrue(added.contains("added to cluster"), added);
-    Optional.ofNullable(members.remove("n1")).orElseThrow().kill();
+    members.process("n1").kill();
     String waits = "still waiting for a member of the cluster to join";
     ServerProcess stopped = launch("n2", "--initial-cluster-state=existing");
     stopped.awaitLine(waits);

@@ -1,7 +1,6 @@
 package io.metastore.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
@@ -25,16 +24,12 @@ import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.StatusRequest;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.testkit.Await;
-import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -52,14 +47,20 @@ final class MixedCluster implements AutoCloseable {
       RangeRequest.newBuilder().setKey(BALLAST).setCountOnly(true).build();
 
   private final Path temp;
-  private final List<Integer> ports = List.of(FreePorts.next(), FreePorts.next(), FreePorts.next());
-  private final FailoverClient root = new FailoverClient(ports, 0);
-  private final Map<Integer, ServerProcess> processes = new HashMap<>();
+  private final ServerProcesses members;
+  private final List<Integer> ports;
+  private final FailoverClient root;
   private final Set<Integer> joined = new HashSet<>();
-  private final StringBuilder earlierLogs = new StringBuilder();
 
   MixedCluster(Path temp) {
     this.temp = temp;
+    members = ServerProcesses.plan(temp, List.of(name(0), name(1), name(2)));
+    ports = members.names().stream().map(members::clientPort).toList();
+    root = new FailoverClient(ports, 0);
+  }
+
+  private static String name(int member) {
+    return "n" + member;
   }
 
   List<Integer> ports() {
@@ -74,52 +75,25 @@ final class MixedCluster implements AutoCloseable {
     return "http://127.0.0.1:" + ports.get(member);
   }
 
-  private Path folder(int member) throws IOException {
-    return Files.createDirectories(temp.resolve("n" + member));
-  }
-
-  private Path data(int member) throws IOException {
-    return folder(member).resolve("data");
-  }
-
-  private String peerUrl(int member) throws IOException {
-    return "http://127.0.0.1:" + ServerProcess.peerPort(folder(member));
+  private Path data(int member) {
+    return members.data(name(member));
   }
 
   /** Starts a member with a release, without waiting for it. */
   ServerProcess launch(int member, Path release) throws IOException {
-    List<String> all = new ArrayList<>();
-    for (int i = 0; i < MEMBERS; i++) {
-      all.add("n" + i + "=" + peerUrl(i));
-    }
-    ServerProcess before = processes.get(member);
-    if (before != null) {
-      earlierLogs.append("--- n" + member + ", an earlier run\n" + before.errors());
-    }
-    ServerProcess process =
-        ServerProcess.launchRelease(
-            release,
-            folder(member),
-            ports.get(member),
-            "--name=n" + member,
-            "--initial-cluster=" + String.join(",", all),
-            "--initial-cluster-state=" + (joined.contains(member) ? "existing" : "new"),
-            "--bcrypt-cost=4",
-            // For a busy machine.
-            "--election-timeout=2500",
-            "--request-timeout=20000");
-    processes.put(member, process);
-    return process;
-  }
-
-  private ServerProcess process(int member) {
-    return Objects.requireNonNull(processes.get(member));
+    return members.launch(
+        name(member),
+        (folder, port, flags) -> ServerProcess.launchRelease(release, folder, port, flags),
+        "--initial-cluster-state=" + (joined.contains(member) ? "existing" : "new"),
+        "--bcrypt-cost=4",
+        // For a busy machine.
+        "--election-timeout=2500",
+        "--request-timeout=20000");
   }
 
   /** Stops a member with SIGTERM. */
   void stop(int member) throws InterruptedException {
-    process(member).terminate();
-    assertEquals(0, process(member).exitCode());
+    members.stop(name(member));
   }
 
   /** Takes the data directory from a stopped member. */
@@ -129,16 +103,7 @@ final class MixedCluster implements AutoCloseable {
 
   /** Waits until a member is ready. Fails if it ends. */
   void awaitReady(int member) {
-    Await.until(
-        "n" + member + " is ready",
-        () -> {
-          assertTrue(process(member).isAlive(), "n" + member + " has ended");
-          try {
-            return TestServer.http(ports.get(member), "GET", "/readyz").status() == 200;
-          } catch (IOException | RuntimeException e) {
-            return false; // It does not listen yet.
-          }
-        });
+    members.awaitReady(name(member));
   }
 
   /** Returns true if a member's store came as a snapshot. */
@@ -250,7 +215,7 @@ final class MixedCluster implements AutoCloseable {
   /** Stops and removes a member, and adds one without data in its place, which is not started. */
   void replace(int member) throws IOException, InterruptedException {
     var remove = MemberRemoveRequest.newBuilder().setID(status(member).getHeader().getMemberId());
-    var add = MemberAddRequest.newBuilder().addPeerURLs(peerUrl(member));
+    var add = MemberAddRequest.newBuilder().addPeerURLs(members.peerUrl(name(member)));
     int through = (member + 1) % MEMBERS;
     stop(member);
     loseData(member);
@@ -286,16 +251,12 @@ final class MixedCluster implements AutoCloseable {
 
   /** Returns the logs of all runs of all members. */
   String logs() throws IOException {
-    StringBuilder all = new StringBuilder(earlierLogs);
-    for (Map.Entry<Integer, ServerProcess> run : processes.entrySet()) {
-      all.append("--- n" + run.getKey() + "\n" + run.getValue().errors());
-    }
-    return all.toString();
+    return members.logs();
   }
 
   @Override
   public void close() {
     root.close();
-    processes.values().forEach(ServerProcess::close);
+    members.close();
   }
 }

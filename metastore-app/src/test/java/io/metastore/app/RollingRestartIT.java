@@ -10,21 +10,17 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.RangeRequest;
-import io.metastore.testkit.Await;
 import io.metastore.testkit.TestThread;
-import io.metastore.testkit.network.FreePorts;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,13 +36,22 @@ final class RollingRestartIT {
   private static final String PREFIX = "client";
   private static final int DEADLINE_SECONDS = 10;
 
-  @TempDir private Path temp;
-  private final List<Integer> ports = new ArrayList<>();
-  private final List<ServerProcess> members = new ArrayList<>();
+  private final ServerProcesses members;
+
+  RollingRestartIT(@TempDir Path temp) {
+    members =
+        ServerProcesses.plan(
+            temp, IntStream.range(0, MEMBERS).mapToObj(RollingRestartIT::name).toList());
+  }
 
   @AfterEach
   void stopAll() {
-    members.forEach(ServerProcess::close);
+    members.close();
+  }
+
+  /** Returns the name of a member. The numbers wrap around. */
+  private static String name(int member) {
+    return "n" + member % MEMBERS;
   }
 
   /** Client of one member, which goes to the next one when a call fails, and repeats it once. */
@@ -67,7 +72,7 @@ final class RollingRestartIT {
     }
 
     private ManagedChannel connect() {
-      return NettyChannelBuilder.forAddress("127.0.0.1", ports.get(member % MEMBERS))
+      return NettyChannelBuilder.forAddress("127.0.0.1", members.clientPort(name(member)))
           .usePlaintext()
           .build();
     }
@@ -114,46 +119,12 @@ final class RollingRestartIT {
     }
   }
 
-  private ServerProcess launch(int member) throws IOException {
-    List<String> all = new ArrayList<>();
-    for (int i = 0; i < MEMBERS; i++) {
-      all.add("n" + i + "=http://127.0.0.1:" + ServerProcess.peerPort(folder(i)));
-    }
-    return ServerProcess.launch(
-        folder(member),
-        ports.get(member),
-        Map.of(),
-        "--name=n" + member,
-        "--initial-cluster=" + String.join(",", all));
-  }
-
-  private Path folder(int member) throws IOException {
-    return Files.createDirectories(temp.resolve("n" + member));
-  }
-
-  private void awaitReady(int member) {
-    Await.until("n" + member + " is ready", () -> isReady(ports.get(member)));
-  }
-
-  private static boolean isReady(int port) {
-    try {
-      return TestServer.http(port, "GET", "/readyz").status() == 200;
-    } catch (IOException | RuntimeException e) {
-      return false; // It does not listen yet.
-    }
-  }
-
   @Test
   void noCallFailsThatIsRepeatedOnce() throws Exception {
-    for (int i = 0; i < MEMBERS; i++) {
-      ports.add(FreePorts.next());
+    for (String name : members.names()) {
+      members.launch(name);
     }
-    for (int i = 0; i < MEMBERS; i++) {
-      members.add(launch(i));
-    }
-    for (int i = 0; i < MEMBERS; i++) {
-      awaitReady(i);
-    }
+    members.names().forEach(members::awaitReady);
     Queue<String> failures = new ConcurrentLinkedQueue<>();
     AtomicInteger repeated = new AtomicInteger();
     CountDownLatch stop = new CountDownLatch(1);
@@ -165,11 +136,9 @@ final class RollingRestartIT {
       threads.add(TestThread.start(() -> client.run(stop)));
     }
     for (int i = 0; i < ROUNDS * MEMBERS && failures.isEmpty(); i++) {
-      ServerProcess member = members.get(i % MEMBERS);
-      member.terminate();
-      assertEquals(0, member.exitCode());
-      members.set(i % MEMBERS, launch(i % MEMBERS));
-      awaitReady(i % MEMBERS);
+      members.stop(name(i));
+      members.launch(name(i));
+      members.awaitReady(name(i));
     }
     stop.countDown();
     for (Thread thread : threads) {
@@ -180,7 +149,7 @@ final class RollingRestartIT {
     assertEquals(List.of(), List.copyOf(failures));
     // Each member had clients when it stopped.
     assertTrue(repeated.get() >= MEMBERS, () -> repeated + " calls repeated");
-    try (TestClient client = TestClient.of(members.getFirst())) {
+    try (TestClient client = TestClient.of(members.process(name(0)))) {
       assertEquals(written, client.values(PREFIX).size());
     }
   }

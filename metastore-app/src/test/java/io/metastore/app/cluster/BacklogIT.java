@@ -11,6 +11,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
 import io.metastore.app.ServerProcess;
+import io.metastore.app.ServerProcesses;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.grpc.stub.WatchGrpc;
 import io.metastore.core.message.LeaseGrantRequest;
@@ -21,10 +22,8 @@ import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.history.Action;
-import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,23 +53,14 @@ final class BacklogIT {
 
   /** Member with its own disks and client. */
   private record Member(Path data, DiskShim disk, ServerProcess process, MemberClient client) {
-    static Member launch(Path folder, String url, String cluster) throws Exception {
-      DiskShim disk = DiskShim.build(folder.resolve("shim"));
+    static Member launch(ServerProcesses cluster, String name) throws Exception {
+      DiskShim disk = DiskShim.build(cluster.folder(name).resolve("shim"));
       Map<String, String> environment = new HashMap<>(disk.environment());
       environment.put("METASTORE_JAVA_OPTS", ServerProcess.JAVA_OPTIONS + " -Xms64m -Xmx256m");
       environment.put("METASTORE_REQUEST_TIMEOUT", "60000");
-      ServerProcess process =
-          ServerProcess.launch(
-              folder,
-              FreePorts.next(),
-              environment,
-              "--name=" + folder.getFileName(),
-              "--initial-advertise-peer-urls=" + url,
-              "--initial-cluster=" + cluster,
-              // While the disks stall, an election because of a busy machine could not end.
-              "--election-timeout=5000");
-      return new Member(
-          folder.resolve("data"), disk, process, MemberClient.of(process.clientPort()));
+      // While the disks stall, an election because of a busy machine could not end.
+      ServerProcess process = cluster.launch(name, environment, "--election-timeout=5000");
+      return new Member(cluster.data(name), disk, process, MemberClient.of(process.clientPort()));
     }
 
     boolean leads() {
@@ -102,19 +92,9 @@ final class BacklogIT {
   static void start() throws Exception {
     Optional<String> impossible = DiskShim.impossible();
     assumeTrue(impossible.isEmpty(), () -> impossible.orElse(""));
-    Map<Path, String> urls = new HashMap<>();
-    for (String name : List.of("n1", "n2", "n3")) {
-      Path own = Files.createDirectories(folder.resolve(name));
-      urls.put(own, "http://127.0.0.1:" + ServerProcess.peerPort(own));
-    }
-    String cluster =
-        String.join(
-            ",",
-            urls.entrySet().stream()
-                .map(e -> e.getKey().getFileName() + "=" + e.getValue())
-                .toList());
-    for (Map.Entry<Path, String> member : urls.entrySet()) {
-      MEMBERS.add(Member.launch(member.getKey(), member.getValue(), cluster));
+    ServerProcesses cluster = ServerProcesses.plan(folder, ServerProcesses.THREE);
+    for (String name : cluster.names()) {
+      MEMBERS.add(Member.launch(cluster, name));
     }
     await("all serve", () -> MEMBERS.stream().allMatch(member -> member.client().serves()));
   }

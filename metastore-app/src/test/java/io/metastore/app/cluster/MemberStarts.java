@@ -3,7 +3,6 @@ package io.metastore.app.cluster;
 import io.metastore.app.ServerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.NoSuchFileException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -38,8 +37,6 @@ final class MemberStarts {
   private static boolean isOver(ServerProcess member) {
     try {
       return !member.isAlive() || !member.errors().isEmpty();
-    } catch (NoSuchFileException e) {
-      return true; // It has just ended, and its log was moved away for the next process.
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -46,17 +46,12 @@ final class PeerTransportIT {
     }
   }
 
-  private static void stop(ProcessCluster cluster, String name) throws InterruptedException {
-    cluster.process(name).terminate();
-    assertEquals(0, cluster.process(name).exitCode());
-  }
-
   /** Follows docs/cluster.md#the-transport-between-members, there and back. */
   @Test
   void aClusterChangesOverAndKeepsItsWrites() throws Exception {
     try (ProcessCluster cluster = ProcessCluster.start(folder, "--storage=memory")) {
       put(cluster, "n1", "k1");
-      stop(cluster, "n1");
+      cluster.stop("n1");
       cluster.launch("n1", GRPC);
       cluster
           .process("n1")
@@ -65,15 +60,15 @@ final class PeerTransportIT {
           .process("n2")
           .awaitLine("has --peer-transport=grpc, and this member has --peer-transport=builtin");
       put(cluster, "n2", "k2");
-      stop(cluster, "n2");
+      cluster.stop("n2");
       cluster.launch("n2", GRPC);
       put(cluster, "n1", "k3");
-      stop(cluster, "n3");
+      cluster.stop("n3");
       cluster.launch("n3", GRPC);
       assertKeys(cluster, 3);
 
       for (String name : cluster.names()) {
-        stop(cluster, name);
+        cluster.stop(name);
       }
       for (String name : cluster.names()) {
         cluster.launch(name);

@@ -1,7 +1,7 @@
 package io.metastore.app.cluster;
 
 import io.metastore.app.ServerProcess;
-import io.metastore.testkit.network.FreePorts;
+import io.metastore.app.ServerProcesses;
 import io.metastore.testkit.network.Link;
 import io.metastore.testkit.network.MemberNetwork;
 import java.io.IOException;
@@ -23,14 +23,15 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /**
- * Cluster of processes, each with a folder and ports of its own. The members are connected through
- * a {@link MemberNetwork}. Not thread-safe, except {@link #client} and {@link #starts}.
+ * {@link ServerProcesses} for faults: the members are connected through a {@link MemberNetwork},
+ * one has a small disk, and each has clients. Not thread-safe, except {@link #client} and {@link
+ * #starts}.
  */
 final class ProcessCluster implements AutoCloseable {
   static final long DEADLINE_SECONDS = ServerProcess.DEADLINE_SECONDS;
 
   /** Original members. */
-  private static final List<String> FOUNDERS = List.of("n1", "n2", "n3");
+  private static final List<String> FOUNDERS = ServerProcesses.THREE;
 
   /** Members that can join. */
   static final List<String> SPARES = List.of("n4", "n5");
@@ -49,8 +50,7 @@ final class ProcessCluster implements AutoCloseable {
   private final boolean etcd;
   private final Optional<PeerCertificates> certificates;
   private final Optional<SmallDisk> disk;
-  private final Map<String, Integer> clientPorts = new LinkedHashMap<>();
-  private final Map<String, ServerProcess> processes = new LinkedHashMap<>();
+  private final ServerProcesses processes;
   private final Map<String, MemberClient> clients = new LinkedHashMap<>();
   private final Map<String, Link> clientLinks = new LinkedHashMap<>();
   private final Map<String, MemberClient> linkedClients = new LinkedHashMap<>();
@@ -69,6 +69,9 @@ final class ProcessCluster implements AutoCloseable {
     this.folder = folder;
     this.flags = flags;
     this.network = network;
+    // Each JVM has host names of its own for the links.
+    String scheme = certificates.isPresent() ? "https://" : "http://";
+    processes = ServerProcesses.plan(folder, FOUNDERS, name -> scheme + network.authority(name));
   }
 
   /** Starts members n1 to n3 and waits until each serves. */
@@ -120,8 +123,7 @@ final class ProcessCluster implements AutoCloseable {
             certificates,
             etcd);
     for (String name : peerPorts.keySet()) {
-      int port = FreePorts.next();
-      cluster.clientPorts.put(name, port);
+      int port = cluster.processes.clientPort(name);
       cluster.clients.put(name, MemberClient.of(port));
       Link link = Link.open(local(0), local(port));
       cluster.clientLinks.put(name, link);
@@ -132,7 +134,7 @@ final class ProcessCluster implements AutoCloseable {
   }
 
   private void writeHosts() throws IOException {
-    for (String name : clientPorts.keySet()) {
+    for (String name : clients.keySet()) {
       // At once, because members read it at any time.
       Path next = folder(name).resolve("hosts.next");
       Files.writeString(next, network.hosts(name));
@@ -168,7 +170,7 @@ final class ProcessCluster implements AutoCloseable {
   Path data(String name) {
     return disk.isPresent() && name.equals(SMALL_DISK)
         ? disk.get().directory()
-        : folder(name).resolve("data");
+        : processes.data(name);
   }
 
   /** Returns the disk of {@link #SMALL_DISK}; empty if this machine cannot mount one. */
@@ -187,7 +189,7 @@ final class ProcessCluster implements AutoCloseable {
 
   /** Returns the URL of a member for clients, without a link. */
   String clientUrl(String name) {
-    return "http://127.0.0.1:" + clientPorts.get(name);
+    return "http://127.0.0.1:" + processes.clientPort(name);
   }
 
   /** Returns a client whose link can have faults. */
@@ -202,12 +204,11 @@ final class ProcessCluster implements AutoCloseable {
 
   /** Returns the URL of a member for the other members. */
   String peerUrl(String name) {
-    // Each JVM has host names of its own for the links.
-    return (certificates.isPresent() ? "https://" : "http://") + network.authority(name);
+    return processes.peerUrl(name);
   }
 
   ServerProcess process(String name) {
-    return Objects.requireNonNull(processes.get(name), name);
+    return processes.process(name);
   }
 
   /** Starts a member with its existing data, without waiting for it. */
@@ -229,31 +230,17 @@ final class ProcessCluster implements AutoCloseable {
       String name, Collection<String> members, Map<String, String> environment, String... more)
       throws IOException {
     Path own = folder(name);
-    for (String file : List.of("output", "errors")) {
-      if (Files.exists(own.resolve(file))) {
-        // Keep the output of earlier processes for the report of a failure.
-        Files.move(
-            own.resolve(file), own.resolve(file + ".before"), StandardCopyOption.REPLACE_EXISTING);
-      }
-    }
-    List<String> all = new ArrayList<>();
-    for (String member : members) {
-      all.add(member + "=" + peerUrl(member));
-    }
+    processes.list(members);
     List<String> arguments = new ArrayList<>();
-    arguments.add("--name=" + name);
     arguments.add("--initial-advertise-peer-urls=" + peerUrl(name));
-    arguments.add("--initial-cluster=" + String.join(",", all));
     arguments.addAll(flags);
     if (certificates.isPresent()) {
       arguments.add("--listen-peer-urls=https://127.0.0.1:" + ServerProcess.peerPort(own));
       arguments.addAll(certificates.get().flags());
     }
     arguments.addAll(List.of(more));
-    int clientPort = Objects.requireNonNull(clientPorts.get(name));
     if (etcd) {
-      processes.put(
-          name, ServerProcess.launchEtcd(own, clientPort, arguments.toArray(String[]::new)));
+      processes.launch(name, ServerProcess::launchEtcd, arguments.toArray(String[]::new));
       return;
     }
     // Members with and without read leases, so that the faults meet both ways to read.
@@ -262,14 +249,12 @@ final class ProcessCluster implements AutoCloseable {
     variables.put(
         "METASTORE_JAVA_OPTS",
         ServerProcess.JAVA_OPTIONS + " -Djdk.net.hosts.file=" + own.resolve("hosts"));
-    processes.put(
+    List<String> wrapper =
+        disk.isPresent() && name.equals(SMALL_DISK) ? disk.get().wrapper() : List.of();
+    processes.launch(
         name,
-        ServerProcess.launch(
-            disk.isPresent() && name.equals(SMALL_DISK) ? disk.get().wrapper() : List.of(),
-            own,
-            clientPort,
-            variables,
-            arguments.toArray(String[]::new)));
+        (place, port, all) -> ServerProcess.launch(wrapper, place, port, variables, all),
+        arguments.toArray(String[]::new));
     starts.add(process(name));
   }
 
@@ -286,6 +271,11 @@ final class ProcessCluster implements AutoCloseable {
   /** Sends a signal by its name. */
   void signal(String name, String signal) throws Exception {
     process(name).signal(signal);
+  }
+
+  /** Stops a member with SIGTERM. It must end with exit code 0. */
+  void stop(String name) throws InterruptedException {
+    processes.stop(name);
   }
 
   /** Waits until every member answers linearizable reads. */
@@ -362,18 +352,18 @@ final class ProcessCluster implements AutoCloseable {
   /** Returns the last log lines and the status of each member. */
   String logs() throws IOException {
     StringBuilder text = new StringBuilder();
-    for (Map.Entry<String, ServerProcess> member : processes.entrySet()) {
-      List<String> lines = member.getValue().errors().lines().toList();
-      text.append(member.getKey());
+    for (String name : processes.started()) {
+      List<String> lines = process(name).errors().lines().toList();
+      text.append(name);
       text.append(":\n");
       lines
           .subList(Math.max(0, lines.size() - 40), lines.size())
           .forEach(line -> text.append("  ").append(line).append('\n'));
-      if (member.getValue().isAlive()) {
-        text.append("  now: ").append(client(member.getKey()).status()).append('\n');
+      if (process(name).isAlive()) {
+        text.append("  now: ").append(client(name).status()).append('\n');
       } else {
         // The JVM prints the reason of its end to standard output.
-        String last = member.getValue().output().lines().reduce("", (before, line) -> line);
+        String last = process(name).output().lines().reduce("", (before, line) -> line);
         text.append("  ended, its last output is: ").append(last).append('\n');
       }
     }
@@ -385,7 +375,7 @@ final class ProcessCluster implements AutoCloseable {
     clients.values().forEach(MemberClient::close);
     linkedClients.values().forEach(MemberClient::close);
     clientLinks.values().forEach(Link::close);
-    processes.values().forEach(ServerProcess::close);
+    processes.close();
     disk.ifPresent(SmallDisk::close);
     network.close();
   }

@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.app.FakeTime;
 import io.metastore.app.ServerProcess;
+import io.metastore.app.ServerProcesses;
 import io.metastore.core.tls.CertificateRequest;
 import io.metastore.core.tls.CertificateRequest.Usage;
 import io.metastore.core.tls.CertifiedKey;
 import io.metastore.core.tls.KeyFiles;
 import io.metastore.testkit.Installed;
 import io.metastore.testkit.network.FreePorts;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class ConsoleIT {
   private static final Path SCRIPTS = Path.of("src/test/console");
   private static final Path CHROMIUM = Path.of("/usr/bin/chromium-headless-shell");
-  private static final List<String> NAMES = List.of("n1", "n2", "n3");
   private static final String WARNING = "every web page in a browser";
   private static final long SCRIPT_MINUTES_MAX = 20;
 
@@ -121,34 +120,21 @@ final class ConsoleIT {
     return new KeyFiles(folder.resolve(name + ".crt"), folder.resolve(name + ".key"));
   }
 
-  private String peerUrl(String name) throws IOException {
-    return "http://127.0.0.1:"
-        + ServerProcess.peerPort(Files.createDirectories(folder.resolve(name)));
-  }
-
   private void start(String scheme, Function<String, List<String>> more) throws Exception {
-    List<String> peers = new ArrayList<>();
-    for (String name : NAMES) {
-      peers.add(name + "=" + peerUrl(name));
-    }
-    for (String name : NAMES) {
-      int port = FreePorts.next();
-      String url = scheme + "://127.0.0.1:" + port;
+    ServerProcesses cluster = ServerProcesses.plan(folder, ServerProcesses.THREE);
+    for (String name : cluster.names()) {
+      String url = scheme + "://127.0.0.1:" + cluster.clientPort(name);
       List<String> flags = new ArrayList<>(more.apply(name));
       flags.addAll(
           List.of(
-              "--name=" + name,
               "--listen-client-urls=" + url,
               "--advertise-client-urls=" + url,
-              "--initial-advertise-peer-urls=" + peerUrl(name),
-              "--initial-cluster=" + String.join(",", peers),
               // No election and no timeout by accident on a busy machine.
               "--election-timeout=3000",
               "--request-timeout=60000",
               "--bcrypt-cost=4",
               "--storage=memory"));
-      members.add(
-          ServerProcess.launch(folder.resolve(name), port, Map.of(), flags.toArray(String[]::new)));
+      members.add(cluster.launch(name, flags.toArray(String[]::new)));
       urls.add(url);
     }
     for (ServerProcess member : members) {

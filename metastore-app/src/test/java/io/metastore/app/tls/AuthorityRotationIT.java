@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.app.ServerProcess;
+import io.metastore.app.ServerProcesses;
 import io.metastore.core.tls.KeyFiles;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.Installed;
-import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -31,17 +31,22 @@ import org.junit.jupiter.api.parallel.Isolated;
 final class AuthorityRotationIT {
   private static final Path SCRIPTS = Path.of("../examples/tls").toAbsolutePath();
   private static final Path OPENSSL = Path.of("/usr/bin/openssl");
-  private static final List<String> NAMES = List.of("n1", "n2", "n3");
+  private static final List<String> NAMES = ServerProcesses.THREE;
   private static final String HOSTS = "DNS:localhost,IP:127.0.0.1";
 
-  @TempDir private Path folder;
-  private final Map<String, ServerProcess> members = new LinkedHashMap<>();
+  private final Path folder;
+  private final ServerProcesses members;
   private final List<SteadyCalls> load = new ArrayList<>();
+
+  AuthorityRotationIT(@TempDir Path folder) {
+    this.folder = folder;
+    members = ServerProcesses.planWithPeerTls(folder, NAMES);
+  }
 
   @AfterEach
   void stop() {
     load.forEach(SteadyCalls::close);
-    members.values().forEach(ServerProcess::close);
+    members.close();
   }
 
   private void script(String name, String... arguments) throws Exception {
@@ -68,20 +73,14 @@ final class AuthorityRotationIT {
     return "--" + name + "=" + file;
   }
 
-  private ServerProcess launch(String name, int clientPort) throws IOException {
-    List<String> cluster = new ArrayList<>();
-    for (String member : NAMES) {
-      cluster.add(member + "=" + peerUrl(member));
-    }
+  private void launch(String name) throws IOException {
     Path own = folder.resolve(name);
     List<String> flags =
         new ArrayList<>(
             List.of(
-                "--name=" + name,
                 "--storage=memory",
-                "--initial-cluster=" + String.join(",", cluster),
-                "--listen-peer-urls=" + peerUrl(name),
-                "--listen-client-urls=https://127.0.0.1:" + clientPort,
+                "--listen-peer-urls=" + members.peerUrl(name),
+                "--listen-client-urls=https://127.0.0.1:" + members.clientPort(name),
                 "--client-cert-auth",
                 flag("client-crl-file", own.resolve("revoked.crl")),
                 "--peer-client-cert-auth",
@@ -91,11 +90,7 @@ final class AuthorityRotationIT {
       flags.add(flag(port + "key-file", own.resolve("member.key")));
       flags.add(flag(port + "trusted-ca-file", own.resolve("trusted.crt")));
     }
-    return ServerProcess.launch(own, clientPort, Map.of(), flags.toArray(String[]::new));
-  }
-
-  private String peerUrl(String name) throws IOException {
-    return "https://127.0.0.1:" + ServerProcess.peerPort(folder.resolve(name));
+    members.launch(name, flags.toArray(String[]::new));
   }
 
   /**
@@ -139,11 +134,7 @@ final class AuthorityRotationIT {
   }
 
   private ServerProcess member(String name) {
-    ServerProcess member = members.get(name);
-    if (member == null) {
-      throw new IllegalStateException(name + " was not started");
-    }
-    return member;
+    return members.process(name);
   }
 
   private void step(String name) throws Exception {
@@ -176,10 +167,11 @@ final class AuthorityRotationIT {
     copyToMembers(folder.resolve("authority/ca.crt"), "trusted.crt");
     copyToMembers(folder.resolve("authority/revoked.crl"), "revoked.crl");
     for (String name : NAMES) {
-      members.put(name, launch(name, FreePorts.next()));
+      launch(name);
     }
     KeyFiles old = client("authority", "old");
-    for (ServerProcess member : members.values()) {
+    for (String name : NAMES) {
+      ServerProcess member = member(name);
       member.awaitLine("ready to serve client requests");
       load.add(
           new SteadyCalls("https://" + member.endpoint(), folder.resolve("authority/ca.crt"), old));
@@ -221,7 +213,7 @@ final class AuthorityRotationIT {
 
     // All its connections are new, so that the members must accept each other's new certificates.
     member("n1").kill();
-    members.put("n1", launch("n1", member("n1").clientPort()));
+    launch("n1");
     member("n1").awaitServing();
   }
 }

@@ -3,19 +3,18 @@ package io.metastore.app.tls;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.metastore.app.Command;
-import io.metastore.app.ServerProcess;
+import io.metastore.app.ServerProcesses;
 import io.metastore.app.TestServer;
 import io.metastore.core.tls.KeyFiles;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Three server processes that require certificates of clients and peers, with metrics ports. */
@@ -33,19 +32,24 @@ public final class TlsCluster implements AutoCloseable {
   private final Authority authority;
   private final KeyFiles client;
   private final List<Member> members = new ArrayList<>();
-  private final Map<Member, ServerProcess> running = new HashMap<>();
+  private final Set<Member> running = new HashSet<>();
+  private final ServerProcesses processes;
 
   /** Prepares a cluster in a folder, without starting it. */
   public TlsCluster(Path folder) throws IOException {
     this.folder = folder;
     this.authority = new Authority(folder, "ca");
     this.client = authority.client("client");
-    for (String name : List.of("n1", "n2", "n3")) {
-      Path own = Files.createDirectory(folder.resolve(name));
-      String peerUrl = "https://127.0.0.1:" + ServerProcess.peerPort(own);
+    this.processes = ServerProcesses.planWithPeerTls(folder, ServerProcesses.THREE);
+    for (String name : processes.names()) {
       members.add(
           new Member(
-              name, own, authority.member(name), FreePorts.next(), peerUrl, FreePorts.next()));
+              name,
+              processes.folder(name),
+              authority.member(name),
+              processes.clientPort(name),
+              processes.peerUrl(name),
+              FreePorts.next()));
     }
   }
 
@@ -70,24 +74,20 @@ public final class TlsCluster implements AutoCloseable {
         "--name=" + member.name(),
         "--data-dir=" + member.folder().resolve("data"),
         "--initial-advertise-peer-urls=" + member.peerUrl(),
-        members.stream()
-            .map(each -> each.name() + "=" + each.peerUrl())
-            .collect(Collectors.joining(",", "--initial-cluster=", "")));
+        "--initial-cluster=" + processes.initialCluster());
   }
 
   /** Starts the members that do not run, and waits until all serve. */
   public void start(String... flags) throws Exception {
     for (Member member : members) {
-      if (!running.containsKey(member)) {
-        running.put(member, launch(member, flags));
+      if (running.add(member)) {
+        launch(member, flags);
       }
     }
-    for (ServerProcess process : running.values()) {
-      process.awaitServing();
-    }
+    processes.awaitServing();
   }
 
-  private ServerProcess launch(Member member, String... flags) throws IOException {
+  private void launch(Member member, String... flags) throws IOException {
     List<String> all = new ArrayList<>(identity(member));
     all.add("--listen-client-urls=" + member.clientUrl());
     all.add("--advertise-client-urls=" + member.clientUrl());
@@ -100,15 +100,13 @@ public final class TlsCluster implements AutoCloseable {
       all.add(side + "client-cert-auth=true");
     }
     all.addAll(List.of(flags));
-    return ServerProcess.launch(
-        member.folder(), member.clientPort(), Map.of(), all.toArray(String[]::new));
+    processes.launch(member.name(), all.toArray(String[]::new));
   }
 
   /** Waits until a member says that it is the leader, and returns it. */
   public Member leader() {
     return Await.answer(
-        "a leader",
-        () -> running.keySet().stream().filter(TlsCluster::leads).findAny().orElseThrow());
+        "a leader", () -> running.stream().filter(TlsCluster::leads).findAny().orElseThrow());
   }
 
   private static boolean leads(Member member) {
@@ -142,14 +140,13 @@ public final class TlsCluster implements AutoCloseable {
 
   /** Ends a member with SIGKILL, if it runs. */
   public void kill(Member member) {
-    ServerProcess process = running.remove(member);
-    if (process != null) {
-      process.close();
+    if (running.remove(member)) {
+      processes.process(member.name()).close();
     }
   }
 
   @Override
   public void close() {
-    members.forEach(this::kill);
+    processes.close();
   }
 }

@@ -168,9 +168,11 @@ final class NodeParts {
             options.member().name() + "/questions", ratis.localPeer(), timer, ratis.silenceMax());
     peers = new PeerClient(questions, ratis::address);
     proposer = newProposer();
-    barrier = new ReadBarrier(log, timer, Readers.WAITING_MAX, requestTimeout(), options.metrics());
+    barrier =
+        new ReadBarrier(
+            log, timer, Readers.WAITING_MAX, options.tuning().requestTimeout(), options.metrics());
     consensus = new Consensus(proposer, barrier, log::status);
-    ownBarrier = new ReadBarrier(log, timer, 1, requestTimeout(), NodeMetrics.NONE);
+    ownBarrier = new ReadBarrier(log, timer, 1, options.tuning().peerTimeout(), NodeMetrics.NONE);
     catchUp = newCatchUpGate();
     startup = newStartup();
     membership = newMembership();
@@ -210,7 +212,7 @@ final class NodeParts {
     return new RatisRaftLog(
         ratis,
         timer,
-        requestTimeout(),
+        options.tuning().peerTimeout(),
         options.tuning().electionTimeout(),
         memory.bytes(MemoryShare.ENTRIES),
         clock::micros);
@@ -276,7 +278,8 @@ final class NodeParts {
   }
 
   private CompletableFuture<HashKVResponse> hash(long revision) {
-    return store.hashKv(HashKVRequest.newBuilder().setRevision(revision).build(), requestTimeout());
+    return store.hashKv(
+        HashKVRequest.newBuilder().setRevision(revision).build(), options.tuning().peerTimeout());
   }
 
   private Archiver newArchiver(ArchiveOptions archive) {
@@ -336,11 +339,6 @@ final class NodeParts {
           && options.cluster().initialCluster().size() == 1
           && MemberTable.list(view.view()).size() <= 1;
     }
-  }
-
-  /** Returns etcd's limit for a request: 5 s and two election timeouts. */
-  private Duration requestTimeout() {
-    return Duration.ofSeconds(5).plus(options.tuning().leaderMissedWithin());
   }
 
   private Proposer newProposer() {

@@ -5,14 +5,26 @@ import static io.metastore.raft.Nodes.get;
 import static io.metastore.raft.Nodes.keys;
 import static io.metastore.raft.Nodes.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import com.google.protobuf.ByteString;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.core.message.DeleteRangeRequest;
+import io.metastore.core.message.LeaseKeepAliveRequest;
+import io.metastore.core.message.LeaseLeasesRequest;
 import io.metastore.core.message.MemberAddRequest;
+import io.metastore.core.message.MemberListRequest;
 import io.metastore.core.message.MemberPromoteRequest;
 import io.metastore.core.message.MemberRemoveRequest;
+import io.metastore.core.message.MirrorCommand;
+import io.metastore.core.message.OriginsRequest;
+import io.metastore.core.message.RangeRequest;
+import io.metastore.core.message.RequestOp;
+import io.metastore.core.message.RevisionAtRequest;
+import io.metastore.core.message.TxnRequest;
 import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.ratis.Callers;
 import io.metastore.testkit.network.Link;
@@ -145,6 +157,41 @@ class QuorumIT {
       assertEquals(List.of("k"), keys(cluster.node(cluster.other(leader, follower))));
     } finally {
       proxies.forEach(Link::close);
+    }
+  }
+
+  @Test
+  void withoutAQuorumEachCallEndsAfterItsOwnTimeout() throws Exception {
+    try (TestCluster cluster = TestCluster.start(temp, "memory", 2)) {
+      Node node = cluster.node("n1");
+      cluster.stop("n2");
+      var store = node.store();
+      ByteString key = ByteString.copyFromUtf8("key");
+      RangeRequest get = RangeRequest.newBuilder().setKey(key).build();
+      TxnRequest txn =
+          TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestRange(get)).build();
+      var delete = DeleteRangeRequest.newBuilder().setKey(key).setRangeEnd(key.concat(key));
+      Duration brief = Duration.ofMillis(50);
+      CompletableFuture<?> patient = store.range(get, Duration.ofHours(1));
+
+      for (CompletableFuture<?> call :
+          List.<CompletableFuture<?>>of(
+              store.range(get, brief),
+              store.openRange(get, brief),
+              store.txn(txn, brief),
+              store.openTxn(txn, brief),
+              store.deleteRange(delete.setPrevKv(true).build(), brief),
+              store.origins(OriginsRequest.getDefaultInstance(), brief),
+              store.revisionAt(RevisionAtRequest.getDefaultInstance(), brief),
+              store.mirror(MirrorCommand.getDefaultInstance(), brief),
+              store.leaseKeepAlive(LeaseKeepAliveRequest.getDefaultInstance(), brief),
+              store.leaseLeases(LeaseLeasesRequest.getDefaultInstance(), brief),
+              node.cluster()
+                  .memberList(
+                      MemberListRequest.newBuilder().setLinearizable(true).build(), brief))) {
+        assertThrows(ExecutionException.class, () -> Nodes.get(call));
+      }
+      assertFalse(patient.isDone(), "it began before the others, and has a longer timeout");
     }
   }
 }

@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.raft.ratis.ReadIndexes;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +47,34 @@ class StaleReadIT {
         cluster.heal();
         cluster.awaitReady();
       }
+    }
+  }
+
+  @Test
+  void anOnlyVoterWaitsForAWriteThatALearnerHasAppliedFirst() throws Exception {
+    var mayApply = new AtomicReference<>(CompletableFuture.<Void>completedFuture(null));
+    try (TestCluster cluster = new TestCluster(temp, "memory")) {
+      cluster.reserve("n1");
+      Node voter =
+          cluster.start("n1", new HookedProvider("memory", n -> mayApply.get().join(), () -> {}));
+      cluster.awaitReady();
+      Nodes.put(voter, "key", "old");
+      MemberAddRequest.Builder add = MemberAddRequest.newBuilder().setIsLearner(true);
+      add.addPeerURLs(cluster.reserve("n2").toString());
+      Nodes.get(voter.cluster().memberAdd(add.build(), Nodes.TIMEOUT));
+      Node learner = cluster.join("n2");
+      Nodes.get(learner.ready());
+      assertEquals("old", value(Nodes.read(() -> read(voter))));
+
+      mayApply.set(new CompletableFuture<>());
+      CompletableFuture<RangeResponse> read;
+      try {
+        Nodes.put(learner, "key", "new");
+        read = read(voter);
+      } finally {
+        mayApply.get().complete(null);
+      }
+      assertEquals("new", value(Nodes.get(read)));
     }
   }
 

@@ -23,7 +23,7 @@ record DowngradeFacade(WritePath writes, ReadPath reads, String serverVersion) {
 
   CompletableFuture<DowngradeResponse> request(DowngradeRequest request, Duration timeout) {
     return switch (request.getAction()) {
-      case VALIDATE -> validate(request);
+      case VALIDATE -> validate(request, timeout);
       case ENABLE, CANCEL -> propose(request, timeout);
       case UNRECOGNIZED -> refused(ErrorCode.UNKNOWN_METHOD);
     };
@@ -33,14 +33,15 @@ record DowngradeFacade(WritePath writes, ReadPath reads, String serverVersion) {
     return CompletableFuture.failedFuture(MetastoreException.of(code));
   }
 
-  private CompletableFuture<DowngradeResponse> validate(DowngradeRequest request) {
+  private CompletableFuture<DowngradeResponse> validate(
+      DowngradeRequest request, Duration timeout) {
     try {
       String unused = target(request.getVersion());
     } catch (MetastoreException e) {
       return refused(e.code());
     }
     return reads
-        .latestDowngrade()
+        .latestDowngrade(timeout)
         .thenApply(
             status -> {
               if (status.getDowngradeInfo().getEnabled()) {

@@ -37,34 +37,33 @@ final class KeyFacade {
     this.txnOpsMax = settings.txnOpsMax();
   }
 
-  CompletableFuture<RangeResponse> range(RangeRequest request) {
+  CompletableFuture<RangeResponse> range(RangeRequest request, Duration timeout) {
     try {
       Requests.check(request);
     } catch (MetastoreException e) {
       return CompletableFuture.failedFuture(e);
     }
-    return reads.range(request);
+    return reads.range(request, timeout);
   }
 
-  CompletableFuture<OpenResponse<RangeResponse>> openRange(RangeRequest request) {
-
+  CompletableFuture<OpenResponse<RangeResponse>> openRange(RangeRequest request, Duration timeout) {
     try {
       Requests.check(request);
     } catch (MetastoreException e) {
       return CompletableFuture.failedFuture(e);
     }
-    return lists.range(request);
+    return lists.range(request, timeout);
   }
 
-  KeyStream rangeStream(RangeRequest request) {
+  KeyStream rangeStream(RangeRequest request, Duration timeout) {
     try {
       Requests.checkStream(request);
     } catch (MetastoreException e) {
       return () -> CompletableFuture.failedFuture(e);
     }
     return request.getSortTarget() == RangeRequest.SortTarget.KEY
-        ? reads.rangeStream(request)
-        : new SortedKeyStream(() -> lists.range(request));
+        ? reads.rangeStream(request, timeout)
+        : new SortedKeyStream(() -> lists.range(request, timeout));
   }
 
   CompletableFuture<PutResponse> put(PutRequest request, Duration timeout) {
@@ -110,7 +109,7 @@ final class KeyFacade {
     } catch (MetastoreException e) {
       return CompletableFuture.failedFuture(e);
     }
-    return reads.txn(request);
+    return reads.txn(request, timeout);
   }
 
   CompletableFuture<OpenResponse<TxnResponse>> openTxn(TxnRequest request, Duration timeout) {
@@ -124,7 +123,7 @@ final class KeyFacade {
     } catch (MetastoreException e) {
       return CompletableFuture.failedFuture(e);
     }
-    return lists.read(request);
+    return lists.read(request, timeout);
   }
 
   private CompletableFuture<TxnResponse> propose(TxnRequest request, Duration timeout) {

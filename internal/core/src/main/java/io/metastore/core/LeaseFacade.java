@@ -117,7 +117,7 @@ final class LeaseFacade {
     if (caller.isChecked()) {
       return consensus
           .readBarrier()
-          .await()
+          .await(timeout)
           .thenCompose(
               passed ->
                   reads.runSmallScan(() -> checked(request.getID(), Permissions::checkLeaseWrite)))
@@ -148,7 +148,7 @@ final class LeaseFacade {
     // response is read here, so wait until this member is as new.
     return renewer
         .remainingSeconds(request.getID(), timeout)
-        .thenCompose(this::behindBarrier)
+        .thenCompose(known -> behindBarrier(known, timeout))
         .thenCompose(
             left -> {
               if (caller.isChecked()) {
@@ -165,8 +165,8 @@ final class LeaseFacade {
             });
   }
 
-  private <T> CompletableFuture<T> behindBarrier(T known) {
-    return consensus.readBarrier().await().thenApply(passed -> known);
+  private <T> CompletableFuture<T> behindBarrier(T known, Duration timeout) {
+    return consensus.readBarrier().await(timeout).thenApply(passed -> known);
   }
 
   private LeaseTimeToLiveResponse.Builder unknown(LeaseTimeToLiveRequest request) {
@@ -205,11 +205,11 @@ final class LeaseFacade {
   }
 
   CompletableFuture<LeaseLeasesResponse> leases(Duration timeout) {
-    return renewer.withIds(timeout, this::leases);
+    return renewer.withIds(timeout, ids -> leases(ids, timeout));
   }
 
-  private CompletableFuture<LeaseLeasesResponse> leases(List<Long> ofLeader) {
-    return behindBarrier(ofLeader)
+  private CompletableFuture<LeaseLeasesResponse> leases(List<Long> ofLeader, Duration timeout) {
+    return behindBarrier(ofLeader, timeout)
         .thenCompose(
             ids ->
                 caller.isChecked()

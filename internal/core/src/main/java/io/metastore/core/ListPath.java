@@ -75,20 +75,20 @@ final class ListPath {
   }
 
   /** Reads keys. The request must have been checked. */
-  CompletableFuture<OpenResponse<RangeResponse>> range(RangeRequest request) {
+  CompletableFuture<OpenResponse<RangeResponse>> range(RangeRequest request, Duration timeout) {
     return collect(
         (collector, result) ->
             reads
-                .range(request, collector)
+                .range(request, timeout, collector)
                 .thenCompose(outline -> collector.finish(outline, inPieces().sent())));
   }
 
   /** Runs a transaction that only reads. The request must have been checked. */
-  CompletableFuture<OpenResponse<TxnResponse>> read(TxnRequest request) {
+  CompletableFuture<OpenResponse<TxnResponse>> read(TxnRequest request, Duration timeout) {
     return collect(
         (collector, result) ->
             reads
-                .txn(request, collector)
+                .txn(request, timeout, collector)
                 .thenCompose(outline -> collector.finish(outline, inPieces().sent())));
   }
 
@@ -159,7 +159,7 @@ final class ListPath {
       Write<R> write, Duration timeout, Limits limits) {
     return collect(
         (collector, result) ->
-            measure(write, limits, result)
+            measure(write, timeout, limits, result)
                 .thenCompose(
                     bound -> {
                       if (result.isDone()) {
@@ -175,7 +175,7 @@ final class ListPath {
   }
 
   private CompletableFuture<Bound> measure(
-      Write<?> write, Limits limits, CompletableFuture<?> result) {
+      Write<?> write, Duration timeout, Limits limits, CompletableFuture<?> result) {
     TxnRequest txn = write.asTxn();
     CompletableFuture<Bound> bound = CompletableFuture.completedFuture(Bound.SMALL);
     for (List<RequestOp> branch : List.of(txn.getSuccessList(), txn.getFailureList())) {
@@ -185,18 +185,23 @@ final class ListPath {
           && !writes.isRefused(write.check())) {
         bound =
             bound.thenCompose(
-                before -> measure(txn, check, limits.measured(), result).thenApply(before::max));
+                before ->
+                    measure(txn, timeout, check, limits.measured(), result).thenApply(before::max));
       }
     }
     return bound;
   }
 
   private CompletableFuture<Bound> measure(
-      TxnRequest txn, WriteCheck check, ReplyLimit limit, CompletableFuture<?> result) {
+      TxnRequest txn,
+      Duration timeout,
+      WriteCheck check,
+      ReplyLimit limit,
+      CompletableFuture<?> result) {
     ReplyCollector collector = replies.collector();
     var unused = result.whenComplete((response, failure) -> collector.close());
     return reads
-        .beforeWrite(txn, view -> check.collect(view, collector))
+        .beforeWrite(txn, timeout, view -> check.collect(view, collector))
         .thenCompose(
             read ->
                 read.bound(collector, limit).thenApply(bytes -> new Bound(bytes, read.revision())))

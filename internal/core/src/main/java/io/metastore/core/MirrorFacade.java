@@ -17,7 +17,7 @@ record MirrorFacade(Consensus consensus, WritePath writes, ReadPath reads, Publi
     if (command.getChangeCase() == MirrorCommand.ChangeCase.CHANGE_NOT_SET) {
       return consensus
           .readBarrier()
-          .await()
+          .await(timeout)
           .thenCompose(passed -> reads.runGet(view -> false, this::status));
     }
     return writes.propose(

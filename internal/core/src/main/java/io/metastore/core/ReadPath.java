@@ -35,6 +35,7 @@ import io.metastore.core.reply.ReplyCollector;
 import io.metastore.core.task.ThreadPool;
 import io.metastore.core.txn.TxnRecords;
 import io.metastore.core.txn.Txns;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -75,18 +76,19 @@ final class ReadPath {
   }
 
   /** Reads keys into one message. The request must have been checked. */
-  CompletableFuture<RangeResponse> range(RangeRequest request) {
-    return range(request, whole());
+  CompletableFuture<RangeResponse> range(RangeRequest request, Duration timeout) {
+    return range(request, timeout, whole());
   }
 
   /** Reads keys with a collector. The request must have been checked. */
-  CompletableFuture<RangeResponse> range(RangeRequest request, RangeCollector ranges) {
+  CompletableFuture<RangeResponse> range(
+      RangeRequest request, Duration timeout, RangeCollector ranges) {
     if (views.isDistrusted()) {
       return distrusted(); // its read barrier would wait
     }
     return request.getSerializable()
         ? start(request, ranges)
-        : consensus.readBarrier().await().thenCompose(passed -> start(request, ranges));
+        : consensus.readBarrier().await(timeout).thenCompose(passed -> start(request, ranges));
   }
 
   private CompletableFuture<RangeResponse> start(RangeRequest request, RangeCollector ranges) {
@@ -129,18 +131,18 @@ final class ReadPath {
   }
 
   /** Runs a transaction that only reads, into one message. The request must have been checked. */
-  CompletableFuture<TxnResponse> txn(TxnRequest request) {
-    return txn(request, whole());
+  CompletableFuture<TxnResponse> txn(TxnRequest request, Duration timeout) {
+    return txn(request, timeout, whole());
   }
 
   /** Runs a transaction that only reads, with a collector. The request must have been checked. */
-  CompletableFuture<TxnResponse> txn(TxnRequest request, RangeCollector ranges) {
+  CompletableFuture<TxnResponse> txn(TxnRequest request, Duration timeout, RangeCollector ranges) {
     if (views.isDistrusted()) {
       return distrusted();
     }
     return Txns.isSerializable(request)
         ? start(request, ranges)
-        : consensus.readBarrier().await().thenCompose(passed -> start(request, ranges));
+        : consensus.readBarrier().await(timeout).thenCompose(passed -> start(request, ranges));
   }
 
   /** Returns a collector that refuses a reply above the limit. */
@@ -157,7 +159,8 @@ final class ReadPath {
    * Runs a linearizable read for a write, if the caller has the permissions for the write. Alarms
    * are not checked: those at the write's place in the log decide.
    */
-  <R> CompletableFuture<R> beforeWrite(TxnRequest write, Function<PublishedView, R> read) {
+  <R> CompletableFuture<R> beforeWrite(
+      TxnRequest write, Duration timeout, Function<PublishedView, R> read) {
     Supplier<R> checked =
         () -> {
           try (PublishedView view = views.acquire()) {
@@ -168,7 +171,7 @@ final class ReadPath {
             return read.apply(view);
           }
         };
-    return consensus.readBarrier().await().thenCompose(passed -> runOnScanThread(checked));
+    return consensus.readBarrier().await(timeout).thenCompose(passed -> runOnScanThread(checked));
   }
 
   private static <R> CompletableFuture<R> distrusted() {
@@ -176,12 +179,12 @@ final class ReadPath {
   }
 
   /** Reads keys in their order, in pieces. The request must have been checked. */
-  KeyStream rangeStream(RangeRequest request) {
+  KeyStream rangeStream(RangeRequest request, Duration timeout) {
     RangeChunks chunks = new RangeChunks(request);
     CompletableFuture<Void> barrier =
         request.getSerializable()
             ? CompletableFuture.completedFuture(null)
-            : consensus.readBarrier().await();
+            : consensus.readBarrier().await(timeout);
     return new KeyStream() {
       @Override
       public CompletableFuture<RangeStreamResponse> next() {
@@ -222,10 +225,10 @@ final class ReadPath {
   }
 
   /** Returns the announced downgrade, and the header of a response with it. Linearizable. */
-  CompletableFuture<StatusResponse> latestDowngrade() {
+  CompletableFuture<StatusResponse> latestDowngrade(Duration timeout) {
     return consensus
         .readBarrier()
-        .await()
+        .await(timeout)
         .thenApply(
             passed ->
                 StatusResponse.newBuilder()
@@ -235,7 +238,8 @@ final class ReadPath {
   }
 
   /** Runs a linearizable read of the origins of revisions, after a check of the caller. */
-  <R> CompletableFuture<R> origins(Consumer<Permissions> check, Function<PublishedView, R> read) {
+  <R> CompletableFuture<R> origins(
+      Consumer<Permissions> check, Duration timeout, Function<PublishedView, R> read) {
     Supplier<R> checked =
         () -> {
           try (PublishedView view = acquireForRead()) {
@@ -245,7 +249,7 @@ final class ReadPath {
         };
     return views.isDistrusted()
         ? distrusted()
-        : consensus.readBarrier().await().thenCompose(passed -> runOnScanThread(checked));
+        : consensus.readBarrier().await(timeout).thenCompose(passed -> runOnScanThread(checked));
   }
 
   /** Hashes the history up to a revision. */

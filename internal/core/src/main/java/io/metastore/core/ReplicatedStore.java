@@ -193,13 +193,13 @@ public final class ReplicatedStore implements MetadataStore {
 
   @Override
   public CompletableFuture<RangeResponse> range(RangeRequest request, Duration timeout) {
-    return keys.range(request);
+    return keys.range(request, timeout);
   }
 
   @Override
   public CompletableFuture<OpenResponse<RangeResponse>> openRange(
       RangeRequest request, Duration timeout) {
-    return keys.openRange(request);
+    return keys.openRange(request, timeout);
   }
 
   @Override
@@ -283,13 +283,15 @@ public final class ReplicatedStore implements MetadataStore {
 
   @Override
   public CompletableFuture<OriginsResponse> origins(OriginsRequest request, Duration timeout) {
-    return reads.origins(may -> may.check(request), view -> OriginQueries.origins(view, request));
+    return reads.origins(
+        may -> may.check(request), timeout, view -> OriginQueries.origins(view, request));
   }
 
   @Override
   public CompletableFuture<RevisionAtResponse> revisionAt(
       RevisionAtRequest request, Duration timeout) {
-    return reads.origins(Permissions::requireUser, view -> OriginQueries.revisionAt(view, request));
+    return reads.origins(
+        Permissions::requireUser, timeout, view -> OriginQueries.revisionAt(view, request));
   }
 
   @Override
@@ -339,7 +341,7 @@ public final class ReplicatedStore implements MetadataStore {
 
   @Override
   public KeyStream rangeStream(RangeRequest request) {
-    return keys.rangeStream(request);
+    return keys.rangeStream(request, parts.consensus().readBarrier().timeout());
   }
 
   @Override

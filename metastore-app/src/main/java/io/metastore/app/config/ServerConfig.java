@@ -117,7 +117,6 @@ public record ServerConfig(
    */
   public record Remarks(List<String> ignored, List<String> warnings, Map<String, String> spelled) {}
 
-  private static final Duration REQUEST_TIMEOUT_BASE = Duration.ofSeconds(5);
   private static final String DEFAULT = " (default)";
   private static final int HEARTBEATS_PER_ELECTION_MIN = 5;
 
@@ -171,6 +170,7 @@ public record ServerConfig(
     security.port().check(TlsFlags.CLIENTS, metricsUrls, listen.metrics());
     PeerSetup peers = PeerSetup.of(found, dataDirectory, listen.peers(), Hosts.SYSTEM, starts);
     Duration election = electionTimeout(found);
+    TuningOptions tuning = tuning(found, election);
     Resolution.IgnoredFlags ignored = found.ignoredFlags(dataDirectory);
     return new ServerConfig(
         new MemberSettings(
@@ -188,11 +188,11 @@ public record ServerConfig(
             raftLog(found),
             SnapshotSettings.options(found)),
         cluster(found, peers),
-        tuning(found, election),
+        tuning,
         MaintenanceSettings.options(found),
         service(
             found,
-            election,
+            tuning.requestTimeout(),
             HttpSettings.options(found, listen.http()),
             security,
             peers.security()),
@@ -223,30 +223,32 @@ public record ServerConfig(
   }
 
   private static TuningOptions tuning(Resolution found, Duration election) throws ConfigException {
-    return new TuningOptions(
-        found.get(Settings.HEARTBEAT_INTERVAL),
-        election,
-        found.get(Settings.WATCH_PROGRESS_NOTIFY_INTERVAL),
-        found.get(Settings.LEASE_CHECKPOINT)
-            || found.get(FeatureGates.FEATURE_GATES).leaseCheckpoints(),
-        Duration.ofSeconds(found.get(AuthSettings.AUTH_TOKEN_TTL)),
-        new TuningOptions.Limits(
-            found.get(Settings.PROPOSAL_QUEUE_MAX),
-            found.get(Settings.MAX_REQUEST_BYTES),
-            found.get(Settings.MAX_TXN_OPS)));
+    TuningOptions tuning =
+        new TuningOptions(
+            found.get(Settings.HEARTBEAT_INTERVAL),
+            election,
+            found.get(Settings.WATCH_PROGRESS_NOTIFY_INTERVAL),
+            found.get(Settings.LEASE_CHECKPOINT)
+                || found.get(FeatureGates.FEATURE_GATES).leaseCheckpoints(),
+            Duration.ofSeconds(found.get(AuthSettings.AUTH_TOKEN_TTL)),
+            new TuningOptions.Limits(
+                found.get(Settings.PROPOSAL_QUEUE_MAX),
+                found.get(Settings.MAX_REQUEST_BYTES),
+                found.get(Settings.MAX_TXN_OPS)));
+    return found.present(Settings.REQUEST_TIMEOUT)
+        ? tuning.withRequestTimeout(found.get(Settings.REQUEST_TIMEOUT))
+        : tuning;
   }
 
   private static ServiceSettings service(
       Resolution found,
-      Duration election,
+      Duration requestTimeout,
       HttpOptions http,
       ClientSecurity security,
       PeerSecurity peers)
       throws ConfigException {
     return new ServiceSettings(
-        found.present(Settings.REQUEST_TIMEOUT)
-            ? found.get(Settings.REQUEST_TIMEOUT)
-            : REQUEST_TIMEOUT_BASE.plus(election).plus(election),
+        requestTimeout,
         AuthSettings.options(found),
         ConnectionSettings.limits(found),
         new Tls(security, peers),

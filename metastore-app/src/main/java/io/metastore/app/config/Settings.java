@@ -277,7 +277,8 @@ public final class Settings {
           "ms",
           "",
           Parsers.millis(1, 3_600_000),
-          "Longest time of a request, in milliseconds, unless its client sets a shorter one."
+          "Longest time that a request waits for the cluster, in milliseconds, unless its client"
+              + " sets a shorter one."
               + " Default: 5000 plus two election timeouts");
   static final Setting<Path> CONFIG_FILE =
       new Setting<>(

@@ -208,7 +208,8 @@ public final class NodeProvider implements EmbeddedProvider {
         TuningOptions.DEFAULTS
             .withElections(
                 member.elections().heartbeatInterval(), member.elections().electionTimeout())
-            .withMemory(options.memoryBytes()),
+            .withMemory(options.memoryBytes())
+            .withRequestTimeout(options.requestTimeout()),
         new MaintenanceOptions(
             options.maintenance().history(),
             options.maintenance().revisions(),

@@ -45,8 +45,8 @@ public interface RaftLog {
   CompletableFuture<Void> readIndex();
 
   /**
-   * Returns true if this member knows without asking that it has applied every acknowledged write:
-   * it is the only voter, or holds a {@linkplain ReadLeases read lease}.
+   * Returns true if this member holds a {@linkplain ReadLeases read lease}, and so knows without
+   * asking that it has applied every acknowledged write.
    */
   boolean isUpToDate();
 

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -19,23 +20,26 @@ import org.jspecify.annotations.Nullable;
  * acknowledged before the read arrived.
  *
  * <p>A round asks the leader for the read index once. It must begin after a read arrives, so all
- * reads that arrive during a round share the next one. The only voter of a cluster needs no round,
- * nor does a member with a {@linkplain ReadLeases read lease}: it has published every acknowledged
- * write.
+ * reads that arrive during a round share the next one. The only voter of a cluster needs rounds
+ * too, because a learner may apply a write, and acknowledge it, before the voter. Only a member
+ * with a {@linkplain ReadLeases read lease} needs none.
  *
  * <p>There is no task for that, because each hand-over between threads costs more than a read. The
  * first caller begins a round, at the end of its {@link Burst}, and the thread with its outcome
  * begins the next one.
  *
- * <p>If there is no leader, or it changes, the round asks the next one. It fails with {@code
- * request timed out} if it has no answer in time. (In etcd it also fails with {@code leader
- * changed}. But clients that repeat a call once may have done so already, because the lost leader
- * was their server.)
+ * <p>If there is no leader, or it changes, the round asks the next one. A caller fails with {@code
+ * request timed out} when its own timeout has passed, and a round ends with its last caller. (In
+ * etcd it also fails with {@code leader changed}. But clients that repeat a call once may have done
+ * so already, because the lost leader was their server.)
  *
  * <p>Thread-safe; nothing blocks.
  */
 public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(20);
+
+  /** Interval at which a round without an outcome looks for callers whose time is over. */
+  private static final Duration SWEEP_INTERVAL = Duration.ofMillis(50);
 
   /** Time that a close gives to running rounds. A round with a leader takes much less. */
   private static final Duration CLOSING_MAX = Duration.ofMillis(500);
@@ -45,13 +49,22 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
 
   private static final CompletableFuture<Void> PASSED = CompletableFuture.completedFuture(null);
 
+  private record Caller(CompletableFuture<Void> passed, long startedNanos, long timeoutNanos) {
+    boolean isLate(long nowNanos) {
+      return nowNanos - startedNanos >= timeoutNanos;
+    }
+
+    void fail(ErrorCode code) {
+      passed.completeExceptionally(failure(code));
+    }
+  }
+
   /**
    * Callers that share a read index.
    *
    * @param outcome fails with a {@link MetastoreException}
    */
-  private record Round(
-      List<CompletableFuture<Void>> callers, long startedNanos, CompletableFuture<Void> outcome) {}
+  private record Round(List<Caller> callers, long startedNanos, CompletableFuture<Void> outcome) {}
 
   private final RaftLog log;
   private final ScopeTimer timer;
@@ -63,7 +76,7 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
 
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, like the fields below: callers that came after the start of the last round.
-  private List<CompletableFuture<Void>> waiting = new ArrayList<>();
+  private List<Caller> waiting = new ArrayList<>();
   private @Nullable Round running;
   private boolean closed;
 
@@ -71,7 +84,7 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
    * Creates a barrier.
    *
    * @param callersMax maximum number of callers that wait for the next round, at least 1
-   * @param timeout time after which a round fails with {@code request timed out}
+   * @param timeout timeout of callers that name none
    */
   public ReadBarrier(
       RaftLog log, ScopeTimer timer, int callersMax, Duration timeout, NodeMetrics metrics) {
@@ -95,11 +108,23 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
   }
 
   @Override
+  public Duration timeout() {
+    return timeout;
+  }
+
+  @Override
   public CompletableFuture<Void> await() {
+    return await(timeout);
+  }
+
+  @Override
+  public CompletableFuture<Void> await(Duration limit) {
     if (log.isUpToDate()) {
       return PASSED;
     }
-    CompletableFuture<Void> caller = new CompletableFuture<>();
+    Caller caller =
+        new Caller(
+            new CompletableFuture<>(), System.nanoTime(), TimeUnit.NANOSECONDS.convert(limit));
     lock.lock();
     try {
       if (closed) {
@@ -113,7 +138,7 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
       lock.unlock();
     }
     Burst.atEnd(rounds);
-    return caller;
+    return caller.passed();
   }
 
   /** Runs rounds until one must wait for its outcome, or no caller waits. */
@@ -135,6 +160,7 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
                     answer(begun, failure);
                   });
       if (later) {
+        sweepLater(begun);
         return;
       }
     }
@@ -147,8 +173,7 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
       if (running != null || waiting.isEmpty()) {
         return null;
       }
-      CompletableFuture<Void> outcome = timer.limit(new CompletableFuture<>(), timeout);
-      running = new Round(waiting, System.nanoTime(), outcome);
+      running = new Round(waiting, System.nanoTime(), new CompletableFuture<>());
       waiting = new ArrayList<>();
       return running;
     } finally {
@@ -188,32 +213,62 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
   }
 
   private void askLater(Round round) {
+    later(round, RETRY_INTERVAL, () -> ask(round));
+  }
+
+  /** One timer for each round, because one for each caller would cost more than its read. */
+  private void sweepLater(Round round) {
+    later(round, SWEEP_INTERVAL, () -> sweep(round));
+  }
+
+  /** Runs a step of a round after a delay, unless the round has an outcome by then. */
+  private void later(Round round, Duration delay, Runnable step) {
+    CompletableFuture<Void> pause = timer.delay(delay);
+    var unusedEnd = round.outcome().whenComplete((passed, failure) -> pause.complete(null));
     var unused =
-        timer
-            .delay(RETRY_INTERVAL)
-            .whenComplete(
-                (paused, stopped) -> {
-                  if (stopped == null) {
-                    ask(round);
-                  } else {
-                    round.outcome().completeExceptionally(stopped);
-                  }
-                });
+        pause.whenComplete(
+            (paused, stopped) -> {
+              if (stopped != null) {
+                round.outcome().completeExceptionally(stopped);
+              } else if (!round.outcome().isDone()) {
+                step.run();
+              }
+            });
+  }
+
+  /** Fails the callers whose time is over, also those that wait for the next round. */
+  private void sweep(Round round) {
+    long now = System.nanoTime();
+    List<Caller> late = new ArrayList<>();
+    lock.lock();
+    try {
+      waiting.stream().filter(caller -> caller.isLate(now)).forEach(late::add);
+      waiting.removeIf(caller -> caller.isLate(now));
+    } finally {
+      lock.unlock();
+    }
+    if (round.callers().stream().allMatch(caller -> caller.isLate(now))) {
+      round.outcome().completeExceptionally(failure(ErrorCode.TIMEOUT));
+    } else {
+      round.callers().stream().filter(caller -> caller.isLate(now)).forEach(late::add);
+      sweepLater(round);
+    }
+    late.forEach(caller -> caller.fail(ErrorCode.TIMEOUT));
   }
 
   private void answer(Round round, @Nullable Throwable failure) {
     if (failure == null) {
       metrics.readBarrierPassed(round.callers().size(), System.nanoTime() - round.startedNanos());
-      List<CompletableFuture<Void>> callers = round.callers();
+      List<Caller> callers = round.callers();
       for (int from = 0; from < callers.size(); from += BURST_READS_MAX) {
         var part = callers.subList(from, Math.min(callers.size(), from + BURST_READS_MAX));
-        Burst.run(() -> part.forEach(caller -> caller.complete(null)));
+        Burst.run(() -> part.forEach(caller -> caller.passed().complete(null)));
       }
       return;
     }
     metrics.readBarrierFailed();
     Throwable reason = failure instanceof MetastoreException ? failure : failure(ErrorCode.TIMEOUT);
-    round.callers().forEach(caller -> caller.completeExceptionally(reason));
+    round.callers().forEach(caller -> caller.passed().completeExceptionally(reason));
   }
 
   private static MetastoreException failure(ErrorCode code) {
@@ -248,7 +303,7 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
   }
 
   private void stop() {
-    List<CompletableFuture<Void>> left;
+    List<Caller> left;
     Round last;
     lock.lock();
     try {
@@ -261,6 +316,6 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
     if (last != null) {
       last.outcome().completeExceptionally(failure(ErrorCode.STOPPED));
     }
-    left.forEach(caller -> caller.completeExceptionally(failure(ErrorCode.STOPPED)));
+    left.forEach(caller -> caller.fail(ErrorCode.STOPPED));
   }
 }

@@ -126,7 +126,7 @@ final class MemberFacade implements ClusterStore, AutoCloseable {
       MemberListRequest request, Duration timeout) {
     CompletableFuture<Void> barrier =
         request.getLinearizable()
-            ? consensus.readBarrier().await()
+            ? consensus.readBarrier().await(timeout)
             : CompletableFuture.completedFuture(null);
     return barrier.thenApply(
         passed ->

@@ -58,7 +58,7 @@ final class UpgradeFacade implements Upgrades {
   public CompletableFuture<UpgradeStatus> status(Duration timeout) {
     return consensus
         .readBarrier()
-        .await()
+        .await(timeout)
         .thenCompose(
             passed -> {
               try (PublishedView view = views.acquire()) {

@@ -3,6 +3,7 @@ package io.metastore.raft.options;
 import io.metastore.api.OpenOptions.Elections;
 import io.metastore.api.memory.MemoryBudget;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Intervals and limits of a node.
@@ -16,6 +17,7 @@ import java.time.Duration;
  * @param tokenTtl time for which a random token is valid after its last use
  * @param memoryBytes memory budget of the node and its front end: the limits of queues, watches,
  *     replies and caches are shares of it. At least 16 MiB, at most the size of the heap
+ * @param chosenRequestTimeout replaces the default of {@link #requestTimeout}
  */
 public record TuningOptions(
     Duration heartbeatInterval,
@@ -24,7 +26,8 @@ public record TuningOptions(
     boolean leaseCheckpoints,
     Duration tokenTtl,
     Limits limits,
-    long memoryBytes) {
+    long memoryBytes,
+    Optional<Duration> chosenRequestTimeout) {
   /** The defaults, which are those of etcd as far as etcd has the option. */
   public static final TuningOptions DEFAULTS =
       new TuningOptions(
@@ -34,6 +37,26 @@ public record TuningOptions(
           false,
           Duration.ofMinutes(5),
           new Limits(5000, 1536 * 1024, 128));
+
+  /** Creates options with the default request timeout. */
+  public TuningOptions(
+      Duration heartbeatInterval,
+      Duration electionTimeout,
+      Duration watchProgressInterval,
+      boolean leaseCheckpoints,
+      Duration tokenTtl,
+      Limits limits,
+      long memoryBytes) {
+    this(
+        heartbeatInterval,
+        electionTimeout,
+        watchProgressInterval,
+        leaseCheckpoints,
+        tokenTtl,
+        limits,
+        memoryBytes,
+        Optional.empty());
+  }
 
   /** Creates options whose memory budget is the whole heap. */
   public TuningOptions(
@@ -71,7 +94,8 @@ public record TuningOptions(
         leaseCheckpoints,
         tokenTtl,
         limits,
-        memoryBytes);
+        memoryBytes,
+        chosenRequestTimeout);
   }
 
   /** Returns the same options with another memory budget. */
@@ -83,7 +107,34 @@ public record TuningOptions(
         leaseCheckpoints,
         tokenTtl,
         limits,
-        bytes);
+        bytes,
+        chosenRequestTimeout);
+  }
+
+  /** Returns the same options with another request timeout. */
+  public TuningOptions withRequestTimeout(Duration timeout) {
+    return new TuningOptions(
+        heartbeatInterval,
+        electionTimeout,
+        watchProgressInterval,
+        leaseCheckpoints,
+        tokenTtl,
+        limits,
+        memoryBytes,
+        Optional.of(timeout));
+  }
+
+  /** Returns the time for which a call may wait for the cluster, unless the call names a time. */
+  public Duration requestTimeout() {
+    return chosenRequestTimeout.orElseGet(this::peerTimeout);
+  }
+
+  /**
+   * Returns the time for a member's own requests to the cluster. It is etcd's limit for a request:
+   * 5 s and two election timeouts.
+   */
+  public Duration peerTimeout() {
+    return Duration.ofSeconds(5).plus(leaderMissedWithin());
   }
 
   /** Returns the time within which the other members notice that a leader is lost. */

@@ -27,7 +27,6 @@ import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
-import org.apache.ratis.server.RaftConfiguration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,8 +39,6 @@ import org.slf4j.LoggerFactory;
 public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RatisRaftLog.class);
 
-  private static final long NO_TERM = -1;
-
   private final RatisServer ratis;
   private final LeaderLinks links;
   private final ScopeTimer timer;
@@ -51,9 +48,6 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer, 
   private final Duration electionTimeout;
   private final AtomicReference<CompletableFuture<Void>> leaderChange =
       new AtomicReference<>(new CompletableFuture<>());
-  private volatile @Nullable Voters voters;
-  // Last term in which a read barrier was passed here. All entries of earlier terms are applied.
-  private volatile long caughtUpTerm = NO_TERM;
 
   /**
    * Creates the log of a member. It works when the server runs.
@@ -183,12 +177,7 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer, 
     CompletableFuture<Void> applied = applied(answer.index());
     // The reads that follow must not hold up the apply thread.
     Executor reads = applied.isDone() ? Runnable::run : timer;
-    return applied.thenRunAsync(
-        () -> {
-          caughtUpTerm = term;
-          ratis.leases().end(round, term, answer);
-        },
-        reads);
+    return applied.thenRunAsync(() -> ratis.leases().end(round, term, answer), reads);
   }
 
   @Override
@@ -259,27 +248,7 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer, 
 
   @Override
   public boolean isUpToDate() {
-    return ratis.leases().isHeld() || isSoleVoter();
-  }
-
-  private boolean isSoleVoter() {
-    if (!isAlone()) {
-      return false;
-    }
-    // This must be the leader: the last other member may have led, and acknowledged writes, until
-    // it was removed.
-    DivisionInfo info = info();
-    return info.isLeader() && info.getCurrentTerm() == caughtUpTerm;
-  }
-
-  private boolean isAlone() {
-    RaftConfiguration configuration = ratis.configuration();
-    Voters known = voters;
-    if (known == null || !known.configuration().equals(configuration)) {
-      known = Voters.of(configuration, ratis.peerId());
-      voters = known;
-    }
-    return known.self();
+    return ratis.leases().isHeld();
   }
 
   @Override

@@ -32,7 +32,7 @@ public final class FakeRaftLog implements RaftLog {
   private final BlockingQueue<Submission> submissions = new LinkedBlockingQueue<>();
   private final BlockingQueue<CompletableFuture<Void>> rounds = new LinkedBlockingQueue<>();
   private final Trigger trigger = new Trigger();
-  volatile boolean soleVoter;
+  volatile boolean leased;
   volatile long leader = 2;
   volatile @Nullable Thread submitter;
   volatile CompletableFuture<Void> leaderChange = new CompletableFuture<>();
@@ -95,7 +95,7 @@ public final class FakeRaftLog implements RaftLog {
 
   @Override
   public boolean isUpToDate() {
-    return soleVoter;
+    return leased;
   }
 
   @Override

@@ -48,8 +48,8 @@ final class ReadBarrierTest {
   }
 
   @Test
-  void theOnlyVoterPassesAtOnce() {
-    log.soleVoter = true;
+  void aMemberWithAReadLeasePassesAtOnce() {
+    log.leased = true;
     assertTrue(barrier(1, LONG).await().isDone());
     assertEquals(0, log.roundsLeft());
   }
@@ -90,6 +90,22 @@ final class ReadBarrierTest {
   @DisplayName("28: a read index that never comes is a request that timed out")
   void aRoundThatIsNotAnsweredTimesOut() {
     assertEquals(ErrorCode.TIMEOUT, failure(barrier(10, Duration.ofMillis(5)).await()));
+  }
+
+  @Test
+  void eachCallerHasItsOwnTimeout() throws Exception {
+    Duration brief = Duration.ofMillis(5);
+    ReadBarrier barrier = barrier(10, brief);
+    CompletableFuture<Void> first = barrier.await(LONG);
+    CompletableFuture<Void> round = log.round();
+    assertEquals(ErrorCode.TIMEOUT, failure(barrier.await(brief)), "waits for the next round");
+    CompletableFuture<Void> patient = barrier.await(LONG);
+    CompletableFuture<Void> hasty = barrier.await(brief);
+    round.complete(null);
+    first.get();
+    assertEquals(ErrorCode.TIMEOUT, failure(hasty), "shares its round");
+    log.round().complete(null);
+    patient.get();
   }
 
   @Test

@@ -34,9 +34,22 @@ public record Consensus(Log log, Barrier readBarrier, Supplier<ConsensusStatus> 
      * Waits until everything that any member acknowledged before this call is visible here.
      *
      * @return completes when a linearizable read may begin, also after a change of leader; fails
-     *     with {@code TIMEOUT} if there is no leader for too long, and with {@code STOPPED}
+     *     with {@code TIMEOUT} after the member's request timeout, and with {@code STOPPED}
      */
     CompletableFuture<Void> await();
+
+    /** Returns the timeout of {@link #await()}; etcd's default, unless a barrier overrides this. */
+    default Duration timeout() {
+      return Duration.ofSeconds(7);
+    }
+
+    /**
+     * Waits in the same way, with the timeout of a request. A barrier that does not override this
+     * method keeps its own timeout.
+     */
+    default CompletableFuture<Void> await(Duration timeout) {
+      return await();
+    }
   }
 
   /** Returns this member's position in the consensus group. */

@@ -143,7 +143,11 @@ public final class LeaseRenewer {
       } else if (leading == null) {
         retry();
       } else {
-        awaitAnswer(consensus.readBarrier().await().thenCompose(passed -> answerHere(leading)));
+        awaitAnswer(
+            consensus
+                .readBarrier()
+                .await(deadline.left())
+                .thenCompose(passed -> answerHere(leading)));
       }
     }
 

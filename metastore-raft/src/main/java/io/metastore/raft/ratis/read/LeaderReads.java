@@ -60,14 +60,15 @@ public final class LeaderReads {
    */
   public CompletableFuture<ReadIndex> next(
       RaftServer.Division division, Confirmation asker, BooleanSupplier entriesFollow) {
-    // Before the commit index: both must be of the same term as the senders.
     long term = division.getInfo().getCurrentTerm();
-    if (!division.getInfo().isLeaderReady()) {
+    boolean ready = division.getInfo().isLeaderReady();
+    long committed = division.getRaftLog().getLastCommittedIndex();
+    RaftConfiguration configuration = division.getRaftConf();
+    // All must be of one term. In a later configuration, this member alone may be a quorum.
+    if (!ready || division.getInfo().getCurrentTerm() != term) {
       return CompletableFuture.failedFuture(
           new RetryableException("this member does not lead, or has not applied its log", null));
     }
-    long committed = division.getRaftLog().getLastCommittedIndex();
-    RaftConfiguration configuration = division.getRaftConf();
     Set<RaftPeerId> confirmed = ConcurrentHashMap.newKeySet();
     confirmed.add(division.getId());
     if (asker.term() <= term) {

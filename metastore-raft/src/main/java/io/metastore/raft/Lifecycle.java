@@ -67,7 +67,7 @@ final class Lifecycle {
       throws IOException, StartException {
     StoreReplacement replacement = newReplacement();
     NodeLogListener listener = new NodeLogListener(parts, report, replacement, this::fail);
-    planShutdown(replacement, listener);
+    planShutdown(listener);
     var unused = parts.timerFailure.thenAccept(this::fail);
     CompletableFuture<Boolean> started = new CompletableFuture<>();
     try {
@@ -92,7 +92,7 @@ final class Lifecycle {
   }
 
   /** Adds the steps of the shutdown, which run from the last line to the first. */
-  private void planShutdown(StoreReplacement replacement, NodeLogListener listener) {
+  private void planShutdown(NodeLogListener listener) {
     closing.add("flush", parts.flusher::flushAtClose);
     closing.add("snapshots", parts.storeSnapshots::close);
     closing.add("scans", parts.readers::close);
@@ -103,7 +103,6 @@ final class Lifecycle {
       closing.add("archive", parts.archiver::finish);
     }
     closing.add("commit stream", parts.applyLoop::close);
-    closing.add("rebuild of the store", replacement::close);
     closing.add("read barrier", parts::closeBarriers);
     closing.add("proposer", parts.proposer::close);
     closing.add("members", parts.membership::close);

@@ -23,6 +23,7 @@ import io.metastore.core.hash.StoreHash;
 import io.metastore.core.message.AuthCommand;
 import io.metastore.core.message.AuthRoleAddRequest;
 import io.metastore.core.message.AuthRoleAddResponse;
+import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.DeleteRangeRequest;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.mvcc.PublishedView;
@@ -43,6 +44,8 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class StoreGuardIT {
   private static final byte[] DAMAGED = "damaged".getBytes(StandardCharsets.US_ASCII);
@@ -105,6 +108,33 @@ final class StoreGuardIT {
             return cluster.figures(name).differences() > 0;
           });
       awaitRebuilt(cluster, name);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aWrongStoreIsRebuiltAfterItsMemberHasMissedMuch(boolean purged) throws Exception {
+    try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
+      String name = cluster.follower();
+      cluster.stop(name);
+      Files.createFile(cluster.data(name).resolve("wrong-store"));
+      Node writer = cluster.node(cluster.leader());
+      // The log is much longer than the store, so the snapshot arrives first.
+      long revision = 0;
+      for (int i = 0; i < 60; i++) {
+        revision = put(writer, "large", "x".repeat(1 << 20));
+      }
+      var compaction = CompactionRequest.newBuilder().setRevision(revision).setPhysical(true);
+      get(writer.store().compact(compaction.build(), TIMEOUT));
+      if (purged) {
+        cluster.nodes().forEach(Nodes::flushAndPurge);
+      }
+
+      Node wrong = cluster.start(name);
+      awaitRebuilt(cluster, name);
+      assertFalse(wrong.terminated().isDone());
+      cluster.stop(name);
+      assertTrue(Nodes.keys(cluster.start(name)).contains("through-it"));
     }
   }
 

@@ -48,8 +48,6 @@ public final class ApplyLoop implements AutoCloseable {
   private final CountDownLatch ended = new CountDownLatch(1);
   // Size of the commits that are being applied.
   private volatile long commitBytes;
-  // Only the apply thread uses this field: log index of the last entry in the newest snapshot.
-  private long replacedIndex;
 
   /**
    * Creates the stage without starting it.
@@ -99,19 +97,16 @@ public final class ApplyLoop implements AutoCloseable {
   }
 
   private void apply(List<Committed> drain) {
-    List<Commit> fresh = new ArrayList<>(drain.size());
+    List<Commit> commits = new ArrayList<>(drain.size());
     long bytes = 0;
     for (Committed entry : drain) {
       bytes += entry.commit().bytes();
-      // If the store was rebuilt, the log hands over some entries that are in the snapshot.
-      if (entry.commit().index() > replacedIndex) {
-        fresh.add(entry.commit());
-      }
+      commits.add(entry.commit());
     }
-    if (!fresh.isEmpty()) {
+    if (!commits.isEmpty()) {
       commitBytes = bytes;
       long started = System.nanoTime();
-      int proposals = stateMachine.apply(fresh);
+      int proposals = stateMachine.apply(commits);
       metrics.applied(proposals, System.nanoTime() - started);
       commitBytes = 0;
     }
@@ -165,12 +160,7 @@ public final class ApplyLoop implements AutoCloseable {
    * @return fails if the stage ends before that
    */
   public CompletableFuture<Void> swapEngine(Runnable swap) {
-    Runnable change =
-        () -> {
-          swap.run();
-          replacedIndex = stateMachine.state().appliedIndex();
-        };
-    return put(new Local(change, 0, new CompletableFuture<>()))
+    return put(new Local(swap, 0, new CompletableFuture<>()))
         .thenAccept(
             swapped -> {
               if (!swapped) {

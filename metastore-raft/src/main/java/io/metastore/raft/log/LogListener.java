@@ -59,7 +59,7 @@ public interface LogListener {
 
   /**
    * Fetches a snapshot of the leader's store, because the leader's log no longer has the entries
-   * that this member needs next.
+   * that this member needs next, or because this member's store is wrong.
    *
    * @param address address of the leader's peer port
    * @return the state in the snapshot

@@ -13,6 +13,7 @@ import io.metastore.raft.divergence.WholeHashes;
 import io.metastore.raft.membership.ClusterLog;
 import io.metastore.raft.options.DivergenceOptions;
 import io.metastore.raft.ratis.RatisMembership;
+import io.metastore.raft.ratis.snapshot.StoreRebuild;
 import io.metastore.raft.snapshot.StoreReplacement;
 import io.metastore.raft.transport.PeerAddress;
 import java.io.IOException;
@@ -20,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +36,7 @@ public final class StoreGuard {
   private static final Logger LOG = LoggerFactory.getLogger(StoreGuard.class);
 
   private static final Duration HANDOVER_MAX = Duration.ofSeconds(1);
-  private static final Duration HANDOVER_INTERVAL = Duration.ofMillis(100);
+  private static final Duration STEP_INTERVAL = Duration.ofMillis(100);
 
   /** The comparison with other members, and the hashes that it uses. */
   public record Checks(DivergenceCheck check, WholeHashes hashes, TableHashes tables) {}
@@ -140,23 +140,23 @@ public final class StoreGuard {
       }
       while (parts.log().status().isLeader()) {
         parts.membership().transferLeadership(HANDOVER_MAX);
-        TaskScope.pause(HANDOVER_INTERVAL.toNanos());
+        TaskScope.pause(STEP_INTERVAL.toNanos());
       }
-      StoreState state = replacement.rebuild(this::source);
+      replacement.keepPresentStore();
+      StoreRebuild rebuild = StoreRebuild.begin(parts.ratis().division());
+      while (!rebuild.step(source())) {
+        TaskScope.pause(STEP_INTERVAL.toNanos());
+      }
       hashes.forget();
       tables.forget();
       Files.delete(mark);
       parts.views().distrust(false);
       LogLine.info(LOG)
           .addKeyValue("name", name)
-          .addKeyValue("revision", state.revision())
+          .addKeyValue("revision", parts.views().state().revision())
           .addKeyValue("wrong-store", mark.resolveSibling(StoreReplacement.WRONG_STORE))
           .log("store rebuilt from the leader's");
       return true;
-    } catch (ExecutionException e) {
-      // The node closes, and the file remembers what is left to do.
-      LogLine.info(LOG).addKeyValue("name", name).log("rebuild of the store given up");
-      return false;
     } catch (IOException | StorageException e) {
       failed.accept(e);
       return false;

@@ -160,8 +160,7 @@ public final class RatisServer implements AutoCloseable {
                         new PeerTiming(timer, options.tuning().heartbeatInterval(), silenceMax())),
                     new PeerServer.Receivers(
                         proposals,
-                        new UnappliedEntries(
-                            UnappliedEntries.BYTES_MAX, stateMachine.applied()::await),
+                        new UnappliedEntries(UnappliedEntries.BYTES_MAX, this::awaitRoom),
                         questions,
                         stateMachine.applied()::await)))
             .setOption(RaftStorage.StartupOption.RECOVER)
@@ -180,6 +179,13 @@ public final class RatisServer implements AutoCloseable {
       server.close();
       throw e;
     }
+  }
+
+  /** A rebuild that waits for the log applies nothing, so the log must not wait for the store. */
+  private CompletableFuture<Void> awaitRoom(long index) {
+    return PrivateAccess.installations(division()).awaitsEntries()
+        ? CompletableFuture.completedFuture(null)
+        : applied().await(index);
   }
 
   private LocalMember member(String address, LogListener listener)

@@ -142,7 +142,7 @@ public final class RatisStateMachine extends BaseStateMachine {
 
   /**
    * Fetches a snapshot of the leader's store, because the leader's log no longer has the next entry
-   * for this member.
+   * for this member, or because this member's store is wrong.
    */
   @Override
   public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
@@ -183,7 +183,9 @@ public final class RatisStateMachine extends BaseStateMachine {
     ended = installed.isEmpty();
     installed.flatMap(RatisStateMachine::position).ifPresent(this::setLastAppliedTermIndex);
     installed.ifPresentOrElse(state -> applied.advance(state.appliedIndex()), applied::end);
-    getLifeCycle().startAndTransition(() -> {});
+    if (!ended) {
+      getLifeCycle().startAndTransition(() -> {});
+    }
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.metastore.raft.snapshot;
 
-import io.metastore.api.storage.StorageException;
 import io.metastore.core.apply.StateMachine;
 import io.metastore.core.compact.Compactor;
 import io.metastore.core.mvcc.StoreState;
@@ -14,11 +13,10 @@ import io.metastore.raft.transport.PeerAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,18 +25,13 @@ import org.slf4j.LoggerFactory;
  * snapshot, make it the current store in the data directory, and install it while readers keep the
  * old one.
  *
- * <p>The log's threads call one step at a time. {@link #rebuild} takes the same steps for a store
- * whose contents are wrong, and is called by one other thread.
+ * <p>The log's threads call one step at a time.
  */
 public final class StoreReplacement {
   private static final Logger LOG = LoggerFactory.getLogger(StoreReplacement.class);
 
   /** Name of the folder that keeps the last store with wrong contents. */
   public static final String WRONG_STORE = "replaced-store";
-
-  private static final String CLOSES = "the member closes";
-
-  private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
   /** Parts that follow the contents of the store. They get the new contents in this order. */
   public record Parts(
@@ -49,9 +42,8 @@ public final class StoreReplacement {
   private final ApplyLoop applyLoop;
   private final TaskScope scope;
   private final SnapshotFetches fetches;
-  // Completes with true when a snapshot can replace a wrong store, and with false if the node
-  // closes.
-  private volatile CompletableFuture<Boolean> rebuilding = new CompletableFuture<>();
+  // True if the files of the present store must be kept when it is replaced.
+  private final AtomicBoolean keeps = new AtomicBoolean();
   // Folder of the engine's files. Used by the apply thread only.
   private Path folder;
 
@@ -103,91 +95,20 @@ public final class StoreReplacement {
         .swapEngine(
             () -> {
               Optional<SnapshotInstaller.Installed> snapshot = installer.take();
-              snapshot.ifPresent(taken -> replaceBy(taken, StoreFolders::delete));
+              snapshot.ifPresent(this::replaceBy);
               installed.complete(snapshot.map(SnapshotInstaller.Installed::state));
             })
         .get();
     return installed.get().orElseThrow(() -> new IOException("no snapshot was received"));
   }
 
-  /**
-   * Replaces a store with wrong contents by a snapshot of the leader's store. No entry is applied
-   * meanwhile: those that come are applied to the new store. The files of the old one are kept.
-   *
-   * @param leader returns the leader's address; empty while there is none. Called again and again
-   * @return the state of the new store, which readers see
-   * @throws ExecutionException if the node closes before that
-   */
-  public StoreState rebuild(Supplier<Optional<PeerAddress>> leader)
-      throws ExecutionException, InterruptedException {
-    CompletableFuture<Boolean> received = rebuilding;
-    CompletableFuture<StoreState> held = new CompletableFuture<>();
-    CompletableFuture<Void> swapped =
-        applyLoop.swapEngine(
-            () -> {
-              held.complete(parts.stateMachine().state());
-              if (received.join()) {
-                replaceWrongStore();
-              }
-            });
-    try {
-      var unused = CompletableFuture.anyOf(held, swapped).get();
-      fetch(leader, held.get().appliedIndex(), received);
-      if (!received.complete(true)) {
-        throw new ExecutionException(CLOSES, null);
-      }
-      swapped.get();
-      return parts.stateMachine().state();
-    } finally {
-      received.complete(false);
-      rebuilding = new CompletableFuture<>();
-    }
+  /** Keeps the files of the present store when it is replaced, because its contents are wrong. */
+  public void keepPresentStore() {
+    keeps.set(true);
   }
 
-  /** Makes the fetched snapshot the store, on the apply thread, so that no entry comes between. */
-  private void replaceWrongStore() {
-    try {
-      makeCurrent();
-      replaceBy(
-          installer.take().orElseThrow(() -> new IOException("the snapshot was dropped")),
-          StoreReplacement::keep);
-    } catch (IOException e) {
-      throw new StorageException("the snapshot of the leader's store cannot be used", e);
-    }
-  }
-
-  /** Fetches a snapshot that has all entries up to an index. Tries again until the node closes. */
-  private void fetch(
-      Supplier<Optional<PeerAddress>> leader, long index, CompletableFuture<?> closed)
-      throws ExecutionException, InterruptedException {
-    while (true) {
-      Optional<PeerAddress> from = leader.get();
-      if (from.isPresent()) {
-        CompletableFuture<StoreState> fetched = fetch(from.get());
-        while (!fetched.isDone() && !closed.isDone()) {
-          TaskScope.pause(RETRY_INTERVAL.toNanos());
-          var unused = leader.get(); // this member must not lead meanwhile
-        }
-        if (fetched.isDone()
-            && !fetched.isCompletedExceptionally()
-            && fetched.join().appliedIndex() >= index) {
-          return;
-        }
-        drop();
-      }
-      if (closed.isDone()) {
-        throw new ExecutionException(CLOSES, null);
-      }
-      TaskScope.pause(RETRY_INTERVAL.toNanos());
-    }
-  }
-
-  /** Gives up a rebuild, because the node closes. */
-  public void close() {
-    rebuilding.complete(false);
-  }
-
-  private void replaceBy(SnapshotInstaller.Installed snapshot, Disposal disposal) {
+  private void replaceBy(SnapshotInstaller.Installed snapshot) {
+    Disposal disposal = keeps.getAndSet(false) ? StoreReplacement::keep : StoreFolders::delete;
     ReplaceableEngine.Retired before = parts.engine().replace(snapshot.engine());
     parts.stateMachine().reload();
     parts.compactor().storeReplaced(snapshot.state());

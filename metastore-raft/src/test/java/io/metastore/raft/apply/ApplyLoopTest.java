@@ -172,11 +172,9 @@ final class ApplyLoopTest {
   }
 
   @Test
-  void commitsThatANewEngineHasAreSkipped() throws Exception {
+  void commitsContinueAfterThoseOfANewEngine() throws Exception {
     commits.release(2);
     loop.swapEngine(() -> machine.apply(List.of(commit(1), commit(2)))).get();
-    assertTrue(apply(1));
-    assertTrue(apply(2));
     assertTrue(apply(3));
     assertEquals(List.of(1), applied);
     assertEquals(3, machine.state().appliedIndex());

@@ -162,18 +162,13 @@ public final class Probes {
     return commitIndex.updateIncreasingly(index, logger);
   }
 
-  /** Precedes the application of an entry. */
-  public static void applying(Object server, Object entry) {
-    owner(server).ifPresent(run -> new LogEvents(run).applying((LogEntryProto) entry));
-  }
-
   /** Precedes a candidacy without an election timeout. */
   public static void standing(Object failover, Object server) {
     owner(server).ifPresent(run -> new LogEvents(run).standing());
   }
 
-  /** Precedes the application of an entry that has proposals, on the run's own thread. */
-  public static void applyingInBatch(Object stateMachine, Object entry) {
+  /** Precedes the application of an entry, on the run's own thread. */
+  public static void applying(Object applier, Object entry) {
     CURRENT
         .get()
         .filter(run -> !run.isGone())

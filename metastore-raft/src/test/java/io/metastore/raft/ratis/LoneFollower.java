@@ -45,6 +45,9 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
@@ -57,8 +60,10 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.util.ProtoUtils;
@@ -80,6 +85,15 @@ public final class LoneFollower implements AutoCloseable {
 
   /** Each wait for applied entries ends with this future. */
   public volatile CompletableFuture<Void> applied = CompletableFuture.completedFuture(null);
+
+  /** The application of each command ends with this future. */
+  public volatile CompletableFuture<Void> executed = CompletableFuture.completedFuture(null);
+
+  /** Completed when the state machine gets its first command. */
+  public final CompletableFuture<Void> executing = new CompletableFuture<>();
+
+  /** Completed when the state machine has changed over to a snapshot. */
+  public final CompletableFuture<Void> reloaded = new CompletableFuture<>();
 
   public volatile boolean electable = true;
   public volatile ClusterVersion version = ClusterVersion.OLDEST;
@@ -136,6 +150,13 @@ public final class LoneFollower implements AutoCloseable {
     @Override
     public void reinitialize() {
       installed = new FileListSnapshotInfo(List.of(), fetched.join());
+      reloaded.complete(null);
+    }
+
+    @Override
+    public CompletableFuture<Message> applyTransaction(TransactionContext command) {
+      executing.complete(null);
+      return executed.thenApply(done -> Message.EMPTY);
     }
 
     @Override
@@ -304,6 +325,15 @@ public final class LoneFollower implements AutoCloseable {
         .build();
   }
 
+  public static LogEntryProto command(long term, long index, String data) {
+    return entry(term, index).toBuilder()
+        .setStateMachineLogEntry(
+            StateMachineLogEntryProto.newBuilder()
+                .setClientId(ClientId.randomId().toByteString())
+                .setLogData(ByteString.copyFromUtf8(data)))
+        .build();
+  }
+
   public LogEntryProto configuration(long term, long index, long... voters) {
     RaftConfigurationProto.Builder configuration = RaftConfigurationProto.newBuilder();
     peers(voters).forEach(peer -> configuration.addPeers(peer.getRaftPeerProto()));
@@ -362,6 +392,7 @@ public final class LoneFollower implements AutoCloseable {
   public void close() throws IOException {
     flushed.complete(null);
     truncated.complete(null);
+    executed.complete(null);
     electionGoesOn.complete(null);
     ((PeerServer) server.getServerRpc()).endTasks();
     PrivateAccess.logWorkers(division().getRaftLog()).wake();

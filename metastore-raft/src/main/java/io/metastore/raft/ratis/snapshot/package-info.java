@@ -1,9 +1,10 @@
 /**
- * The leader's part in the installation of a snapshot: it only notifies the follower. {@code
- * io.metastore.raft.snapshot} fetches the store.
+ * The two beginnings of a snapshot's installation: the leader notifies a follower that is far
+ * behind, or a follower rebuilds its wrong store. {@code io.metastore.raft.snapshot} fetches the
+ * store.
  *
- * <p>It runs on the thread of a follower's sender. Of the adapter, this package uses only {@code
- * peer}.
+ * <p>Notices run on the thread of a follower's sender, and a rebuild on that of the store's guard.
+ * Of the adapter, this package uses only {@code peer}.
  */
 @NullMarked
 package io.metastore.raft.ratis.snapshot;

@@ -66,7 +66,8 @@ abstract sealed class HeldPlace implements AutoCloseable
 
   /**
    * Releases the lock or the permit, or resigns the leadership. If the store cannot be reached, the
-   * release takes effect when the store is back or the lease ends. Closing twice is harmless.
+   * release is repeated in the background until it is done or the lease has ended. Closing twice is
+   * harmless.
    */
   @Override
   public void close() {

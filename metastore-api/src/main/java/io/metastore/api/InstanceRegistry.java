@@ -160,8 +160,8 @@ public final class InstanceRegistry {
     }
 
     /**
-     * Removes the instance. If the store cannot be reached, the instance disappears after the TTL.
-     * Closing twice is harmless.
+     * Removes the instance. If the store cannot be reached, the removal is repeated in the
+     * background. Closing twice is harmless.
      */
     @Override
     public void close() {

@@ -1,8 +1,6 @@
 package io.metastore.protocol.typed;
 
 import io.metastore.api.Lease;
-import io.metastore.api.error.ErrorCode;
-import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.LeaseKeepAliveRequest;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.protocol.logging.LogLine;
@@ -169,15 +167,6 @@ final class TypedLease implements Lease {
     ended.countDown();
     // Frees the entry of the timer, which may be hours away.
     pause.complete(null);
-    try {
-      store.revokeLease(id);
-    } catch (MetastoreException e) {
-      if (e.code() != ErrorCode.STOPPED) {
-        LogLine.info(LOG)
-            .addKeyValue("id", hex())
-            .addKeyValue("because", "revoke failed: " + e.getMessage())
-            .log("lease ends by its TTL");
-      }
-    }
+    store.revokeClosed(id);
   }
 }

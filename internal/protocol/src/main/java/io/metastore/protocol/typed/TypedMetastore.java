@@ -58,6 +58,7 @@ public final class TypedMetastore implements Metastore {
   private final TaskScope scope;
   private final Set<TypedWatch> watches;
   private final RenewalTimer renewals;
+  private final Revocations revocations;
   private final AtomicBoolean closing;
   private final CompletableFuture<Void> closed;
   // Fails when the store stops because of a failure; completes when it is closed before that.
@@ -85,6 +86,7 @@ public final class TypedMetastore implements Metastore {
     scope = TaskScope.open("metastore");
     watches = ConcurrentHashMap.newKeySet();
     renewals = new RenewalTimer(scope);
+    revocations = new Revocations(scope);
     closing = new AtomicBoolean();
     closed = new CompletableFuture<>();
     ended = new CompletableFuture<>();
@@ -101,6 +103,7 @@ public final class TypedMetastore implements Metastore {
     scope = other.scope;
     watches = other.watches;
     renewals = other.renewals;
+    revocations = other.revocations;
     closing = other.closing;
     closed = other.closed;
     ended = other.ended;
@@ -229,6 +232,11 @@ public final class TypedMetastore implements Metastore {
       }
       throw e;
     }
+  }
+
+  /** Revokes a lease that was closed, and repeats that in the background if it fails. */
+  void revokeClosed(long id) {
+    revocations.revoke(this, id);
   }
 
   @Override

@@ -8,18 +8,24 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.api.Keys;
 import io.metastore.api.Lease;
 import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.message.LeaseGrantResponse;
 import io.metastore.core.message.LeaseKeepAliveResponse;
+import io.metastore.core.message.LeaseRevokeRequest;
 import io.metastore.core.message.LeaseRevokeResponse;
 import io.metastore.core.message.WatchRequest;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -37,6 +43,8 @@ final class TypedMetastoreTest {
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private final AtomicInteger renewals = new AtomicInteger();
   private final CountDownLatch renewedAgain = new CountDownLatch(2);
+  private final Queue<ErrorCode> revocationFailures = new ConcurrentLinkedQueue<>();
+  private final BlockingQueue<Long> revoked = new LinkedBlockingQueue<>();
 
   private StorePort calls() {
     return (StorePort)
@@ -53,8 +61,7 @@ final class TypedMetastoreTest {
                               .build());
                   case "leaseKeepAlive" -> renewal();
                   case "watch" -> new StuckStream();
-                  case "leaseRevoke" ->
-                      CompletableFuture.completedFuture(LeaseRevokeResponse.getDefaultInstance());
+                  case "leaseRevoke" -> revocation((LeaseRevokeRequest) arguments[0]);
                   default -> throw new UnsupportedOperationException(method.getName());
                 });
   }
@@ -88,6 +95,15 @@ final class TypedMetastoreTest {
     renewedAgain.countDown();
     return CompletableFuture.completedFuture(
         LeaseKeepAliveResponse.newBuilder().setID(7).setTTL(TTL_SECONDS).build());
+  }
+
+  private CompletableFuture<LeaseRevokeResponse> revocation(LeaseRevokeRequest request) {
+    ErrorCode failure = revocationFailures.poll();
+    if (failure != null) {
+      return CompletableFuture.failedFuture(MetastoreException.of(failure));
+    }
+    revoked.add(request.getID());
+    return CompletableFuture.completedFuture(LeaseRevokeResponse.getDefaultInstance());
   }
 
   private TypedMetastore store(Runnable closer) {
@@ -141,5 +157,19 @@ final class TypedMetastoreTest {
       store.close();
     }
     assertFalse(renewals.get() < 4);
+  }
+
+  @Test
+  void revocationOfAClosedLeaseIsRepeatedUnlessItIsRefused() throws Exception {
+    try (TypedMetastore store = store(() -> {})) {
+      revocationFailures.add(ErrorCode.PERMISSION_DENIED);
+      new TypedLease(store, calls(), 1, TIMEOUT, System.nanoTime()).close();
+      // A server that shuts down answers STOPPED, and another one may take over.
+      revocationFailures.addAll(List.of(ErrorCode.STOPPED, ErrorCode.TIMEOUT));
+      Lease lease = store.lease(TIMEOUT);
+      lease.close();
+      assertEquals(lease.id(), revoked.poll(SOON_SECONDS, TimeUnit.SECONDS));
+    }
+    assertEquals(List.of(), List.copyOf(revoked));
   }
 }

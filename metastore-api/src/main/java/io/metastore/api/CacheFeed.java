@@ -147,18 +147,22 @@ final class CacheFeed {
     }
   }
 
-  /** Applies the events of one watch, until the cache must list again. */
+  /** Applies the events of one watch, until it reconnects or the cache must list again. */
   private void follow() {
     // Not from the next revision: ContenderQueue has the reason.
     try (Watch watch = store.watch(WatchOptions.of(keys).from(contents.mark().revision()))) {
       List<WatchEvent> events = new ArrayList<>();
-      long reconnections = 0;
       while (!stopped && !mustList) {
         watch
             .poll(Duration.ofNanos(Math.clamp(untilProbe(), 0, POLL_NANOS_MAX)))
             .ifPresent(events::add);
-        if (mustCompare || watch.reconnections() != reconnections) {
-          reconnections = watch.reconnections();
+        if (watch.reconnections() > 0) {
+          // The watch may have moved past the cache's revision while the keys were quiet. A restored
+          // store can have changes in between, so the next watch starts at the cache's revision.
+          mustCompare = true;
+          return;
+        }
+        if (mustCompare) {
           // Before the next event, which may belong to another history.
           compare();
         }

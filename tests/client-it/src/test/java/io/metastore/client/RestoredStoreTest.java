@@ -24,6 +24,8 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -88,6 +90,46 @@ final class RestoredStoreTest {
       }
       store.put("/c/a", "new");
       assertEquals("a(saved)=new", changes.nextChange());
+    } finally {
+      server.close();
+    }
+  }
+
+  @Test
+  void cacheGetsTheChangesBetweenItsOwnRevisionAndThatOfItsWatch() throws Exception {
+    Metastore server = open("same", "old", 5);
+    try (Link link = Link.open(local(0), address);
+        Metastore store =
+            Metastore.connect(Patient.to("http://127.0.0.1:" + link.address().getPort()))) {
+      ScriptedStore script = new ScriptedStore(store);
+      CompletableFuture<Watch> watch = new CompletableFuture<>();
+      script.next(
+          "watch",
+          call -> {
+            watch.complete((Watch) call.call());
+            return watch.join();
+          });
+      try (PrefixCache cache = script.store().cache(Keys.prefix("/c/"), LONG)) {
+        RecordedChanges changes = RecordedChanges.of(cache, "/c/");
+        assertEquals("listed a=old", changes.nextChange());
+        long quiet = server.put("/other", "").revision();
+        Await.until(
+            "the watch is ahead of the cache",
+            () -> {
+              watch.join().requestProgress();
+              return watch.join().revision() == quiet;
+            });
+
+        link.setFault(new LinkFault.Cut());
+        server.close();
+        server = open("same", "old", 5);
+        assertEquals(quiet, server.put("/c/a", "new").revision());
+        server.put("/c/b", "new");
+        link.setFault(new LinkFault.None());
+
+        assertEquals("a(old)=new", changes.nextChange());
+        assertEquals("b=new", changes.nextChange());
+      }
     } finally {
       server.close();
     }

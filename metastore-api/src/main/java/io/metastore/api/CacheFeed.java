@@ -2,6 +2,8 @@ package io.metastore.api;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.error.UnavailableException;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -21,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * #stop()}.
  */
 final class CacheFeed {
+  private static final System.Logger LOG = System.getLogger(PrefixCache.class.getName());
+
   /** A busy cache is confirmed up to two intervals late, and one probe may fail. */
   private static final int PROBES_PER_STALENESS = 4;
 
@@ -53,6 +57,8 @@ final class CacheFeed {
   // The cache's revision at the last probe if that probe found changes; otherwise -1.
   private long behindAt = -1;
   private Backoff backoff = Backoff.forOutage();
+  // True from the warning that the cache is out of touch until it is in touch again.
+  private boolean warned;
 
   CacheFeed(
       Metastore store,
@@ -102,6 +108,14 @@ final class CacheFeed {
           if (!stopped) {
             recover(e);
           }
+        } catch (RuntimeException | Error e) {
+          // Such as a lack of memory. A revision may be applied in part, so the cache lists again.
+          if (!warned) {
+            LOG.log(Level.ERROR, "the cache of " + keys + " has failed, and reads all again", e);
+          }
+          mustList = true;
+          confirmedNanos = System.nanoTime() - stalenessNanos;
+          recover(new UnavailableException(ErrorCode.OTHER, "failed unexpectedly: " + e));
         }
       }
     } finally {
@@ -113,13 +127,31 @@ final class CacheFeed {
   private void recover(MetastoreException cause) {
     failure = cause;
     mustCompare = true;
-    listeners.contact(isInTouch());
     if (Backoff.isStopped(cause)) {
       stopped = true;
-    } else if (!backoff.pause()) {
+      if (store.failure().isPresent()) {
+        LOG.log(Level.WARNING, "the cache of {0} has ended: {1}", keys, cause.getMessage());
+      }
+      return;
+    }
+    reportContact();
+    if (!backoff.pause()) {
       // Only close() ends the cache. This may be an interrupt that a listener has left behind.
       boolean unused = Thread.interrupted();
     }
+  }
+
+  /** Tells the log and the listeners whether the cache is in touch, if that has changed. */
+  private void reportContact() {
+    boolean inTouch = isInTouch();
+    if (inTouch && warned) {
+      LOG.log(Level.INFO, "the cache of {0} follows the store again", keys);
+    } else if (!inTouch && !warned && !stopped) {
+      String reason = failure().map(Throwable::getMessage).orElse("it lags behind the store");
+      LOG.log(Level.WARNING, "the cache of {0} may be out of date, trying on: {1}", keys, reason);
+    }
+    warned = !inTouch;
+    listeners.contact(inTouch);
   }
 
   private void list(Metastore asked) {
@@ -209,11 +241,11 @@ final class CacheFeed {
   }
 
   private void restored() {
-    System.getLogger(PrefixCache.class.getName())
-        .log(
-            System.Logger.Level.WARNING,
+    LOG.log(
+            Level.WARNING,
             "the store was restored or replaced; the cache of {0} reads all keys again",
             keys);
+    warned = true;
     mustList = true;
     confirmedNanos = System.nanoTime() - stalenessNanos;
     listeners.contact(false);
@@ -239,7 +271,7 @@ final class CacheFeed {
   }
 
   private void probe() {
-    listeners.contact(isInTouch());
+    reportContact();
     try {
       CacheProbe now = CacheProbe.of(probed, keys, contents);
       boolean restored = now.wentBack() || now.revision() < storeRevision;
@@ -260,7 +292,7 @@ final class CacheFeed {
       }
       // The watch stays open, and continues by itself when the store is back.
       failure = e;
-      listeners.contact(isInTouch());
+      reportContact();
     } finally {
       probedNanos = System.nanoTime();
     }
@@ -272,6 +304,6 @@ final class CacheFeed {
     awaited = null;
     failure = null;
     backoff = Backoff.forOutage();
-    listeners.contact(isInTouch());
+    reportContact();
   }
 }

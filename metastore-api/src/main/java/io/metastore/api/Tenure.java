@@ -1,6 +1,7 @@
 package io.metastore.api;
 
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.error.RefusedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -148,6 +149,7 @@ final class Tenure {
   private void awaitDeletion(long seen) {
     Backoff backoff = Backoff.forOutage();
     long existed = seen;
+    boolean warned = false;
     LockSupport.parkNanos(WATCH_DELAY_NANOS);
     if (!isHeld()) {
       return;
@@ -174,6 +176,15 @@ final class Tenure {
       } catch (MetastoreException e) {
         if (Backoff.isStopped(e)) {
           end(State.LOST);
+        } else if (e instanceof RefusedException && !warned) {
+          // An outage needs no warning here: it ends the lease, or it ends in time.
+          warned = true;
+          System.getLogger(Lock.class.getName())
+              .log(
+                  System.Logger.Level.WARNING,
+                  "the holder of {0} cannot notice a deletion of this key, trying on: {1}",
+                  place.key(),
+                  e.getMessage());
         }
       }
     } while (isHeld() && backoff.pause());

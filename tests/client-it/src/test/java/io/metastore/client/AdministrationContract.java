@@ -186,7 +186,7 @@ abstract class AdministrationContract extends AccessControlContract {
                 change -> {
                   told.add(change);
                   if (told.size() == 1) {
-                    throw new IllegalStateException("a failure of this test's listener");
+                    throw new NoClassDefFoundError("a failure of this test's listener");
                   }
                 });
     Runnable stop = startLearner(url, founder);

@@ -311,6 +311,20 @@ final class RecipeFailuresTest {
   }
 
   @Test
+  void cacheReportsAnUnexpectedFailureAndGoesOn() throws Exception {
+    CountDownLatch listening = new CountDownLatch(1);
+    script.next("watch", call -> afterLatch(listening, () -> List.of().getFirst()));
+    try (PrefixCache cache = store.cache(Keys.prefix("/c/"), LONG)) {
+      RecordedChanges changes = RecordedChanges.of(cache, "/c/");
+      listening.countDown();
+      changes.await("out of touch");
+      changes.await("in touch");
+      real.put("/c/a", "1");
+      assertEquals("a=1", changes.next());
+    }
+  }
+
+  @Test
   void releaseThatWasRefusedCanBeRepeated() {
     try (Lease lease = real.lease(LONG)) {
       Lock.Held held = store.lock("/lock").acquire(lease);

@@ -62,7 +62,8 @@ final class LeaderPoll implements Administration.Listening {
         told = now;
         try {
           listener.accept(now);
-        } catch (RuntimeException e) {
+        } catch (Exception | Error e) {
+          // Checked exceptions too: listeners in other languages throw them.
           LOG.warn("listener for leadership failed, it gets the next change", e);
         }
       }

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Health of a store, in terms that both versions of Boot can use.
  *
- * @param status {@code UP} if a quorum answers and the member reports no error, else {@code DOWN}
+ * @param status {@code UP} if a quorum answers, the member reports no error, and the imported
+ *     configuration follows the store; else {@code DOWN}
  */
 record StoreProbe(String status, Map<String, Object> details) {
   static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -43,7 +44,11 @@ record StoreProbe(String status, Map<String, Object> details) {
     if (configuration != null && !configuration.problems().isEmpty()) {
       details.put("refusedConfiguration", configuration.problems());
     }
-    return new StoreProbe(errors.isEmpty() ? "UP" : "DOWN", details);
+    List<String> staleness = configuration == null ? List.of() : configuration.staleness();
+    if (!staleness.isEmpty()) {
+      details.put("staleConfiguration", staleness);
+    }
+    return new StoreProbe(errors.isEmpty() && staleness.isEmpty() ? "UP" : "DOWN", details);
   }
 
   private static void attempt(Runnable call, List<String> errors) {

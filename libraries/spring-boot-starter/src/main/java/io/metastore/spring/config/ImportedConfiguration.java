@@ -136,15 +136,26 @@ public final class ImportedConfiguration implements SmartLifecycle {
       rebinding.apply();
       applied.incrementAndGet();
       LOG.info("{} has changed: {}", location, printable(changed));
-      context.publishEvent(new MetastoreConfigChangedEvent(changed, keys.revision()));
+      publish(location, new MetastoreConfigChangedEvent(changed, keys.revision()));
     } catch (SetupException e) {
       pending.put(location, keys);
       if (!e.description().equals(problems.put(location, e.description()))) {
         refused.incrementAndGet();
         LOG.warn("{} keeps its former values. {}", location, printable(e.description()));
       }
-    } catch (RuntimeException e) {
-      LOG.error("A bean or a listener has failed at a change of {}", location, e);
+    } catch (Exception | Error e) {
+      // Without the message, which may contain a value.
+      problems.put(location, "A bean has failed with " + e.getClass().getName() + "; see the log.");
+      LOG.error("A bean has failed at a change of {}, and may have former values", location, e);
+    }
+  }
+
+  private void publish(ConfigImport location, MetastoreConfigChangedEvent event) {
+    try {
+      context.publishEvent(event);
+    } catch (Exception | Error e) {
+      // Checked exceptions too: listeners in other languages throw them.
+      LOG.error("A listener has failed at a change of {}; it gets the next change", location, e);
     }
   }
 
@@ -183,6 +194,11 @@ public final class ImportedConfiguration implements SmartLifecycle {
   /** Returns the reasons why the store's present configuration is refused; empty if it is not. */
   public List<String> problems() {
     return List.copyOf(problems.values());
+  }
+
+  /** Returns the reasons why imports do not follow the store at present; empty if all do. */
+  public List<String> staleness() {
+    return watches.stream().flatMap(watch -> watch.staleness().stream()).toList();
   }
 
   @Override

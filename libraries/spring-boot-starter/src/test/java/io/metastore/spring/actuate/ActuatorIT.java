@@ -8,24 +8,37 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.AccessControl;
+import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
+import io.metastore.api.OpenOptions;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.junit.MetastoreTest;
 import io.metastore.junit.TestCertificates;
 import io.metastore.junit.TestStore;
 import io.metastore.spring.Applications.Small;
+import io.metastore.spring.config.ImportedConfiguration;
+import io.metastore.spring.store.EarlyStore;
 import io.metastore.spring.store.SetupException;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.actuate.env.EnvironmentEndpoint;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
+import org.springframework.util.ReflectionUtils;
 
 /** Health, metrics and the password of applications with TLS and a user. */
 @MetastoreTest(tls = true)
@@ -116,6 +129,54 @@ final class ActuatorIT {
       Await.until("NaN", () -> Double.isNaN(meters.get("metastore.has.leader").gauge().value()));
     }
     assertFalse(log.getAll().contains("SECRET"));
+  }
+
+  @Test
+  void configurationThatDoesNotFollowTheStoreIsInHealthAndLog(CapturedOutput log) {
+    AtomicBoolean denied = new AtomicBoolean();
+    try (Metastore real = Metastore.open(OpenOptions.inMemory())) {
+      SpringApplication application = new SpringApplication(Small.class);
+      application.addInitializers(new EarlyStore(denying(real, denied))::register);
+      try (ConfigurableApplicationContext context =
+          application.run("--spring.config.import=metastore:")) {
+        ImportedConfiguration imports = context.getBean(ImportedConfiguration.class);
+        real.put("/config/application/title", "one");
+        Await.until("a change", () -> "one".equals(context.getEnvironment().getProperty("title")));
+
+        denied.set(true);
+        Await.until("a warning", () -> log.getAll().contains("keeps its values until the store"));
+        StoreProbe stale = StoreProbe.of(real, imports);
+        assertEquals("DOWN", stale.status());
+        assertTrue(stale.details().containsKey("staleConfiguration"), stale::toString);
+        real.put("/config/application/title", "two");
+
+        denied.set(false);
+        Await.until("a change", () -> "two".equals(context.getEnvironment().getProperty("title")));
+        Await.until("health", () -> StoreProbe.of(real, imports).status().equals("UP"));
+      }
+    }
+  }
+
+  /** Returns a store that refuses reads on demand, and whose caches notice that soon. */
+  private static Metastore denying(Metastore real, AtomicBoolean denied) {
+    InvocationHandler calls =
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("cache") && arguments[0] instanceof String prefix) {
+            return ((Metastore) proxy).cache(Keys.prefix(prefix), Duration.ofMillis(400));
+          }
+          if (method.isDefault()) {
+            return InvocationHandler.invokeDefault(proxy, method, arguments);
+          }
+          if (denied.get() && Set.of("range", "stream").contains(method.getName())) {
+            throw MetastoreException.of(ErrorCode.PERMISSION_DENIED);
+          }
+          return method.getName().equals("withTimeout")
+              ? proxy
+              : ReflectionUtils.invokeMethod(method, real, arguments);
+        };
+    return (Metastore)
+        Proxy.newProxyInstance(
+            Metastore.class.getClassLoader(), new Class<?>[] {Metastore.class}, calls);
   }
 
   private static Object shown(EnvironmentEndpoint endpoint, String property) {

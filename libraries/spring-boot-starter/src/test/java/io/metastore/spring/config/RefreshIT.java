@@ -76,7 +76,7 @@ final class RefreshIT {
     void changed(MetastoreConfigChangedEvent event) {
       changes.add(event.names());
       if (event.names().contains("poison")) {
-        throw new IllegalStateException("a listener that fails");
+        throw new NoClassDefFoundError("a listener that fails");
       }
     }
 

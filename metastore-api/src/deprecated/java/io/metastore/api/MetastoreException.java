@@ -19,7 +19,7 @@ public abstract sealed class MetastoreException extends RuntimeException
   private static final long serialVersionUID = 1L;
 
   protected MetastoreException(String message) {
-    super(message, null, false, false);
+    super(message);
   }
 
   public static MetastoreException of(ErrorCode code) {

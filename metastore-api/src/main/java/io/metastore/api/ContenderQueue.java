@@ -304,7 +304,7 @@ final class ContenderQueue {
               case WatchOutcome.Compacted compacted -> true;
               case WatchOutcome.Closed closed ->
                   throw new RefusedException(ErrorCode.STOPPED, "the store is closed");
-              case WatchOutcome.Failed(MetastoreException cause) -> throw cause;
+              case WatchOutcome.Failed(MetastoreException cause) -> throw cause.withCallerTrace();
             };
           }
         }

@@ -127,7 +127,7 @@ public final class Election {
     private boolean resume() {
       return switch (watch.outcome().orElseThrow()) {
         case WatchOutcome.Closed closing -> false;
-        case WatchOutcome.Failed(MetastoreException cause) -> throw cause;
+        case WatchOutcome.Failed(MetastoreException cause) -> throw cause.withCallerTrace();
         case WatchOutcome.Compacted compacted -> {
           RangeResult now = queue.front();
           watch.close();

@@ -4,8 +4,7 @@ package io.metastore.api.error;
  * Failure of a request because of the caller's mistake or the state of the cluster. The three
  * subclasses differ in what the caller may do next; {@link #code()} gives the reason.
  *
- * <p>The exception has no stack trace: refusals are frequent, and the code is enough to explain
- * them.
+ * <p>The stack trace of a failed blocking call is that of the thread that made the call.
  */
 @SuppressWarnings("deprecation") // the supertype serves programs of earlier releases
 public abstract sealed class MetastoreException extends io.metastore.api.MetastoreException
@@ -53,6 +52,20 @@ public abstract sealed class MetastoreException extends io.metastore.api.Metasto
           new UnavailableException(code, message);
       // Every other code, a new one included, counts as a refusal.
       default -> new RefusedException(code, message);
+    };
+  }
+
+  /**
+   * Returns a copy with the stack trace of the calling thread. Throw it in place of a failure that
+   * another thread has created, whose trace does not show who waited.
+   */
+  public MetastoreException withCallerTrace() {
+    String message = String.valueOf(getMessage());
+    return switch (this) {
+      case io.metastore.api.RefusedException refused -> new RefusedException(code, message);
+      case io.metastore.api.UnavailableException away -> new UnavailableException(code, message);
+      case io.metastore.api.UnknownOutcomeException unknown ->
+          new UnknownOutcomeException(code, message);
     };
   }
 

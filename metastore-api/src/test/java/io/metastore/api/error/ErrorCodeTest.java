@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.error.ErrorCode.Status;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -46,11 +47,26 @@ final class ErrorCodeTest {
   }
 
   @Test
-  void exceptionCarriesCodeAndTextButNoTrace() {
+  void exceptionCarriesCodeAndText() {
     MetastoreException exception = MetastoreException.of(ErrorCode.NO_SPACE);
     assertEquals(ErrorCode.NO_SPACE, exception.code());
     assertEquals(ErrorCode.NO_SPACE.text(), exception.getMessage());
-    assertEquals(0, exception.getStackTrace().length);
+  }
+
+  @Test
+  void copyForTheCallerKeepsClassCodeAndTextAndHasItsOwnTrace() {
+    for (MetastoreException original :
+        List.of(
+            new RefusedException(ErrorCode.STOPPED, "a"),
+            new UnavailableException(ErrorCode.TIMEOUT, "b"),
+            new UnknownOutcomeException(ErrorCode.OTHER, "c"))) {
+      original.setStackTrace(new StackTraceElement[0]);
+      MetastoreException copy = original.withCallerTrace();
+      assertEquals(original.toString(), copy.toString());
+      assertEquals(original.code(), copy.code());
+      assertEquals(getClass().getName(), copy.getStackTrace()[1].getClassName());
+      assertEquals(0, original.getStackTrace().length);
+    }
   }
 
   @Test

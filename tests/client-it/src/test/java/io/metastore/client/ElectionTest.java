@@ -2,8 +2,8 @@ package io.metastore.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Bytes;
 import io.metastore.api.Election;
@@ -19,6 +19,8 @@ import io.metastore.api.error.UnavailableException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 
 /** Tests of elections on a store whose calls fail now and then. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -143,8 +146,11 @@ final class ElectionTest {
     MetastoreException cause = MetastoreException.of(ErrorCode.PERMISSION_DENIED);
     nextWatch.set(Optional.of(options -> endedWatch(new WatchOutcome.Failed(cause))));
     try (Election.Leaders leaders = flaky().election(NAME).observe()) {
-      assertSame(cause, assertThrows(RefusedException.class, leaders::hasNext));
-      assertSame(cause, assertThrows(RefusedException.class, leaders::next));
+      for (Executable call : List.<Executable>of(leaders::hasNext, leaders::next)) {
+        RefusedException thrown = assertThrows(RefusedException.class, call);
+        assertEquals(cause.code(), thrown.code());
+        assertTrue(Arrays.toString(thrown.getStackTrace()).contains("Leaders.hasNext"));
+      }
     }
   }
 

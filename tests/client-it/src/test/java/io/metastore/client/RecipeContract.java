@@ -24,6 +24,7 @@ import io.metastore.api.error.RefusedException;
 import io.metastore.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +38,7 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 
 /** Contract of the recipes, for every kind of store. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -252,6 +254,19 @@ abstract class RecipeContract extends LockAndElectionContract {
       earlier.close();
       assertEquals(Map.of("me", "new"), registry.instances());
       assertTrue(later.isRegistered());
+    }
+  }
+
+  @Test
+  void failedCallsHaveTheFramesOfTheirCaller() {
+    store.put(root, "no number");
+    for (Executable call :
+        List.<Executable>of(
+            () -> store.put(Put.of(root, "").withLease(4711)),
+            () -> store.stream(Range.of(root).at(Long.MAX_VALUE)).toList(),
+            () -> store.counter(root).get())) {
+      String trace = Arrays.toString(assertThrows(RefusedException.class, call).getStackTrace());
+      assertTrue(trace.contains("failedCallsHaveTheFramesOfTheirCaller"), trace);
     }
   }
 }

@@ -38,7 +38,7 @@ final class Responses {
       return answer.get(timeout.plus(GRACE).toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof MetastoreException failure) {
-        throw failure;
+        throw failure.withCallerTrace();
       }
       throw unexpected(e.getCause());
     } catch (TimeoutException e) {

@@ -265,6 +265,8 @@ record TypedAdministration(AdminCalls calls, List<URI> endpoints, TaskScope scop
         calls.port().writeSnapshot(out, calls.timeout());
       }
       saved.complete();
+    } catch (MetastoreException e) {
+      throw e.withCallerTrace();
     }
   }
 

@@ -189,7 +189,8 @@ final class CacheFeed {
             .poll(Duration.ofNanos(Math.clamp(untilProbe(), 0, POLL_NANOS_MAX)))
             .ifPresent(events::add);
         if (watch.reconnections() > 0) {
-          // The watch may have moved past the cache's revision while the keys were quiet. A restored
+          // The watch may have moved past the cache's revision while the keys were quiet. A
+          // restored
           // store can have changes in between, so the next watch starts at the cache's revision.
           mustCompare = true;
           return;
@@ -242,9 +243,9 @@ final class CacheFeed {
 
   private void restored() {
     LOG.log(
-            Level.WARNING,
-            "the store was restored or replaced; the cache of {0} reads all keys again",
-            keys);
+        Level.WARNING,
+        "the store was restored or replaced; the cache of {0} reads all keys again",
+        keys);
     warned = true;
     mustList = true;
     confirmedNanos = System.nanoTime() - stalenessNanos;

@@ -33,7 +33,8 @@ public interface Lease extends AutoCloseable {
   /**
    * Ends the lease and deletes its keys. Closing a second time, or after the lease has ended, is
    * harmless. If the store cannot be reached, this method returns, and the request is repeated in
-   * the background until the store answers. If the store is closed first, the lease ends by its TTL.
+   * the background until the store answers. If the store is closed first, the lease ends by its
+   * TTL.
    */
   @Override
   void close();

@@ -12,7 +12,7 @@ import io.metastore.api.Txn;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** Program that uses each recipe once. The argument is the store's directory. */
+/** Program that uses the common recipes. The argument is the store's directory. */
 public final class Recipes {
   private static final Duration TTL = Duration.ofSeconds(15);
 

@@ -19,6 +19,11 @@ record Departure(Lease lease, Bytes key) {
   // Static, because any Lock object may be used with the lease. An entry ends with its lease.
   private static final Map<Departure, CountDownLatch> PENDING = new ConcurrentHashMap<>();
 
+  /** Returns the departure of a key. One lease can have equal keys in two namespaces. */
+  static Departure of(Metastore store, Lease lease, Bytes key) {
+    return new Departure(lease, Namespace.wholeKey(store, key));
+  }
+
   /** Runs a removal that may be repeated: now, and in the background if the store is away. */
   void run(Runnable removal) {
     try {

@@ -57,7 +57,7 @@ public final class Election {
      * @throws RefusedException if the leadership was lost
      */
     public void proclaim(String value) {
-      front.queue().update(front.place(), bytes(value));
+      front.place().update(front.store(), bytes(value));
     }
   }
 

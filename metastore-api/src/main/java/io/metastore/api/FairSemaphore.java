@@ -15,9 +15,9 @@ import java.util.Optional;
  * }
  * }</pre>
  *
- * <p>Each call has a lease of its own and a key below {@code name + "/"}. Nothing else may be
- * stored there. The permit of a client that has died is free after the TTL, by default 60 seconds.
- * Thread-safe.
+ * <p>All clients must use the same number of permits. Each call has a lease of its own and a key
+ * below {@code name + "/"}. Nothing else may be stored there. The permit of a client that has died
+ * is free after the TTL, by default 60 seconds. Thread-safe.
  */
 public final class FairSemaphore {
   private final ContenderQueue queue;

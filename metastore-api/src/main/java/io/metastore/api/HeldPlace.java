@@ -80,7 +80,7 @@ abstract sealed class HeldPlace implements AutoCloseable
       Background.despiteInterrupt(front.place().lease()::close);
     } else {
       try {
-        front.queue().leave(front.place());
+        front.place().leave(front.store());
       } catch (RuntimeException e) {
         // The key still blocks the queue, so the next call must try again.
         closed.set(false);

@@ -15,6 +15,8 @@ import java.util.Optional;
  * }
  * }</pre>
  *
+ * <p>The two sides of a {@link FairReadWriteLock} are locks too, with that class's keys and rules.
+ *
  * <p>A holder that dies or is cut off from the store loses the lock when its lease ends: after 60
  * seconds, unless {@link #withTtl} sets another time. {@link Held#onLost} tells the holder, but a
  * paused program notices that late. Work that must not happen twice should therefore be a
@@ -32,7 +34,7 @@ public final class Lock {
     this(new ContenderQueue(store, name));
   }
 
-  private Lock(ContenderQueue queue) {
+  Lock(ContenderQueue queue) {
     this.queue = queue;
   }
 

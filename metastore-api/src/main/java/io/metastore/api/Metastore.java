@@ -73,12 +73,7 @@ public interface Metastore extends AutoCloseable {
     return connect(ConnectOptions.to(endpoints));
   }
 
-  /**
-   * Connects to servers with the etcd v3 API. Needs the module {@code metastore-client}. This
-   * method sends nothing: an unreachable server is noticed by the first call.
-   *
-   * @throws RefusedException if {@code metastore-client} is missing
-   */
+  /** Connects to servers with options, such as TLS; see {@link #connect(String...)}. */
   static Metastore connect(ConnectOptions options) {
     return Providers.connect(options);
   }
@@ -148,10 +143,7 @@ public interface Metastore extends AutoCloseable {
   /** Returns the state of a lease; empty if there is no such lease. */
   Optional<LeaseStatus> leaseStatus(long id);
 
-  /**
-   * Ends a lease, whichever client created it, and deletes its keys. Returns false if there is no
-   * such lease.
-   */
+  /** Ends a lease of any client, and deletes its keys. Returns false if there is no such lease. */
   boolean revokeLease(long id);
 
   /**
@@ -204,10 +196,7 @@ public interface Metastore extends AutoCloseable {
   /** Returns the state of the member that answers. */
   Status status();
 
-  /**
-   * Returns the URLs at which other programs reach this store; empty if it is open in this JVM
-   * only.
-   */
+  /** Returns the URLs at which other programs reach this store; empty if only this JVM can. */
   List<URI> endpoints();
 
   /**
@@ -220,11 +209,7 @@ public interface Metastore extends AutoCloseable {
    */
   Optional<Throwable> failure();
 
-  /**
-   * Waits until the store is closed or has stopped because of a {@linkplain #failure() failure}.
-   *
-   * @throws InterruptedException if the calling thread is interrupted
-   */
+  /** Waits until the store is closed or has stopped because of a {@link #failure()}. */
   void awaitEnd() throws InterruptedException;
 
   /**
@@ -287,27 +272,47 @@ public interface Metastore extends AutoCloseable {
     return watch(WatchOptions.of(keys));
   }
 
+  /** Starts a watch that passes its changes to a listener, on a thread of its own. */
+  default ListeningWatch watch(WatchOptions options, WatchListener listener) {
+    return ListeningWatch.start(this, options, listener);
+  }
+
+  /** Passes the changes of these keys from now on to a listener, on a thread of its own. */
+  default ListeningWatch watch(Keys keys, WatchListener listener) {
+    return watch(WatchOptions.of(keys), listener);
+  }
+
   /**
-   * Returns the lock with this name. Clients that use the same name, through this API or etcd's
-   * clients, compete for the same lock.
+   * Returns a view of the keys below a prefix, which must not be empty. All calls and recipes of
+   * the view add the prefix to their keys, and remove it from their results. Revisions, leases,
+   * {@link #compact} and {@link #admin()} are those of the whole store. Closing the view closes the
+   * store.
    */
+  default Metastore namespace(String prefix) {
+    return Namespace.of(this, prefix);
+  }
+
+  /** Returns the lock with this name, for which etcd's clients can compete too. */
   default Lock lock(String name) {
     return new Lock(this, name);
   }
 
-  /**
-   * Returns the election with this name. Clients that use the same name, through this API or etcd's
-   * clients, take part in the same election.
-   */
+  /** Returns the read-write lock with this name, which must not be empty. */
+  default FairReadWriteLock readWriteLock(String name) {
+    return FairReadWriteLock.of(this, name);
+  }
+
+  /** Returns the barrier with this name, which must not be empty, for 1 to 128 parties. */
+  default Barrier barrier(String name, int parties) {
+    return Barrier.of(this, name, parties);
+  }
+
+  /** Returns the election with this name, in which etcd's clients can take part too. */
   default Election election(String name) {
     return new Election(this, name);
   }
 
-  /**
-   * Returns the semaphore with this name. All its clients must use the same number of permits.
-   *
-   * @throws IllegalArgumentException if the name is empty, or there is less than one permit
-   */
+  /** Returns the semaphore with this name, which must not be empty, for 1 or more permits. */
   default FairSemaphore semaphore(String name, int permits) {
     return FairSemaphore.of(this, name, permits);
   }

@@ -10,7 +10,8 @@
  *       io.metastore.api.Election.Leadership}.
  *   <li>Recipes are built on these: {@link io.metastore.api.PrefixCache}, {@link
  *       io.metastore.api.SharedCounter}, {@link io.metastore.api.FairSemaphore}, {@link
- *       io.metastore.api.InstanceRegistry}.
+ *       io.metastore.api.InstanceRegistry}, {@link io.metastore.api.FairReadWriteLock}, {@link
+ *       io.metastore.api.Barrier}.
  *   <li>Failures are {@link io.metastore.api.error.MetastoreException}s. Their three subclasses say
  *       whether the request was done and whether it may be repeated.
  * </ul>

@@ -362,6 +362,11 @@ final class RecipeFailuresTest {
     assertNamed("name", () -> store.semaphore("", 1));
     assertNamed("permits", () -> store.semaphore("/s", 0));
     assertNamed("name", () -> store.registry(""));
+    assertNamed("name", () -> store.readWriteLock(""));
+    assertNamed("name", () -> store.barrier("", 2));
+    assertNamed("parties", () -> store.barrier("/b", 0));
+    assertNamed("parties", () -> store.barrier("/b", 129));
+    assertNamed("prefix", () -> store.namespace(""));
     assertNamed("id", () -> store.registry("/r").register("", ""));
     assertNamed("staleness", () -> store.cache(Keys.all(), Duration.ZERO));
     assertEquals(List.of(), real.leases());

@@ -8,11 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.api.Election;
 import io.metastore.api.InstanceRegistry;
 import io.metastore.api.Keys;
+import io.metastore.api.ListeningWatch;
 import io.metastore.api.Lock;
 import io.metastore.api.Metastore;
 import io.metastore.api.OpenOptions;
 import io.metastore.api.PrefixCache;
 import io.metastore.api.Watch;
+import io.metastore.api.WatchEvent;
+import io.metastore.api.WatchListener;
 import io.metastore.api.WatchOptions;
 import io.metastore.api.WatchOutcome;
 import io.metastore.testkit.Await;
@@ -62,6 +65,22 @@ final class RestoredStoreTest {
   @CsvSource({"other, 20, true", "same, 0, true", "same, 20, false"})
   void followersReadAgain(String token, int furtherWrites, boolean watchEnds) throws Exception {
     Metastore server = open("same", "lost", 5);
+    CompletableFuture<String> told = new CompletableFuture<>();
+    WatchListener listener =
+        new WatchListener() {
+          @Override
+          public void changed(WatchEvent event) {}
+
+          @Override
+          public void reconnected() {
+            told.complete("reconnected");
+          }
+
+          @Override
+          public void ended(WatchOutcome outcome) {
+            told.complete("ended");
+          }
+        };
     try (Link link = Link.open(local(0), address);
         Metastore store =
             Metastore.connect(Patient.to("http://127.0.0.1:" + link.address().getPort()));
@@ -69,7 +88,9 @@ final class RestoredStoreTest {
         InstanceRegistry.Registration me = store.registry("/all").withTtl(LONG).register("me", "");
         PrefixCache cache = store.cache(Keys.prefix("/c/"), LONG);
         Election.Leaders leaders = store.election("/leader").observe();
-        Watch watch = store.watch(WatchOptions.of(Keys.prefix("/c/")).from(1))) {
+        Watch watch = store.watch(WatchOptions.of(Keys.prefix("/c/")).from(1));
+        ListeningWatch listening = store.watch(WatchOptions.of(Keys.all()).from(1), listener)) {
+      Await.until("the listener has the history", () -> listening.revision() >= lock.revision());
       RecordedChanges changes = RecordedChanges.of(cache, "/c/");
       assertEquals("listed a=lost", changes.nextChange());
       assertEquals("lost", leaders.next().valueText());
@@ -84,6 +105,7 @@ final class RestoredStoreTest {
       assertEquals("saved", leaders.next().valueText());
       assertTrue(lock.awaitLost(LONG));
       Await.until("a new registration", () -> store.get(me.key()).isPresent());
+      assertEquals(watchEnds ? "ended" : "reconnected", told.get());
       if (watchEnds) {
         assertFalse(watch.hasNext());
         assertInstanceOf(WatchOutcome.Compacted.class, watch.outcome().orElseThrow());

@@ -1,0 +1,59 @@
+package io.metastore.api;
+
+import java.time.Duration;
+
+/**
+ * Distributed lock that any number of readers can hold together, or one writer alone. Both sides
+ * are {@link Lock}s, with their leases, fencing tokens and notices of a loss.
+ *
+ * <pre>{@code
+ * FairReadWriteLock catalog = store.readWriteLock("/locks/catalog");
+ * try (Lock.Held reading = catalog.readLock().acquire()) { ... }
+ * try (Lock.Held writing = catalog.writeLock().acquire()) { ... }
+ * }</pre>
+ *
+ * <p>Clients are served in the order in which they asked: a writer waits for all earlier clients,
+ * and a reader for the earlier writers. So readers cannot starve a writer. The lock is not
+ * reentrant. A client that holds one side and asks for the other side waits for itself.
+ *
+ * <p>Fencing tokens grow in the same order. A writer's token is higher than those of all earlier
+ * holders, and lower than those of all later ones.
+ *
+ * <p>The keys are below {@code name + "/read/"} and {@code name + "/write/"}. Nothing else may be
+ * stored below {@code name + "/"}. Thread-safe.
+ */
+public final class FairReadWriteLock {
+  private final Lock readLock;
+  private final Lock writeLock;
+
+  private FairReadWriteLock(Lock readLock, Lock writeLock) {
+    this.readLock = readLock;
+    this.writeLock = writeLock;
+  }
+
+  static FairReadWriteLock of(Metastore store, String name) {
+    ContenderQueue all = new ContenderQueue(store, Arguments.notEmpty(name, "name"));
+    ContenderQueue readers = new ContenderQueue(store, name + "/read");
+    ContenderQueue writers = new ContenderQueue(store, name + "/write");
+    return new FairReadWriteLock(new Lock(readers.behind(writers)), new Lock(writers.behind(all)));
+  }
+
+  /**
+   * Returns the same lock with another TTL for the leases that it makes; see {@link Lock#withTtl}.
+   *
+   * @throws IllegalArgumentException if the TTL is not positive, or too long for a lease
+   */
+  public FairReadWriteLock withTtl(Duration ttl) {
+    return new FairReadWriteLock(readLock.withTtl(ttl), writeLock.withTtl(ttl));
+  }
+
+  /** Returns the side that readers share. */
+  public Lock readLock() {
+    return readLock;
+  }
+
+  /** Returns the side that one writer holds alone. */
+  public Lock writeLock() {
+    return writeLock;
+  }
+}

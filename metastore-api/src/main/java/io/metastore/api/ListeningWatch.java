@@ -1,0 +1,150 @@
+package io.metastore.api;
+
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
+import io.metastore.api.error.UnavailableException;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Watch that passes its changes to a {@link WatchListener}, until it or the store is closed, or
+ * until it ends for another {@linkplain WatchOutcome reason}.
+ *
+ * <pre>{@code
+ * ListeningWatch watch = store.watch(Keys.prefix("/jobs/"), event -> ...);
+ * }</pre>
+ *
+ * <p>Thread-safe. The watch's thread is a daemon, so it does not keep the program alive.
+ */
+public final class ListeningWatch implements AutoCloseable {
+  private static final System.Logger LOG = System.getLogger(ListeningWatch.class.getName());
+
+  private final Watch watch;
+  private final Keys keys;
+  private final WatchListener listener;
+  private final CountDownLatch ended = new CountDownLatch(1);
+  // Both are written by the watch's thread, once that runs.
+  private volatile long revision;
+  private volatile @Nullable WatchOutcome outcome;
+
+  private ListeningWatch(Watch watch, Keys keys, WatchListener listener) {
+    this.watch = watch;
+    this.keys = keys;
+    this.listener = listener;
+    revision = watch.revision();
+  }
+
+  /** Opens the watch on the calling thread, so that it has begun when this method returns. */
+  static ListeningWatch start(Metastore store, WatchOptions options, WatchListener listener) {
+    Arguments.present(listener, "listener");
+    Keys keys = Arguments.present(options, "options").keys();
+    ListeningWatch started = new ListeningWatch(store.watch(options), keys, listener);
+    Background.start("watch-listener", started::run);
+    return started;
+  }
+
+  private void run() {
+    WatchOutcome reason;
+    try (watch) {
+      reason = deliver();
+    } catch (RuntimeException | Error e) {
+      reason =
+          new WatchOutcome.Failed(
+              e instanceof MetastoreException failure
+                  ? failure
+                  : new UnavailableException(ErrorCode.OTHER, "failed unexpectedly: " + e));
+    }
+    end(reason);
+  }
+
+  private WatchOutcome deliver() {
+    long reconnections = 0;
+    while (true) {
+      Optional<WatchEvent> event = poll();
+      if (watch.reconnections() != reconnections) {
+        reconnections = watch.reconnections();
+        call(listener::reconnected);
+      }
+      event.ifPresent(change -> call(() -> listener.changed(change)));
+      revision = watch.revision();
+      Optional<WatchOutcome> reason = watch.outcome();
+      if (reason.isPresent()) {
+        return reason.get();
+      }
+    }
+  }
+
+  private Optional<WatchEvent> poll() {
+    try {
+      return watch.poll(ContenderQueue.CHECK_INTERVAL);
+    } catch (MetastoreException e) {
+      // An interrupt that a listener has left behind does not end the watch.
+      if (Thread.interrupted()) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  private void end(WatchOutcome reason) {
+    outcome = reason;
+    switch (reason) {
+      case WatchOutcome.Closed closed -> {}
+      case WatchOutcome.Compacted compacted ->
+          warnOfEnd("its next changes were compacted, or the store was restored");
+      case WatchOutcome.Failed(MetastoreException cause) -> warnOfEnd(cause.getMessage());
+    }
+    call(() -> listener.ended(reason));
+    ended.countDown();
+  }
+
+  private void warnOfEnd(@Nullable String reason) {
+    LOG.log(Level.WARNING, "the watch of {0} has ended: {1}", keys, reason);
+  }
+
+  private void call(Runnable call) {
+    try {
+      call.run();
+    } catch (Exception | Error e) {
+      // Checked exceptions too: listeners in other languages throw them.
+      LOG.log(Level.WARNING, "the listener of the watch of " + keys + " has failed", e);
+    }
+  }
+
+  /**
+   * Returns the revision up to which the listener has returned from every change. A later watch
+   * that starts at the next revision misses nothing.
+   */
+  public long revision() {
+    return revision;
+  }
+
+  /** Returns the reason why the watch has ended; empty while the listener may get changes. */
+  public Optional<WatchOutcome> outcome() {
+    return Optional.ofNullable(outcome);
+  }
+
+  /**
+   * Waits until the listener has returned from its last call, for a limited time. The listener
+   * itself must not call this.
+   *
+   * @return false if the time has passed
+   * @throws InterruptedException if the calling thread is interrupted
+   */
+  public boolean awaitEnd(Duration timeout) throws InterruptedException {
+    return ended.await(Arguments.timeoutNanos(timeout), TimeUnit.NANOSECONDS);
+  }
+
+  /**
+   * Ends the watch, and does not wait for the listener or interrupt it. The listener may still get
+   * one change that is being delivered. The listener may call this. Closing twice is harmless.
+   */
+  @Override
+  public void close() {
+    watch.close();
+  }
+}

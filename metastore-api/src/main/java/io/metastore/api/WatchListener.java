@@ -1,0 +1,31 @@
+package io.metastore.api;
+
+/**
+ * Receiver of the changes of a {@link ListeningWatch}.
+ *
+ * <p><b>Order.</b> The listener gets every change once, in the order of the revisions. The changes
+ * of one transaction come one after the other. {@link #ended} is the last call.
+ *
+ * <p><b>Thread.</b> Each watch has a thread of its own, which makes all calls, one at a time. A
+ * listener may block, and may call the store. A slow listener delays only its own watch.
+ *
+ * <p><b>Errors.</b> Whatever a listener throws is logged, and the watch continues with the next
+ * change. The change is not delivered again.
+ */
+@FunctionalInterface
+public interface WatchListener {
+  /** Receives a change. */
+  void changed(WatchEvent event);
+
+  /**
+   * Learns that the watch has continued after a lost connection. No change is missed, unless the
+   * store was restored meanwhile; see {@link Watch#reconnections()}.
+   */
+  default void reconnected() {}
+
+  /**
+   * Receives the reason why the watch has ended. It is called exactly once, also after a close.
+   * Reasons other than a close are logged too.
+   */
+  default void ended(WatchOutcome outcome) {}
+}

@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** History of the holders of a lock or a semaphore, with its check. Thread-safe. */
+/**
+ * History of the holders of a lock, a read-write lock or a semaphore, with its check. Thread-safe.
+ */
 final class HoldHistory {
   /**
    * Time in which a client was told that it held the lock or a permit.
@@ -18,8 +20,17 @@ final class HoldHistory {
    * @param fromNanos a time after the acquisition
    * @param untilNanos a time before the client was last told that it was the holder
    * @param written revision of a write on the condition that it was the holder; 0 for none
+   * @param reads true for the holder of a read lock
    */
-  record Hold(long token, long fromNanos, long untilNanos, long written) {}
+  record Hold(long token, long fromNanos, long untilNanos, long written, boolean reads) {
+    Hold(long token, long fromNanos, long untilNanos, long written) {
+      this(token, fromNanos, untilNanos, written, false);
+    }
+
+    Hold asReader() {
+      return new Hold(token, fromNanos, untilNanos, written, true);
+    }
+  }
 
   private final String name;
   private final int permits;
@@ -38,6 +49,11 @@ final class HoldHistory {
     return holds.size();
   }
 
+  /** Returns the number of holds of a read lock. */
+  int reads() {
+    return (int) holds.stream().filter(Hold::reads).count();
+  }
+
   /**
    * Checks that there were never too many holders, by the clients' clock and by revisions, and that
    * no client overtook another.
@@ -49,6 +65,7 @@ final class HoldHistory {
     inOrder.sort(Comparator.comparingLong(Hold::fromNanos));
     List<Hold> open = new ArrayList<>();
     long lastToken = 0;
+    long lastWriteToken = 0;
     for (Hold hold : inOrder) {
       if (hold.written() > 0) {
         checkFront(hold, events);
@@ -57,13 +74,17 @@ final class HoldHistory {
       if (hold.untilNanos() > hold.fromNanos()) {
         open.removeIf(earlier -> earlier.untilNanos() < hold.fromNanos());
         open.add(hold);
-        if (open.size() > permits) {
+        if (open.size() > permits && !open.stream().allMatch(Hold::reads)) {
           throw new AssertionError(name + " had too many holders at once: " + open);
         }
-        if (permits == 1 && hold.token() <= lastToken) {
-          throw new AssertionError(name + ": the token did not grow: " + lastToken + ", " + hold);
+        long before = hold.reads() ? lastWriteToken : lastToken;
+        if (permits == 1 && hold.token() <= before) {
+          throw new AssertionError(name + ": the token did not grow: " + before + ", " + hold);
         }
-        lastToken = hold.token();
+        lastToken = Math.max(lastToken, hold.token());
+        if (!hold.reads()) {
+          lastWriteToken = hold.token();
+        }
       }
     }
   }
@@ -79,6 +100,14 @@ final class HoldHistory {
           queue.put(key, event.getKv().getCreateRevision());
         }
       }
+    }
+    if (hold.reads()) {
+      // Other readers are not in its way.
+      queue
+          .entrySet()
+          .removeIf(
+              place ->
+                  place.getKey().startsWith(name + "/read/") && place.getValue() != hold.token());
     }
     if (queue.values().stream().limit(permits).noneMatch(token -> token == hold.token())) {
       throw new AssertionError(hold + " was not at the front of " + queue);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.metastore.app.cluster.BarrierHistory.Pass;
 import io.metastore.app.cluster.HoldHistory.Hold;
 import io.metastore.core.message.Event;
 import io.metastore.core.message.KeyValue;
@@ -81,6 +82,51 @@ final class RecipeHistoriesTest {
     assertFound("not at the front", () -> check(1, new Hold(3, 10, 20, 5)));
     assertFound("not at the front", () -> check(2, new Hold(4, 10, 20, 5)));
     assertFound("not at the front", () -> check(1, new Hold(2, 10, 20, 7)));
+  }
+
+  @Test
+  void readersMayOverlapButNotWithAWriter() {
+    Hold reader = new Hold(3, 10, 40, 0, true);
+    check(1, reader, new Hold(2, 11, 20, 0, true), new Hold(4, 41, 50, 0));
+    assertFound("too many", () -> check(1, reader, new Hold(4, 39, 50, 0)));
+    assertFound("too many", () -> check(1, new Hold(2, 5, 11, 0), reader));
+    assertFound("did not grow", () -> check(1, reader, new Hold(2, 41, 50, 0)));
+    assertFound("did not grow", () -> check(1, new Hold(4, 1, 5, 0), reader));
+  }
+
+  @Test
+  void readerThatOvertakesAWriterIsFound() {
+    List<Event> queue =
+        List.of(put("q/read/a", 2), put("q/read/b", 3), put("q/write/c", 4), put("q/read/d", 5));
+    HoldHistory history = new HoldHistory("q", 1);
+    history.add(new Hold(3, 10, 20, 6, true));
+    history.check(queue);
+    history.add(new Hold(5, 10, 20, 6, true));
+    assertFound("not at the front", () -> history.check(queue));
+  }
+
+  private static Event passed(String key, long revision, long version) {
+    Event.Builder event = put(key, revision).toBuilder();
+    event.getKvBuilder().setValue(ByteString.copyFromUtf8("passed")).setVersion(version);
+    return event.build();
+  }
+
+  private static void checkBarrier(List<Event> events, Pass... passes) {
+    BarrierHistory history = new BarrierHistory("b", 2);
+    List.of(passes).forEach(history::add);
+    history.check(events);
+  }
+
+  @Test
+  void wrongRoundsOfABarrierAreFound() {
+    List<Event> round = List.of(passed("b/a", 4, 2), passed("b/b", 4, 2));
+    Pass first = new Pass(4, 10, 30);
+    checkBarrier(round, first, new Pass(4, 20, 40));
+    assertFound("before the last arrival", () -> checkBarrier(round, first, new Pass(4, 31, 40)));
+    assertFound("without being counted", () -> checkBarrier(round, first, first, first));
+    assertFound("did not pass", () -> checkBarrier(round, first));
+    assertFound("counted 1 keys", () -> checkBarrier(round.subList(0, 1), first));
+    assertFound("did not wait", () -> checkBarrier(List.of(passed("b/a", 4, 3))));
   }
 
   @Test

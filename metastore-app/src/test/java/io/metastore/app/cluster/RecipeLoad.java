@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.api.Compare;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.Delete;
+import io.metastore.api.FairReadWriteLock;
 import io.metastore.api.FairSemaphore;
 import io.metastore.api.Keys;
 import io.metastore.api.Lock;
@@ -38,17 +39,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /**
- * Clients of the typed API that use a lock, a semaphore, a counter and caches during one fault. Two
- * further clients have troubles of their own. One misses changes that are compacted, and comes back
- * when the fault begins. The other is cut off for good while it has the lock and a permit. Not
- * thread-safe.
+ * Clients of the typed API that use a lock, a read-write lock, a semaphore, a barrier, a counter
+ * and caches during one fault. Two further clients have troubles of their own. One misses changes
+ * that are compacted, and comes back when the fault begins. The other is cut off for good while it
+ * has the lock, a side of the read-write lock and a permit. Not thread-safe.
  */
 final class RecipeLoad implements AutoCloseable {
   private static final int CLIENTS = 3;
   private static final int PERMITS = 2;
+  private static final int PARTIES = 2;
   private static final int KEYS = 5;
   private static final long PACE_MILLIS = 60;
   private static final long HELD_MILLIS = 100;
+  private static final long ARRIVAL_MILLIS = 1000;
   private static final Duration TTL = Duration.ofSeconds(2);
   private static final Duration TIMEOUT = Duration.ofMillis(1500);
 
@@ -62,6 +65,8 @@ final class RecipeLoad implements AutoCloseable {
   private final Random random;
   private final HoldHistory locks;
   private final HoldHistory permits;
+  private final HoldHistory sides;
+  private final BarrierHistory rounds;
   private final List<Metastore> stores = new ArrayList<>();
   private final List<Link> links = new ArrayList<>();
   private final List<PrefixCache> caches = new ArrayList<>();
@@ -71,7 +76,7 @@ final class RecipeLoad implements AutoCloseable {
   private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
   private final Queue<Long> counts = new ConcurrentLinkedQueue<>();
   private final AtomicInteger unknownCounts = new AtomicInteger();
-  private final CountDownLatch losses = new CountDownLatch(2);
+  private final CountDownLatch losses = new CountDownLatch(3);
   private final CountDownLatch stop = new CountDownLatch(1);
 
   /** Creates a load whose keys begin with a prefix. */
@@ -82,6 +87,8 @@ final class RecipeLoad implements AutoCloseable {
     cached = prefix + "cache-keys/";
     locks = new HoldHistory(prefix + "mutex", 1);
     permits = new HoldHistory(prefix + "permits", PERMITS);
+    sides = new HoldHistory(prefix + "sides", 1);
+    rounds = new BarrierHistory(prefix + "barrier", PARTIES);
   }
 
   /** Opens the caches, and compacts changes that one of them has missed. */
@@ -148,6 +155,10 @@ final class RecipeLoad implements AutoCloseable {
     for (Metastore store : stores.subList(0, CLIENTS)) {
       repeat(() -> lockOnce(store));
       repeat(() -> permitOnce(store));
+      // In a namespace, whose keys the checks find under their whole names.
+      Metastore view = store.namespace(prefix);
+      repeat(() -> sideOnce(view));
+      repeat(() -> arriveOnce(view));
       repeat(
           () -> {
             write(store);
@@ -166,11 +177,51 @@ final class RecipeLoad implements AutoCloseable {
     Metastore store = connect(own);
     Lock.Held lock = Await.answer("the lock", () -> lock(store).acquire());
     FairSemaphore.Permit permit = Await.answer("a permit", () -> semaphore(store).acquire());
+    boolean reads = random.nextBoolean();
+    Lock.Held side = Await.answer("a side", () -> side(store.namespace(prefix), reads).acquire());
+    side.onLost(losses::countDown);
     lock.onLost(losses::countDown);
     permit.onLost(losses::countDown);
     own.forEach(link -> link.setFault(new LinkFault.Silence()));
     run(() -> locks.add(observe(lock.fencingToken(), lock::isHeld, Long.MAX_VALUE, 0)));
     run(() -> permits.add(observe(permit.fencingToken(), permit::isHeld, Long.MAX_VALUE, 0)));
+    run(() -> observeSide(side, reads, Long.MAX_VALUE, 0));
+  }
+
+  private static Lock side(Metastore view, boolean reads) {
+    FairReadWriteLock lock = view.readWriteLock("sides").withTtl(TTL);
+    return reads ? lock.readLock() : lock.writeLock();
+  }
+
+  private void sideOnce(Metastore view) throws InterruptedException {
+    boolean reads = random.nextBoolean();
+    try (Lock.Held held = side(view, reads).acquire()) {
+      TxnResult fenced = view.txn(Txn.when(held.stillHeld()).then(Put.of("fenced", "")));
+      observeSide(held, reads, 3 * HELD_MILLIS, fenced.succeeded() ? fenced.revision() : 0);
+    }
+  }
+
+  private void observeSide(Lock.Held held, boolean reads, long millis, long written)
+      throws InterruptedException {
+    HoldHistory.Hold hold = observe(held.fencingToken(), held::isHeld, millis, written);
+    sides.add(reads ? hold.asReader() : hold);
+  }
+
+  /** Arrives after a random pause, so that some parties give up while others arrive. */
+  private void arriveOnce(Metastore view) throws InterruptedException {
+    if (stop.await(random.nextLong(ARRIVAL_MILLIS), TimeUnit.MILLISECONDS)) {
+      return;
+    }
+    Duration patience = Duration.ofMillis(random.nextLong(ARRIVAL_MILLIS));
+    long from = System.nanoTime();
+    try {
+      view.barrier("barrier", PARTIES)
+          .withTtl(TTL)
+          .tryAwait(patience)
+          .ifPresent(round -> rounds.add(new BarrierHistory.Pass(round, from, System.nanoTime())));
+    } catch (MetastoreException e) {
+      rounds.addFailure();
+    }
   }
 
   private Lock lock(Metastore store) {
@@ -265,10 +316,20 @@ final class RecipeLoad implements AutoCloseable {
 
   /** Waits until all recipes work again after the fault, and stops the clients. */
   void end() throws Exception {
+    int reads = sides.reads();
+    int writes = sides.size() - reads;
+    int wholeRounds = rounds.wholeRounds();
     cluster.await("the client that is cut off is told", () -> losses.getCount() == 0);
     cluster.await(
         "others get the lock, a permit and a number",
         () -> locks.size() > 1 && permits.size() > 1 && !counts.isEmpty());
+    // The client that is cut off has one of the holds.
+    cluster.await(
+        "readers and writers get their lock",
+        () ->
+            sides.reads() > Math.max(1, reads)
+                && sides.size() - sides.reads() > Math.max(1, writes));
+    cluster.await("a round passes the barrier", () -> rounds.wholeRounds() > wholeRounds);
     stop.countDown();
     for (Thread thread : threads) {
       thread.join();
@@ -289,6 +350,8 @@ final class RecipeLoad implements AutoCloseable {
     assertEquals(List.of(), List.copyOf(failures));
     locks.check(events);
     permits.check(events);
+    sides.check(events);
+    rounds.check(events);
     List<Event> all = new ArrayList<>(compacted);
     all.addAll(events);
     views.forEach(view -> view.check(all));
@@ -300,9 +363,13 @@ final class RecipeLoad implements AutoCloseable {
     assertTrue(
         added >= counts.size() && added <= counts.size() + unknownCounts.get(),
         () -> added + " increments, " + counts.size() + " done, " + unknownCounts + " unknown");
-    return "%d locks, %d permits, %d increments, %d unknown, %d states of caches, %d relists"
+    return ("%d locks, %d read locks, %d write locks, %d rounds, %d permits, %d increments,"
+            + " %d unknown, %d states of caches, %d relists")
         .formatted(
             locks.size(),
+            sides.reads(),
+            sides.size() - sides.reads(),
+            rounds.wholeRounds(),
             permits.size(),
             counts.size(),
             unknownCounts.get(),

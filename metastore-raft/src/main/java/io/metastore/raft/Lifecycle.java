@@ -158,10 +158,7 @@ final class Lifecycle {
     if (outcomeDecided.compareAndSet(false, true)) {
       outcome.complete(null);
     }
-    try (parts.ratis;
-        parts.questions) {
-      parts.log.close();
-    }
+    parts.ratis.close();
   }
 
   /**

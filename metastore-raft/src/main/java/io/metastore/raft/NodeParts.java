@@ -58,7 +58,6 @@ import io.metastore.raft.ratis.RatisServer;
 import io.metastore.raft.snapshot.StoreSnapshots;
 import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.PeerAddress;
-import io.metastore.raft.transport.PeerLink;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -99,7 +98,6 @@ final class NodeParts {
   final Flusher flusher;
   final RatisServer ratis;
   final RatisRaftLog log;
-  final PeerLink questions;
   final PeerClient peers;
   final Proposer proposer;
   final ReadBarrier barrier;
@@ -163,10 +161,7 @@ final class NodeParts {
             disks.log(),
             () -> disks.work() && !views.isDistrusted());
     log = newLog();
-    questions =
-        new PeerLink(
-            options.member().name() + "/questions", ratis.localPeer(), timer, ratis.silenceMax());
-    peers = new PeerClient(questions, ratis::address);
+    peers = new PeerClient(ratis::link, ratis::address);
     proposer = newProposer();
     barrier =
         new ReadBarrier(

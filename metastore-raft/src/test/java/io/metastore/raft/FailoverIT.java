@@ -1,10 +1,15 @@
 package io.metastore.raft;
 
+import static io.metastore.raft.Nodes.TIMEOUT;
+import static io.metastore.raft.Nodes.get;
 import static io.metastore.raft.Nodes.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.core.message.LeaseGrantRequest;
+import io.metastore.core.message.LeaseKeepAliveRequest;
 import io.metastore.raft.ratis.Callers;
+import io.metastore.raft.ratis.RatisServer;
 import io.metastore.testkit.network.Link;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -27,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Five members, each behind a proxy, whose election timeout never passes. So each election after
- * the first one is caused by what happens to connections.
+ * the first one is caused by the test, or by what happens to connections.
  */
 class FailoverIT {
   /** A turn is half of it, and outlasts the pauses of a busy machine. */
@@ -104,6 +109,13 @@ class FailoverIT {
                 .allMatch(name -> Callers.of(division(name)).size() == names.size() - 1));
   }
 
+  private boolean hasAllLanes(String name) {
+    RatisServer ratis = node(name).parts().ratis;
+    return names.stream()
+        .filter(other -> !other.equals(name))
+        .allMatch(other -> ratis.link().isConnected(ratis.target(id(other)).orElseThrow()));
+  }
+
   /** Ends the leader without a transfer, and returns its successor. */
   private String kill(long nextTerm) throws Exception {
     String dead = names.removeFirst();
@@ -115,6 +127,28 @@ class FailoverIT {
     put(node(names.getLast()), "after", dead);
     assertEquals(nextTerm, node(next).consensus().term(), "votes were split");
     return next;
+  }
+
+  @Test
+  void aNewLeaderAndItsFollowersNeedNoNewConnection() throws Exception {
+    TestCluster.until("all lanes are open", () -> names.stream().allMatch(this::hasAllLanes));
+    proxies.values().forEach(proxy -> proxy.holdNewConnections(true));
+
+    // The first leader comes back, and so uses its connections in three terms.
+    for (String next : List.of(names.get(1), leader())) {
+      long term = node(next).consensus().term();
+      TestCluster.until("it stands", () -> Candidacy.stand(division(next), term));
+      TestCluster.until(
+          "all follow it",
+          () -> names.stream().allMatch(name -> node(name).consensus().leaderId() == id(next)));
+      RaftNode follower = node(names.getLast());
+      put(follower, "led by " + next, "v");
+      assertTrue(Nodes.keys(node(names.get(2))).contains("led by " + next));
+      var grant = LeaseGrantRequest.newBuilder().setID(term).setTTL(3600).build();
+      var renewal = LeaseKeepAliveRequest.newBuilder().setID(term).build();
+      long ttl = get(follower.store().leaseGrant(grant, TIMEOUT)).getTTL();
+      assertEquals(ttl, get(follower.store().leaseKeepAlive(renewal, TIMEOUT)).getTTL());
+    }
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.options.StartException;
+import io.metastore.raft.transport.IncomingConnection;
 import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.PeerAddress;
 import io.metastore.raft.transport.RequestKind;
@@ -147,7 +148,10 @@ public final class AdmissionRounds {
     for (Duration pause = PAUSE; ; pause = twice(pause, PAUSE_MAX)) {
       wake.drainPermits();
       Map<String, String> outcomes = new ConcurrentHashMap<>();
-      round(outcomes);
+      // A silent member delays each round by this time, so the first rounds are short.
+      long patience =
+          Math.min(System.nanoTime() - begun, IncomingConnection.GREETING_MAX.toNanos());
+      round(outcomes, Duration.ofNanos(patience));
       if (incarnation.isAdmitted()) {
         addresses.clear();
         return;
@@ -171,14 +175,15 @@ public final class AdmissionRounds {
   }
 
   /** Asks all members once, and admits this one if their answers allow it. */
-  private void round(Map<String, String> outcomes) throws InterruptedException, IOException {
+  private void round(Map<String, String> outcomes, Duration patience)
+      throws InterruptedException, IOException {
     long number = incarnation.state().getIncarnation();
     LogStanding standing = log.standing();
     learn(standing);
     Map<Long, Introduction> answers = new ConcurrentHashMap<>();
     try (TaskScope scope = TaskScope.open(identity.name() + "/admission")) {
       for (String address : addresses) {
-        scope.fork(address, () -> outcomes.put(address, ask(address, answers)));
+        scope.fork(address, () -> outcomes.put(address, ask(address, patience, answers)));
       }
       scope.join();
     } catch (ExecutionException e) {
@@ -210,14 +215,14 @@ public final class AdmissionRounds {
   }
 
   /** Asks the member at an address, and adds its answer. Returns the outcome in words. */
-  private String ask(String address, Map<Long, Introduction> answers) {
+  private String ask(String address, Duration patience, Map<Long, Introduction> answers) {
     try (SerialConnection connection =
         new SerialConnection(
             PeerAddress.anyMemberAt(address),
             network.own(),
             network.timeout(),
             network.timeout())) {
-      long member = connection.peer().member();
+      long member = connection.peer(patience).member();
       if (member == identity.memberId()) {
         return "this member";
       }

@@ -17,6 +17,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 
 /**
  * Client for requests to other members outside the log, which their {@code PeerService} answers.
@@ -29,17 +30,17 @@ public final class PeerClient implements LeasePeers {
   /** Longest time that an answer may take: as long as a leader may need for a snapshot. */
   public static final Duration TIMEOUT_MAX = Duration.ofMinutes(10);
 
-  private final PeerLink link;
+  private final Supplier<PeerLink> link;
   private final LongFunction<Optional<String>> addresses;
 
   /**
    * Creates a client.
    *
-   * @param link closed by its owner
+   * @param link returns the connections, which exist once the log is started
    * @param addresses returns the address of a member; empty if the log's configuration does not
    *     have it
    */
-  public PeerClient(PeerLink link, LongFunction<Optional<String>> addresses) {
+  public PeerClient(Supplier<PeerLink> link, LongFunction<Optional<String>> addresses) {
     this.link = link;
     this.addresses = addresses;
   }
@@ -62,7 +63,8 @@ public final class PeerClient implements LeasePeers {
   public CompletableFuture<PeerResponse> ask(
       PeerAddress address, PeerRequest.Builder question, Duration timeout) {
     byte[] encoded = question.setTimeoutMillis(timeout.toMillis()).build().toByteArray();
-    return link.ask(address, RequestKind.QUESTION, encoded, timeout)
+    return link.get()
+        .ask(address, RequestKind.QUESTION, encoded, timeout)
         .handle(
             (answer, failure) -> {
               if (failure != null) {

@@ -1,75 +1,72 @@
 package io.metastore.raft.ratis;
 
-import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.log.RaftLog.RetryableException;
 import io.metastore.raft.log.ReadIndex;
 import io.metastore.raft.ratis.peer.RatisIds;
 import io.metastore.raft.ratis.read.Confirmation;
+import io.metastore.raft.transport.Lane;
 import io.metastore.raft.transport.PeerAddress;
-import io.metastore.raft.transport.PeerLink;
 import io.metastore.raft.transport.RequestKind;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-import java.util.function.Predicate;
 import org.apache.ratis.protocol.RaftPeerId;
 
-/**
- * Connections by which a member sends entries and questions for read indexes to its leader.
- * Thread-safe.
- */
-final class LeaderLinks implements AutoCloseable {
+/** Requests of a member to its leader: entries, and questions for read indexes. Thread-safe. */
+@SuppressWarnings("UndefinedEquals") // Futures are compared by identity.
+final class LeaderLinks {
   private static final Duration DEPOSED_INTERVAL = Duration.ofMillis(50);
 
   private final RatisServer ratis;
   private final Duration timeout;
-  private final PeerLink leaderLink;
-  // Carries no entries, which would hold up reads.
-  private final PeerLink readLink;
+  // Requests without an outcome, each with the leader that was asked.
+  private final Map<CompletableFuture<byte[]>, RaftPeerId> pending = new ConcurrentHashMap<>();
   private final Semaphore wake = new Semaphore(0);
   // True while the loop for deposed leaders sleeps, because no request is pending.
   private volatile boolean idle;
 
-  LeaderLinks(RatisServer ratis, ScopeTimer timer, Duration timeout) {
+  LeaderLinks(RatisServer ratis, Duration timeout) {
     this.ratis = ratis;
     this.timeout = timeout;
-    this.leaderLink =
-        new PeerLink(ratis.peerId() + "/proposals", ratis.localPeer(), timer, ratis.silenceMax());
-    this.readLink =
-        new PeerLink(ratis.peerId() + "/reads", ratis.localPeer(), timer, ratis.silenceMax());
   }
 
   /** Sends an entry. Every failure is a {@link RetryableException}. */
   CompletableFuture<byte[]> propose(RaftPeerId leader, byte[] entry) {
-    return askLeader(leaderLink, leader, RequestKind.PROPOSAL, entry);
+    return askLeader(leader, RequestKind.PROPOSAL, entry);
   }
 
   /** Asks for the read index. Every failure is a {@link RetryableException}. */
   CompletableFuture<ReadIndex> readIndex(RaftPeerId leader, Confirmation own) {
-    return askLeader(readLink, leader, RequestKind.READ_INDEX, own.encoded())
-        .thenApply(ReadIndex::parse);
+    return askLeader(leader, RequestKind.READ_INDEX, own.encoded()).thenApply(ReadIndex::parse);
   }
 
   /** Returns true if an entry to an address had no answer at some time since a moment. */
   boolean isFailedSince(PeerAddress address, long nanos) {
-    return leaderLink.isFailedSince(address, nanos);
+    return ratis.link().isFailedSince(address, Lane.ENTRIES, nanos);
   }
 
-  private CompletableFuture<byte[]> askLeader(
-      PeerLink link, RaftPeerId leader, RequestKind kind, byte[] body) {
+  private CompletableFuture<byte[]> askLeader(RaftPeerId leader, RequestKind kind, byte[] body) {
     Optional<PeerAddress> address = ratis.target(RatisIds.member(leader));
     if (address.isEmpty()) {
       return CompletableFuture.failedFuture(
           new RetryableException("the leader has no address", null));
     }
-    CompletableFuture<byte[]> answer = link.ask(address.get(), kind, body, timeout);
+    CompletableFuture<byte[]> outcome =
+        ratis
+            .link()
+            .ask(address.get(), kind, body, timeout)
+            .exceptionallyCompose(
+                failure ->
+                    CompletableFuture.failedFuture(
+                        new RetryableException("the leader did not answer", failure)));
+    pending.put(outcome, leader);
+    var unused = outcome.whenComplete((answer, failure) -> pending.remove(outcome));
     watchLeader();
-    return answer.exceptionallyCompose(
-        failure ->
-            CompletableFuture.failedFuture(
-                new RetryableException("the leader did not answer", failure)));
+    return outcome;
   }
 
   /** Wakes the loop for deposed leaders, because a request to the leader is pending. */
@@ -87,7 +84,7 @@ final class LeaderLinks implements AutoCloseable {
   void abandonDeposedLoop() throws InterruptedException {
     while (true) {
       idle = true;
-      if (!leaderLink.isWaiting() && !readLink.isWaiting()) {
+      if (pending.isEmpty()) {
         wake.acquire();
       }
       idle = false;
@@ -97,19 +94,14 @@ final class LeaderLinks implements AutoCloseable {
     }
   }
 
-  /** Fails the requests to every member but the present leader. */
+  /** Fails the requests to every member but the present leader. Their connections stay open. */
   void abandonDeposed() {
     RaftPeerId leader = ratis.division().getInfo().getLeaderId();
-    Optional<PeerAddress> address =
-        Optional.ofNullable(leader).flatMap(id -> ratis.target(RatisIds.member(id)));
-    Predicate<PeerAddress> deposed = target -> !address.equals(Optional.of(target));
-    leaderLink.abandon(deposed);
-    readLink.abandon(deposed);
-  }
-
-  @Override
-  public void close() {
-    readLink.close();
-    leaderLink.close();
+    pending.forEach(
+        (outcome, asked) -> {
+          if (!asked.equals(leader)) {
+            outcome.completeExceptionally(new RetryableException("the leader has changed", null));
+          }
+        });
   }
 }

@@ -34,9 +34,9 @@ import org.slf4j.LoggerFactory;
 /**
  * {@link RaftLog} by Apache Ratis. Entries and requests for read indexes are sent to the leader.
  *
- * <p>Thread-safe. Closing twice is harmless.
+ * <p>Thread-safe.
  */
-public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer, AutoCloseable {
+public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
   private static final Logger LOG = LoggerFactory.getLogger(RatisRaftLog.class);
 
   private final RatisServer ratis;
@@ -70,7 +70,7 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer, 
     this.timer = timer;
     this.appends = new LeaderAppends(ratis);
     this.appender = new GroupAppender(this::appendGroup, timer, waitingBytesMax, clockMicros);
-    this.links = new LeaderLinks(ratis, timer, timeout);
+    this.links = new LeaderLinks(ratis, timeout);
   }
 
   @Override
@@ -331,11 +331,5 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer, 
       return 0;
     }
     return leader.equals(ratis.peerId()) ? ratis.identity().memberId() : RatisIds.member(leader);
-  }
-
-  /** Closes the links to the leader. The owner closes the server. */
-  @Override
-  public void close() {
-    links.close();
   }
 }

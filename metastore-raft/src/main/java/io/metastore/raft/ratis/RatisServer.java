@@ -22,9 +22,9 @@ import io.metastore.raft.ratis.peer.RatisIds;
 import io.metastore.raft.ratis.replication.UnappliedEntries;
 import io.metastore.raft.ratis.rpc.PeerRpc;
 import io.metastore.raft.ratis.rpc.PeerServer;
-import io.metastore.raft.transport.Handshake;
 import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.PeerAddress;
+import io.metastore.raft.transport.PeerLink;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -239,21 +239,14 @@ public final class RatisServer implements AutoCloseable {
     return options.tuning().electionTimeout().multipliedBy(3);
   }
 
-  /** Returns this member's end of connections to others. */
+  /** Returns this member's end of connections to others, without a handshake. */
   public LocalPeer localPeer() {
-    // Connections are opened only when the server runs.
-    return localPeer.handshake(
-        new Handshake() {
-          @Override
-          public byte[] question(long member) throws IOException {
-            return peers().handshake().question(member);
-          }
+    return localPeer;
+  }
 
-          @Override
-          public void answered(long member, byte[] answer) throws IOException {
-            peers().handshake().answered(member, answer);
-          }
-        });
+  /** Returns the connections to the other members. The server must have been started. */
+  public PeerLink link() {
+    return peers().link();
   }
 
   /** Returns the index up to which the store has the log. */

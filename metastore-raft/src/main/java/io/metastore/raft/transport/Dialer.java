@@ -15,21 +15,20 @@ final class Dialer {
    * Connects a channel to a member. Closes the channel if that fails.
    *
    * @param channel closing it ends this method, too
-   * @param timeout for the connection, for the greeting, and for the handshake
+   * @param timeout for the connection, and for the handshake
+   * @param greetingMax for TLS and the greeting, which may be slow when a machine is busy
    * @return greeting of the other member
    * @throws ProtocolException if another member than the wanted one answers
    */
-  static Greeting open(PeerChannel channel, PeerAddress to, LocalPeer own, Duration timeout)
+  static Greeting open(
+      PeerChannel channel, PeerAddress to, LocalPeer own, Duration timeout, Duration greetingMax)
       throws IOException {
     PeerRoutes.Route route = null;
     try {
       route = own.routes().next(to);
       own.routes().connect(channel, route, timeout);
-      Greeting peer = introduce(channel, route, own, timeout);
-      own.routes().attempted(to, true);
-      return peer;
+      return introduce(channel, route, own, timeout, greetingMax);
     } catch (IOException | RuntimeException e) {
-      own.routes().attempted(to, false);
       if (route != null) {
         own.routes().failed(route);
       }
@@ -39,10 +38,14 @@ final class Dialer {
   }
 
   private static Greeting introduce(
-      PeerChannel channel, PeerRoutes.Route route, LocalPeer own, Duration timeout)
+      PeerChannel channel,
+      PeerRoutes.Route route,
+      LocalPeer own,
+      Duration timeout,
+      Duration greetingMax)
       throws IOException {
     try {
-      Greeting peer = channel.greet(timeout);
+      Greeting peer = channel.greet(greetingMax);
       own.greeting().requireSameCluster(peer);
       if (!route.to().accepts(peer)) {
         throw new ProtocolException(

@@ -47,11 +47,6 @@ final class FrameChannel implements PeerChannel {
   }
 
   @Override
-  public boolean awaitFrame(Duration max) throws IOException {
-    return frames().awaitFrame(max);
-  }
-
-  @Override
   public Frame read() throws IOException {
     return frames().read();
   }

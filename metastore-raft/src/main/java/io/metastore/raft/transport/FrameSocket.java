@@ -9,7 +9,6 @@ import java.io.OutputStream;
 import java.net.ProtocolException;
 import java.net.Socket;
 import java.net.SocketOption;
-import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
@@ -135,24 +134,6 @@ final class FrameSocket implements AutoCloseable {
       out.write(encoded);
     } finally {
       writing.unlock();
-    }
-  }
-
-  /** Waits until a frame arrives. Returns false if none has come within a time. */
-  boolean awaitFrame(Duration max) throws IOException {
-    int timeout = socket.getSoTimeout();
-    socket.setSoTimeout(Math.toIntExact(max.toMillis()));
-    in.mark(1);
-    try {
-      if (in.read() < 0) {
-        throw new EOFException("connection ended: " + socket);
-      }
-      in.reset();
-      return true;
-    } catch (SocketTimeoutException e) {
-      return false;
-    } finally {
-      socket.setSoTimeout(timeout);
     }
   }
 

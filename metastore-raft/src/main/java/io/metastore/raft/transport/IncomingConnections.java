@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Connections to the peer port, with any transport.
  *
- * <p>Their number is limited: each peer opens up to six, and clients that use the wrong port must
+ * <p>Their number is limited: each peer keeps three open, and clients that use the wrong port must
  * not take the file descriptors that the log needs. At the limit a new connection takes the place
  * of the oldest one that has not proved to be a member's. So nobody can keep members out by
  * connections that stay silent. If there is none, the new one is closed at once.

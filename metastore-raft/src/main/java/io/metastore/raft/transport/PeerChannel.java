@@ -40,9 +40,6 @@ public interface PeerChannel extends AutoCloseable {
   /** Sends a request. Blocks while the other end does not read. */
   void write(Frame request) throws IOException;
 
-  /** Waits until an answer arrives. Returns false if none has come within a time. */
-  boolean awaitFrame(Duration max) throws IOException;
-
   /** Returns the next answer. After an exception, the channel must be closed. */
   Frame read() throws IOException;
 

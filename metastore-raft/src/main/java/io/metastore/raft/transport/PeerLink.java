@@ -9,15 +9,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Requests to other members over one connection for each address, which is made when it is first
- * needed and again after a failure.
+ * Requests to other members, over one connection for each {@link Lane} and member. A connection
+ * stays open whoever leads, because a new one may take longer than an election. It is made by
+ * {@link #connect} or by its first request, and again after a failure.
  *
- * <p>Thread-safe; only {@link #awaitLoss} blocks. Closing twice is harmless.
+ * <p>The end of the control lane also ends the member's other connections. Those may be idle or
+ * wait for a disk, so they would be slow to notice a broken network.
+ *
+ * <p>Thread-safe; only {@link #awaitChange} blocks. Closing twice is harmless.
  */
 public final class PeerLink implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
@@ -25,23 +30,26 @@ public final class PeerLink implements AutoCloseable {
   /** Pause after a failure before the next connection to the same address. */
   private static final Duration PAUSE = Duration.ofMillis(50);
 
+  private record Target(PeerAddress address, Lane lane) {}
+
   private final LocalPeer own;
-  private final Duration connectTimeout;
+  private final Duration silenceMax;
   private final ScopeTimer timer;
   private final TaskScope scope;
-  private final Map<PeerAddress, SharedConnection> connections = new ConcurrentHashMap<>();
-  private final Semaphore losses = new Semaphore(0);
-  // By address: when a request had no answer last.
-  private final Map<PeerAddress, Long> failedNanos = new ConcurrentHashMap<>();
+  private final Map<Target, SharedConnection> connections = new ConcurrentHashMap<>();
+  private final Semaphore changes = new Semaphore(0);
+  // When a request had no answer last.
+  private final Map<Target, Long> failedNanos = new ConcurrentHashMap<>();
 
   /**
    * Creates a link without connections.
    *
    * @param name prefix of its threads' names
+   * @param silenceMax time after which a member that does not answer is disconnected
    */
-  public PeerLink(String name, LocalPeer own, ScopeTimer timer, Duration connectTimeout) {
+  public PeerLink(String name, LocalPeer own, ScopeTimer timer, Duration silenceMax) {
     this.own = own;
-    this.connectTimeout = connectTimeout;
+    this.silenceMax = silenceMax;
     this.timer = timer;
     this.scope = TaskScope.open(name);
   }
@@ -55,9 +63,10 @@ public final class PeerLink implements AutoCloseable {
    */
   public CompletableFuture<byte[]> ask(
       PeerAddress address, RequestKind kind, byte[] body, Duration timeout) {
+    Lane lane = Lane.of(kind);
     SharedConnection connection;
     try {
-      connection = connection(address);
+      connection = connection(address, lane);
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -66,66 +75,106 @@ public final class PeerLink implements AutoCloseable {
         answer.whenComplete(
             (done, failure) -> {
               if (failure != null && !(failure instanceof RequestFailedException)) {
-                failedNanos.put(address, System.nanoTime());
+                failedNanos.put(new Target(address, lane), System.nanoTime());
               }
             });
     return answer;
   }
 
-  /** Begins to connect to a member, unless there is a connection or this member stops. */
+  /** Begins to open the missing lanes to a member; only the control lane until that one is open. */
   public void connect(PeerAddress address) {
     try {
-      var unused = connection(address);
+      if (connection(address, Lane.CONTROL).isOpen()) {
+        for (Lane lane : Lane.values()) {
+          var unused = connection(address, lane);
+        }
+      }
     } catch (IOException e) {
       LOG.debug("no connection to {}", address, e);
-      losses.release();
+      changes.release();
     }
   }
 
-  private SharedConnection connection(PeerAddress address) throws IOException {
-    SharedConnection open = connections.get(address);
-    if (open != null && !open.isEnded()) {
+  /** Returns true if all lanes to a member are open. */
+  public boolean isConnected(PeerAddress address) {
+    return Stream.of(Lane.values()).allMatch(lane -> findOpen(new Target(address, lane)) != null);
+  }
+
+  /**
+   * Returns a connection to a member, which may still be opening.
+   *
+   * @throws IOException if this member stops, or the last connection failed a moment ago
+   */
+  public SharedConnection connection(PeerAddress address, Lane lane) throws IOException {
+    Target target = new Target(address, lane);
+    SharedConnection open = findOpen(target);
+    if (open != null) {
       return open;
     }
-    if (isFailedSince(address, System.nanoTime() - PAUSE.toNanos())) {
+    SharedConnection last = connections.get(target);
+    if (last != null && !last.isEnded()) {
+      return last;
+    }
+    if (isFailedSince(address, lane, System.nanoTime() - PAUSE.toNanos())) {
       throw new IOException(address + " did not answer a moment ago");
     }
     try {
       return connections.compute(
-          address, (key, now) -> now == null || now.isEnded() ? open(address) : now);
+          target, (key, now) -> now == null || now.isEnded() ? open(key) : now);
     } catch (IllegalStateException e) {
       throw new IOException("this member stops", e);
     }
   }
 
-  private SharedConnection open(PeerAddress address) {
-    SharedConnection opened = SharedConnection.open(address, own, connectTimeout, scope, timer);
-    opened.onEnd(losses::release);
-    return opened;
+  /** A member whose URL was changed listens at the old one until it restarts. */
+  private @Nullable SharedConnection findOpen(Target target) {
+    SharedConnection exact = connections.get(target);
+    if (exact != null && exact.isOpen()) {
+      return exact;
+    }
+    long member = target.address().member();
+    return connections.entrySet().stream()
+        .filter(other -> member != 0 && other.getKey().address().member() == member)
+        .filter(other -> other.getKey().lane() == target.lane() && other.getValue().isOpen())
+        .map(Map.Entry::getValue)
+        .findAny()
+        .orElse(null);
   }
 
-  /** Waits until a connection has failed or ended since the last call, or a time has passed. */
-  public void awaitLoss(Duration max) throws InterruptedException {
-    boolean unused = losses.tryAcquire(max.toNanos(), TimeUnit.NANOSECONDS);
-    losses.drainPermits();
+  private SharedConnection open(Target target) {
+    return SharedConnection.open(
+        target.address(),
+        own,
+        silenceMax,
+        scope,
+        timer,
+        new SharedConnection.Observer(changes::release, wasOpen -> ended(target, wasOpen)));
   }
 
-  /** Returns true if a request to an address had no answer at some time since a moment. */
-  public boolean isFailedSince(PeerAddress address, long nanos) {
-    Long failed = failedNanos.get(address);
+  private void ended(Target target, boolean wasOpen) {
+    if (wasOpen && target.lane() == Lane.CONTROL) {
+      disconnect(target.address().member());
+    }
+    changes.release();
+  }
+
+  /** Waits until a connection has opened, failed or ended since the last call, or for a time. */
+  public void awaitChange(Duration max) throws InterruptedException {
+    boolean unused = changes.tryAcquire(max.toNanos(), TimeUnit.NANOSECONDS);
+    changes.drainPermits();
+  }
+
+  /** Returns true if a request on a lane had no answer at some time since a moment. */
+  public boolean isFailedSince(PeerAddress address, Lane lane, long nanos) {
+    Long failed = failedNanos.get(new Target(address, lane));
     return failed != null && failed - nanos >= 0;
   }
 
-  /** Returns true if a request has no answer yet. */
-  public boolean isWaiting() {
-    return connections.values().stream().anyMatch(SharedConnection::isWaiting);
-  }
-
-  /** Fails the requests that have no answer yet, to some addresses. */
-  public void abandon(Predicate<PeerAddress> address) {
+  /** Closes the connections to one member. The next request opens a new one. */
+  public void disconnect(long member) {
     connections.forEach(
-        (at, connection) -> {
-          if (address.test(at) && connection.isWaiting()) {
+        (target, connection) -> {
+          if (target.address().member() == member) {
             connection.close();
           }
         });

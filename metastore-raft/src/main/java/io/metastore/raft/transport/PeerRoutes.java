@@ -18,7 +18,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 
@@ -54,7 +53,6 @@ public final class PeerRoutes {
   private final Map<String, List<URI>> urls = new ConcurrentHashMap<>();
   private final Map<String, Long> members = new ConcurrentHashMap<>();
   private final Map<String, Integer> turns = new ConcurrentHashMap<>();
-  private final Set<PeerAddress> failing = ConcurrentHashMap.newKeySet();
   // The newest is first.
   private final Deque<Caller> callers = new ConcurrentLinkedDeque<>();
 
@@ -163,19 +161,5 @@ public final class PeerRoutes {
     turns.compute(
         route.to().address(),
         (address, turn) -> turn == null || turn == route.turn() ? route.turn() + 1 : turn);
-  }
-
-  /** Records the outcome of an attempt to connect to a member. */
-  void attempted(PeerAddress to, boolean connected) {
-    if (connected) {
-      failing.remove(to);
-    } else if (members.containsKey(to.address())) {
-      failing.add(to);
-    }
-  }
-
-  /** Returns true if the last attempt to connect to a member has failed. */
-  public boolean isFailing(PeerAddress to) {
-    return failing.contains(to);
   }
 }

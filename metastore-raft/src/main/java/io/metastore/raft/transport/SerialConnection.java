@@ -2,7 +2,6 @@ package io.metastore.raft.transport;
 
 import java.io.IOException;
 import java.net.ProtocolException;
-import java.net.SocketTimeoutException;
 import java.nio.channels.spi.AbstractInterruptibleChannel;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -12,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * reads its answer. The first request connects.
  *
  * <p>For one thread; any thread may close it, which fails the request that is under way. An
- * interrupt during {@link #peer} or a plain {@code ask} closes it too, which a socket alone does
- * only on a virtual thread.
+ * interrupt during {@link #peer} or {@link #ask} closes it too, which a socket alone does only on a
+ * virtual thread.
  */
 public final class SerialConnection extends AbstractInterruptibleChannel {
   private final PeerChannel channel;
@@ -41,11 +40,16 @@ public final class SerialConnection extends AbstractInterruptibleChannel {
 
   /** Returns who is at the other end. */
   public Greeting peer() throws IOException {
+    return peer(Duration.ZERO);
+  }
+
+  /** Returns who is at the other end. TLS and the greeting get some additional time. */
+  public Greeting peer(Duration patience) throws IOException {
     Greeting known = peer;
     if (known == null) {
       try {
         begin();
-        known = Dialer.open(channel, address, own, connectTimeout);
+        known = Dialer.open(channel, address, own, connectTimeout, connectTimeout.plus(patience));
       } finally {
         end(true);
       }
@@ -76,34 +80,6 @@ public final class SerialConnection extends AbstractInterruptibleChannel {
     } finally {
       end(true);
     }
-  }
-
-  /**
-   * Sends a request and waits for its answer, and meanwhile sends a notice at every interval. See
-   * {@link #ask(RequestKind, byte[])}.
-   *
-   * @param notice has no answer
-   */
-  public byte[] ask(
-      RequestKind kind, byte[] body, Duration interval, RequestKind notice, Notice next)
-      throws IOException {
-    long call = ++calls;
-    frames().write(Frame.request(kind, call, body));
-    long begun = System.nanoTime();
-    while (!frames().awaitFrame(interval)) {
-      if (System.nanoTime() - begun > answerTimeout.toNanos()) {
-        throw new SocketTimeoutException("no answer from " + address + " within " + answerTimeout);
-      }
-      tell(notice, next.body());
-    }
-    return answer(call);
-  }
-
-  /** Body of the next notice. */
-  @FunctionalInterface
-  public interface Notice {
-    /** Returns the body. */
-    byte[] body() throws IOException;
   }
 
   private byte[] answer(long call) throws IOException {

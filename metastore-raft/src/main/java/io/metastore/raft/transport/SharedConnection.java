@@ -13,11 +13,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Connection to another member for many requests at a time, whose answers come in any order. It is
- * made in the background; requests wait for it.
+ * made in the background; requests wait for it, and their timeouts do not end the attempt.
  *
  * <p>Thread-safe; nothing blocks. After a failure all requests fail, and the connection is of no
  * more use.
@@ -40,7 +41,16 @@ public final class SharedConnection implements AutoCloseable {
    */
   private record Call(CompletableFuture<byte[]> answer, long sentBytes) {}
 
+  /**
+   * Actions at the changes of a connection. They must not block.
+   *
+   * @param ended gets true if the connection had been open
+   */
+  record Observer(Runnable opened, Consumer<Boolean> ended) {}
+
   private final PeerAddress address;
+  private final Duration silenceMax;
+  private final Observer observer;
   private final FrameWriter writer = new FrameWriter();
   private final Map<Long, Call> calls = new ConcurrentHashMap<>();
   private final AtomicLong lastCall = new AtomicLong();
@@ -49,6 +59,8 @@ public final class SharedConnection implements AutoCloseable {
   private final CompletableFuture<Void> whenEnded = new CompletableFuture<>();
   private volatile @Nullable PeerChannel channel;
   private volatile long heardNanos = System.nanoTime();
+  // If later than heardNanos: when the first request was sent that has timed out since.
+  private final AtomicLong unansweredNanos = new AtomicLong(heardNanos);
   // Keeps the requests in order.
   private final ReentrantLock sending = new ReentrantLock();
   // Requests that the writer has and has not written.
@@ -57,7 +69,10 @@ public final class SharedConnection implements AutoCloseable {
   private long sentBytes;
   private final AtomicLong arrivedBytes = new AtomicLong();
 
-  private SharedConnection(PeerAddress address, ScopeTimer timer) {
+  private SharedConnection(
+      PeerAddress address, Duration silenceMax, ScopeTimer timer, Observer observer) {
+    this.silenceMax = silenceMax;
+    this.observer = observer;
     this.timer = timer;
     this.address = address;
   }
@@ -65,32 +80,36 @@ public final class SharedConnection implements AutoCloseable {
   /**
    * Begins to connect.
    *
+   * @param silenceMax time after which a member that does not answer is disconnected
    * @param scope runs the connection's tasks
    * @throws IllegalStateException if the scope is closed
    */
-  public static SharedConnection open(
+  static SharedConnection open(
       PeerAddress address,
       LocalPeer own,
-      Duration connectTimeout,
+      Duration silenceMax,
       TaskScope scope,
-      ScopeTimer timer) {
-    SharedConnection connection = new SharedConnection(address, timer);
+      ScopeTimer timer,
+      Observer observer) {
+    SharedConnection connection = new SharedConnection(address, silenceMax, timer, observer);
     try {
       // A platform thread, so that leases are renewed while a program uses all carrier threads.
-      scope.forkPlatform("to " + address, () -> connection.run(own, connectTimeout, scope));
+      scope.forkPlatform("to " + address, () -> connection.run(own, scope));
     } catch (OutOfMemoryError e) {
       connection.end(new IOException("no thread for a connection to " + address, e));
     }
     return connection;
   }
 
-  private void run(LocalPeer own, Duration connectTimeout, TaskScope scope)
-      throws InterruptedException {
+  private void run(LocalPeer own, TaskScope scope) throws InterruptedException {
     try (PeerChannel connected = own.transport().channel(address, own)) {
-      scope.fork("end of " + address, () -> closeIfCancelled(connected));
-      Greeting unused = Dialer.open(connected, address, own, connectTimeout);
+      scope.fork("end of " + address, () -> closeAtEnd(connected));
+      Duration greetingMax = silenceMax.plus(IncomingConnection.GREETING_MAX);
+      Greeting unused = Dialer.open(connected, address, own, silenceMax, greetingMax);
+      heardNanos = System.nanoTime();
       channel = connected;
       if (ended.get() == null) {
+        observer.opened().run();
         // A platform thread, which the answer to each proposal of a follower wakes directly.
         scope.forkPlatform("from " + address, () -> readLoop(connected));
         writer.run(
@@ -108,13 +127,9 @@ public final class SharedConnection implements AutoCloseable {
   }
 
   /** Ends the waits of the platform threads at the socket, which an interrupt does not end. */
-  private void closeIfCancelled(PeerChannel connected)
-      throws InterruptedException, ExecutionException {
-    try {
+  private void closeAtEnd(PeerChannel connected) throws InterruptedException, ExecutionException {
+    try (connected) {
       whenEnded.get();
-    } catch (InterruptedException e) {
-      connected.close();
-      throw e;
     }
   }
 
@@ -142,8 +157,7 @@ public final class SharedConnection implements AutoCloseable {
   /**
    * Sends a request.
    *
-   * @param timeout for the answer. If nothing at all was heard from the other member in that time,
-   *     the connection ends
+   * @param timeout for the answer
    * @return the answer; fails with an {@link IOException} or a {@link TimeoutException}
    */
   public CompletableFuture<byte[]> ask(RequestKind kind, byte[] body, Duration timeout) {
@@ -171,10 +185,25 @@ public final class SharedConnection implements AutoCloseable {
             .whenComplete(
                 (done, failure) -> {
                   calls.remove(call);
-                  if (failure instanceof TimeoutException && heardNanos - sentNanos < 0) {
-                    end(new IOException("no answer from " + address + " within " + timeout));
+                  if (failure instanceof TimeoutException) {
+                    timedOut(sentNanos);
                   }
                 });
+  }
+
+  /** Ends an open connection on which requests have had no answer at all for too long. */
+  private void timedOut(long sentNanos) {
+    boolean open = isOpen();
+    long heard = heardNanos;
+    if (!open || heard - sentNanos >= 0) {
+      return;
+    }
+    long since =
+        unansweredNanos.updateAndGet(
+            first -> first - heard > 0 && first - sentNanos < 0 ? first : sentNanos);
+    if (System.nanoTime() - since >= silenceMax.toNanos()) {
+      end(new IOException("no answer from " + address + " within " + silenceMax));
+    }
   }
 
   /**
@@ -217,19 +246,14 @@ public final class SharedConnection implements AutoCloseable {
     return true;
   }
 
-  /** Returns true if a request has no answer yet. */
-  boolean isWaiting() {
-    return !calls.isEmpty();
+  /** Returns true if the connection has been made, and has not ended. */
+  public boolean isOpen() {
+    return channel != null && !isEnded();
   }
 
   /** Returns true if the connection is of no more use. */
-  public boolean isEnded() {
+  boolean isEnded() {
     return ended.get() != null;
-  }
-
-  /** Runs an action, which must not block, when the connection has ended. */
-  void onEnd(Runnable action) {
-    CompletableFuture<Void> unused = whenEnded.thenRun(action);
   }
 
   private void end(IOException cause) {
@@ -241,6 +265,7 @@ public final class SharedConnection implements AutoCloseable {
     if (open != null) {
       open.close();
     }
+    observer.ended().accept(open != null);
     calls.values().forEach(call -> call.answer().completeExceptionally(cause));
     whenEnded.complete(null);
   }

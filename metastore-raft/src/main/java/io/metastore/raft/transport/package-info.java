@@ -5,10 +5,10 @@
  * io.metastore.raft.transport.RequestHandler}.
  *
  * <pre>
- *   SerialConnection     one request at a time: heartbeats and introductions
- *   SharedConnection     many requests at a time: log entries
- *   PeerLink             a shared connection to each member: votes, proposals, questions
- *   Dialer               opens a connection for all three: route, greeting, handshake
+ *   PeerLink             the connections that stay open to each member, one for each Lane
+ *   SharedConnection     one of these, with many requests at a time
+ *   SerialConnection     a short connection with one request at a time: probes and introductions
+ *   Dialer               opens a connection of either kind: route, greeting, handshake
  *   PeerListener         the peer port; IncomingConnections admits and checks its connections
  *   PeerRoutes           which of a member's URLs and IP addresses a connection takes
  *   PeerTls              certificates of this member, and whom it trusts
@@ -23,8 +23,7 @@
  * call number of its request.
  *
  * <p>Log entries are sent and answered on one thread each, without a hand-over in between, because
- * every acknowledged write waits for them. All other requests share a connection for each purpose
- * and member.
+ * every acknowledged write waits for them.
  *
  * <p>This package may use {@code log} and {@code options}.
  */

@@ -14,7 +14,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Connection through the proxy. It reads each frame as soon as it is sent, shows it to the
@@ -57,7 +57,7 @@ final class Connection implements AutoCloseable {
   private final String from;
   private final String to;
   private final Socket far = new Socket();
-  private final AtomicBoolean hadEntries = new AtomicBoolean();
+  private final AtomicLong entriesTerm = new AtomicLong();
   private final Map<Long, Delivered> unanswered = new ConcurrentHashMap<>();
   private final BlockingQueue<Optional<Held>> requests = new LinkedBlockingQueue<>();
   private final BlockingQueue<Optional<Held>> answers = new LinkedBlockingQueue<>();
@@ -146,7 +146,9 @@ final class Connection implements AutoCloseable {
             dice -> Fates.ofRequest(dice, stage.plan, request.kind(), cut, network.names()));
     long term = Math.max(request.term(), stage.links.term(to));
     boolean shown = !fate.equals(Decision.NONE);
-    if (request.hasEntries() && !hadEntries.getAndSet(true) && fate.equals(Decision.NONE)) {
+    if (request.hasEntries()
+        && entriesTerm.getAndSet(request.term()) != request.term()
+        && fate.equals(Decision.NONE)) {
       // The first entries resolve conflicts. Until then, heartbeats meet the log of another leader.
       Write wait = () -> stage.hesitate(from + ">" + to + " first entries", HESITATION_MILLIS_MAX);
       requests.add(Optional.of(new Held(Decision.NONE, term, wait)));

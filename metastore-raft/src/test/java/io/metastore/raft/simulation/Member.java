@@ -127,7 +127,7 @@ final class Member {
             WatchHubOptions.of(Duration.ofMinutes(10), 1 << 20));
     // It never connects, because its calls go to Hooks.ask.
     PeerLink link = new PeerLink("simulation", OWN_END, timer, TIMEOUT);
-    PeerClient peers = new PeerClient(link, this::address);
+    PeerClient peers = new PeerClient(() -> link, this::address);
     membership =
         new Membership(
             Identities.options(number),

@@ -11,6 +11,7 @@ import io.metastore.raft.TestTimer;
 import io.metastore.raft.options.DescriptorShares;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
+import io.metastore.testkit.network.Link;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -127,7 +128,7 @@ class PeerLinkTest {
     handler = (from, kind, body) -> CompletableFuture.failedFuture(new IOException("no " + kind));
     ExecutionException failure = assertThrows(ExecutionException.class, () -> ask().get());
     assertTrue(failure.toString().endsWith("java.io.IOException: no QUESTION"), failure::toString);
-    assertFalse(link.isFailedSince(address, Long.MIN_VALUE / 2));
+    assertFalse(link.isFailedSince(address, Lane.QUESTIONS, Long.MIN_VALUE / 2));
     handler = (from, kind, body) -> CompletableFuture.completedFuture(body);
     assertArrayEquals(new byte[] {3}, ask(3).get());
   }
@@ -150,33 +151,66 @@ class PeerLinkTest {
     }
   }
 
-  @Test
-  void aMemberThatStaysSilentIsConnectedAnew() {
-    long before = System.nanoTime();
-    listener.setUnheard(Set.of(CLIENT.member()));
-    CompletableFuture<byte[]> unheard =
-        link.ask(address, RequestKind.QUESTION, new byte[0], Duration.ofMillis(1));
+  private static void assertTimesOut(SharedConnection connection) {
+    var answer = connection.ask(RequestKind.QUESTION, new byte[0], Duration.ofMillis(1));
     assertInstanceOf(
-        TimeoutException.class, assertThrows(ExecutionException.class, unheard::get).getCause());
-    // The caller may hear of the end before the link has noted it.
-    Await.until("the failure is noted", () -> link.isFailedSince(address, before));
-    Await.until("nothing waits", () -> !link.isWaiting());
+        TimeoutException.class, assertThrows(ExecutionException.class, answer::get).getCause());
+  }
+
+  private static void awaitLanes(PeerLink of, PeerAddress to) {
+    Await.until(
+        "all lanes are open",
+        () -> {
+          of.connect(to);
+          return of.isConnected(to);
+        });
   }
 
   @Test
-  void abandonedRequestsFail() throws Exception {
-    CompletableFuture<Void> arrived = new CompletableFuture<>();
-    handler =
-        (from, kind, body) -> {
-          arrived.complete(null);
-          return new CompletableFuture<>();
-        };
-    CompletableFuture<byte[]> waiting = ask();
-    arrived.get();
-    link.abandon(at -> !at.equals(address));
-    assertTrue(link.isWaiting());
-    link.abandon(address::equals);
-    assertThrows(ExecutionException.class, waiting::get);
+  void aSilentControlLaneEndsAllLanes() throws IOException {
+    try (PeerLink impatient =
+        new PeerLink("test", end(CLIENT), TestTimer.SHARED, Duration.ofMillis(100))) {
+      awaitLanes(impatient, address);
+      SharedConnection entries = impatient.connection(address, Lane.ENTRIES);
+      listener.setUnheard(Set.of(CLIENT.member()));
+      long before = System.nanoTime();
+      Await.until(
+          "the lane for entries ends",
+          () -> {
+            var unused = impatient.ask(address, RequestKind.TERM, new byte[0], Duration.ZERO);
+            return entries.isEnded() && impatient.isFailedSince(address, Lane.CONTROL, before);
+          });
+    }
+  }
+
+  @Test
+  void aShortTimeoutEndsNeitherAnOpeningNorAnOpenConnection() throws Exception {
+    var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    try (Link proxy = Link.open(anyPort, listener.address())) {
+      proxy.holdNewConnections(true);
+      PeerAddress slow = new PeerAddress(SERVER.member(), "127.0.0.1:" + proxy.address().getPort());
+      handler =
+          (from, kind, body) ->
+              body.length == 0
+                  ? new CompletableFuture<>()
+                  : CompletableFuture.completedFuture(body);
+      SharedConnection connection = link.connection(slow, Lane.QUESTIONS);
+      assertTimesOut(connection);
+      proxy.holdNewConnections(false);
+      Await.until("it opens", connection::isOpen);
+      assertTimesOut(connection);
+      byte[] body = {1};
+      assertArrayEquals(body, connection.ask(RequestKind.QUESTION, body, LONG).get());
+    }
+  }
+
+  @Test
+  void aMovedMemberIsReachedAtItsOldAddressWhileThatConnectionLasts() throws Exception {
+    assertArrayEquals(new byte[] {1}, ask(1).get());
+    address = new PeerAddress(SERVER.member(), "127.0.0.1:" + FreePorts.next());
+    assertArrayEquals(new byte[] {2}, ask(2).get());
+    link.disconnect(SERVER.member());
+    assertThrows(ExecutionException.class, () -> ask(3).get());
   }
 
   @Test

@@ -35,7 +35,7 @@ final class RefusalLogTest {
           outcome(
               () ->
                   Dialer.open(
-                      new FrameChannel(new Socket(), connecting), address, connecting, LONG));
+                      new FrameChannel(new Socket(), connecting), address, connecting, LONG, LONG));
       return accepted.join() + "; " + connected;
     }
   }

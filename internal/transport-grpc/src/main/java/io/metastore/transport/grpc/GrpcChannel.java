@@ -175,11 +175,6 @@ final class GrpcChannel implements PeerChannel {
   }
 
   @Override
-  public boolean awaitFrame(Duration max) throws IOException {
-    return inbox.await(max.toNanos());
-  }
-
-  @Override
   public Frame read() throws IOException {
     Duration timeout = readTimeout;
     if (!inbox.await(timeout.isZero() ? Long.MAX_VALUE : timeout.toNanos())) {

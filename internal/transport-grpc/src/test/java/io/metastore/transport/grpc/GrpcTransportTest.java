@@ -24,8 +24,10 @@ import io.metastore.raft.transport.RequestHandler;
 import io.metastore.raft.transport.RequestKind;
 import io.metastore.raft.transport.SerialConnection;
 import io.metastore.testkit.Await;
+import io.metastore.testkit.network.Link;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
@@ -209,6 +211,26 @@ final class GrpcTransportTest {
     assertAnswered(connection, kind, large);
     assertAnswered(connection, kind, large);
     assertEquals(ByteString.copyFrom(large), served.getLast().body());
+  }
+
+  @Test
+  void openLanesCarryEveryRequestWhileNoNewConnectionOpens() throws Exception {
+    ScopeTimer timer = ScopeTimer.start(ends.keep(TaskScope.open("test")));
+    var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    Link proxy = ends.keep(Link.open(anyPort, listener.address()));
+    PeerAddress to = new PeerAddress(SERVER.member(), "127.0.0.1:" + proxy.address().getPort());
+    PeerLink link = ends.keep(new PeerLink("test", ends.grpc(CLIENT), timer, LONG));
+    Await.until(
+        "all lanes are open",
+        () -> {
+          link.connect(to);
+          return link.isConnected(to);
+        });
+    proxy.holdNewConnections(true);
+    for (RequestKind kind : EnumSet.complementOf(EnumSet.of(RequestKind.COMMIT))) {
+      assertArrayEquals(
+          answer(CLIENT, kind, request(kind)).get(), link.ask(to, kind, request(kind), LONG).get());
+    }
   }
 
   @Test

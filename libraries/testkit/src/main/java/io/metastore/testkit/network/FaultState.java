@@ -10,6 +10,18 @@ final class FaultState {
   private final Condition changed = lock.newCondition();
   // Written under the lock.
   private volatile LinkFault fault = new LinkFault.None();
+  // Guarded by the lock.
+  private boolean holding;
+
+  void holdNewConnections(boolean hold) {
+    lock.lock();
+    try {
+      holding = hold;
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
 
   void set(LinkFault change) {
     lock.lock();
@@ -27,6 +39,14 @@ final class FaultState {
 
   /** Waits until a new connection may pass. */
   void awaitConnection() throws InterruptedException {
+    lock.lockInterruptibly();
+    try {
+      while (holding) {
+        changed.await();
+      }
+    } finally {
+      lock.unlock();
+    }
     long now = System.nanoTime();
     for (Direction direction : Direction.values()) {
       awaitPassage(direction, now);

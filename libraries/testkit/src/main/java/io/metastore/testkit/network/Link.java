@@ -57,6 +57,14 @@ public final class Link implements AutoCloseable, FormerLink {
     }
   }
 
+  /**
+   * Makes new connections wait before their first byte passes, as in a slow TLS handshake, or lets
+   * them go on. Open connections are not affected.
+   */
+  public void holdNewConnections(boolean hold) {
+    fault.holdNewConnections(hold);
+  }
+
   /** Returns the number of connections. */
   public int connections() {
     return relays.size();
@@ -101,6 +109,7 @@ public final class Link implements AutoCloseable, FormerLink {
       throw new IllegalStateException("cannot close link " + address(), e);
     }
     relays.forEach(Relay::reset);
+    fault.holdNewConnections(false);
     try {
       // The port stays open until the accepting virtual thread has noticed the close.
       acceptor.join();

@@ -3,8 +3,6 @@ package io.metastore.raft.ratis.election;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.ratis.peer.LastEntries;
 import io.metastore.raft.ratis.peer.Peers;
-import io.metastore.raft.ratis.peer.RatisIds;
-import io.metastore.raft.transport.PeerAddress;
 import io.metastore.raft.transport.SerialConnection;
 import java.io.IOException;
 import java.util.Collection;
@@ -102,7 +100,7 @@ public final class ConnectivityMonitor {
     }
     boolean suspect =
         leader != null
-            && hasFailed(leader)
+            && !peers.isConnected(leader)
             && !reaches(leader)
             && reachesMajority(division, leader);
     oneWayTerm = suspect && suspectTerm == term ? term : NO_TERM;
@@ -122,14 +120,6 @@ public final class ConnectivityMonitor {
     return silentMillis > peers.settings().silenceMax().toMillis() ? null : info.getLeaderId();
   }
 
-  private boolean hasFailed(RaftPeerId member) {
-    return peers
-        .address(member)
-        .map(address -> new PeerAddress(RatisIds.member(member), address))
-        .filter(peers.settings().own().routes()::isFailing)
-        .isPresent();
-  }
-
   /** Introduces this member to all voters but one. Returns true if they make a majority. */
   private boolean reachesMajority(RaftServer.Division division, @Nullable RaftPeerId without) {
     Collection<RaftPeer> voters = division.getRaftConf().getCurrentPeers();
@@ -141,9 +131,9 @@ public final class ConnectivityMonitor {
     return 2 * reached > voters.size();
   }
 
-  /** Tries a new connection, because a new leader needs new ones, too. */
+  /** Tries a new connection, because an open one repeats no introduction and may be broken. */
   private boolean reaches(RaftPeerId member) {
-    try (SerialConnection probe = peers.connection(member, peers.settings().silenceMax())) {
+    try (SerialConnection probe = peers.probe(member)) {
       var unused = probe.peer();
       return true;
     } catch (IOException | RuntimeException e) {

@@ -1,12 +1,12 @@
 package io.metastore.raft.ratis.peer;
 
 import io.metastore.core.task.TaskScope;
+import io.metastore.raft.transport.Lane;
 import io.metastore.raft.transport.PeerAddress;
 import io.metastore.raft.transport.PeerListener;
 import io.metastore.raft.transport.SerialConnection;
 import io.metastore.raft.transport.SharedConnection;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -34,9 +34,12 @@ public interface Peers {
   /** See {@link PeerListener#connectedSince}. */
   Map<Long, Long> connectedSince();
 
-  /** Begins to connect to a follower, for entries. */
-  SharedConnection entryConnection(RaftPeerId id) throws IOException;
+  /** Returns a connection to the latest known incarnation of a member. It may still be opening. */
+  SharedConnection connection(RaftPeerId id, Lane lane) throws IOException;
 
-  /** Creates a connection to a follower, for heartbeats. */
-  SerialConnection connection(RaftPeerId id, Duration answerTimeout) throws IOException;
+  /** Returns true if all lanes to a member are open. */
+  boolean isConnected(RaftPeerId id);
+
+  /** Creates a new connection to a member, which begins with an introduction. */
+  SerialConnection probe(RaftPeerId id) throws IOException;
 }

@@ -8,6 +8,7 @@ import io.metastore.raft.ratis.election.ConnectivityMonitor;
 import io.metastore.raft.ratis.peer.Peers;
 import io.metastore.raft.ratis.peer.RatisIds;
 import io.metastore.raft.ratis.snapshot.SnapshotNotices;
+import io.metastore.raft.transport.Lane;
 import io.metastore.raft.transport.SharedConnection;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,7 +20,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -38,10 +38,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Sender of the leader's log to one follower. An {@link AppendStream} sends the entries. The
  * sender's own thread is for all that is not routine: it finds where the next stream begins, tells
- * the follower that it needs a snapshot, and connects again after a failure.
+ * the follower that it needs a snapshot, and tries again after a failure.
  *
- * <p>{@link Heartbeats} go over a connection of their own: they must not wait for the follower's
- * disk.
+ * <p>{@link Heartbeats} take another lane: they must not wait for the follower's disk.
  */
 public final class EntrySender extends LogAppenderBase {
   private static final Logger LOG = LoggerFactory.getLogger(EntrySender.class);
@@ -63,9 +62,7 @@ public final class EntrySender extends LogAppenderBase {
   private final SnapshotNotices notices;
   private final FollowerProgress progress;
   private final AppendRequests requests;
-  private final AtomicLong nextCall = new AtomicLong();
   private final CountDownLatch stopped = new CountDownLatch(1);
-  private final AtomicReference<@Nullable SharedConnection> connection = new AtomicReference<>();
   // Where the follower's log ends, if it lacks entries that it has confirmed; or INVALID_LOG_INDEX.
   private final AtomicLong followerEnd = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
   private volatile boolean signalled;
@@ -102,24 +99,20 @@ public final class EntrySender extends LogAppenderBase {
   @Override
   public void run() throws InterruptedException, IOException {
     thread = Thread.currentThread();
-    try {
-      while (isRunning()) {
-        try {
-          step();
-        } catch (IOException | RuntimeException e) {
-          // It must not end this thread. Ratis would start a new sender, but none for a member that
-          // is being added, which then would never catch up.
-          failed(e);
-        }
+    while (isRunning()) {
+      try {
+        step();
+      } catch (IOException | RuntimeException e) {
+        // It must not end this thread. Ratis would start a new sender, but none for a member that
+        // is being added, which then would never catch up.
+        failed(e);
       }
-    } finally {
-      disconnect();
     }
   }
 
   /** Sends a notice of a snapshot, or runs one stream of entries. */
   private void step() throws IOException, InterruptedException {
-    boolean unused = forgetIfReplaced();
+    boolean unused = progress.forgetIfReplaced();
     long end = followerEnd.getAndSet(RaftLog.INVALID_LOG_INDEX);
     if (end != RaftLog.INVALID_LOG_INDEX) {
       getFollower().setNextIndex(getNextIndexForInconsistency(getFollower().getNextIndex(), end));
@@ -129,14 +122,14 @@ public final class EntrySender extends LogAppenderBase {
     if (firstInLog.isPresent()) {
       InstallSnapshotReplyProto reply = notices.send(firstInLog.get(), connection());
       failures.set(0);
-      if (!forgetIfReplaced() && !notices.record(reply)) {
+      if (!progress.forgetIfReplaced() && !notices.record(reply)) {
         deposed();
       }
       pause(SNAPSHOT_INTERVAL);
       return;
     }
     AppendStream.End reason = runStream();
-    if (forgetIfReplaced()) {
+    if (progress.forgetIfReplaced()) {
       return;
     }
     switch (reason) {
@@ -184,15 +177,6 @@ public final class EntrySender extends LogAppenderBase {
   /** Returns true if the follower's answers must not count, because it has lost its data. */
   boolean isReplaced() {
     return progress.isReplaced();
-  }
-
-  /** Starts again if the follower has lost its data. Its last answer must not count then. */
-  private boolean forgetIfReplaced() {
-    boolean replaced = progress.forgetIfReplaced();
-    if (replaced) {
-      disconnect();
-    }
-    return replaced;
   }
 
   public Heartbeats heartbeats() {
@@ -251,23 +235,7 @@ public final class EntrySender extends LogAppenderBase {
   }
 
   private SharedConnection connection() throws IOException {
-    SharedConnection open = connection.get();
-    if (open == null || open.isEnded()) {
-      open = peers.entryConnection(getFollowerId());
-      connection.set(open);
-      if (stopped.getCount() == 0) {
-        disconnect();
-      }
-    }
-    return open;
-  }
-
-  /** Closes the connection; what is under way on it fails. */
-  void disconnect() {
-    SharedConnection open = connection.getAndSet(null);
-    if (open != null) {
-      open.close();
-    }
+    return peers.connection(getFollowerId(), Lane.ENTRIES);
   }
 
   private void failed(Throwable e) throws InterruptedException {
@@ -281,7 +249,6 @@ public final class EntrySender extends LogAppenderBase {
     LOG.debug("{} failed", this, e);
     countFailure();
     notices.failed();
-    disconnect();
     Duration pause = RETRY_INTERVAL.multipliedBy(failures.incrementAndGet());
     pause(pause.compareTo(RETRY_INTERVAL_MAX) < 0 ? pause : RETRY_INTERVAL_MAX);
   }
@@ -343,12 +310,12 @@ public final class EntrySender extends LogAppenderBase {
 
   /** Takes the number of the next call. */
   long nextCall() {
-    return nextCall.getAndIncrement();
+    return senders.calls().getAndIncrement();
   }
 
   @Override
   public long getCallId() {
-    return nextCall.get();
+    return senders.calls().get();
   }
 
   @Override
@@ -374,7 +341,6 @@ public final class EntrySender extends LogAppenderBase {
     senders.remove(this);
     heartbeats.stop();
     CompletableFuture<LifeCycle.State> end = super.stopAsync();
-    disconnect();
     wake();
     return end;
   }

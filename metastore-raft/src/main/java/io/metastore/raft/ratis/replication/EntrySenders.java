@@ -6,11 +6,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /** Running senders of a leader, one for each follower. Thread-safe. */
 public final class EntrySenders {
   private final Map<RaftPeerId, EntrySender> senders = new ConcurrentHashMap<>();
+  private final AtomicLong calls = new AtomicLong();
+
+  /**
+   * Returns the counter of the calls of all senders. A connection outlasts a term, and gRPC finds
+   * the request of an answer by this number.
+   */
+  AtomicLong calls() {
+    return calls;
+  }
 
   /** Adds the sender to a follower, in the place of the one of an earlier term. */
   void add(EntrySender sender) {

@@ -4,17 +4,19 @@ import io.metastore.raft.log.RaftLog.RetryableException;
 import io.metastore.raft.ratis.election.ConnectivityMonitor;
 import io.metastore.raft.ratis.peer.Peers;
 import io.metastore.raft.ratis.peer.RatisIds;
+import io.metastore.raft.transport.Lane;
 import io.metastore.raft.transport.RequestKind;
-import io.metastore.raft.transport.SerialConnection;
+import io.metastore.raft.transport.SharedConnection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -58,7 +60,6 @@ public final class Heartbeats {
   private final ConnectivityMonitor connectivity;
   private final Semaphore triggered = new Semaphore(0);
   private final CountDownLatch stopped = new CountDownLatch(1);
-  private final AtomicReference<@Nullable SerialConnection> connection = new AtomicReference<>();
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock: each completes with the answer to a heartbeat that is sent later.
   private List<CompletableFuture<Void>> confirmations = new ArrayList<>();
@@ -87,34 +88,28 @@ public final class Heartbeats {
 
   private void run() throws InterruptedException {
     long interval = peers.settings().heartbeatInterval().toNanos();
-    try {
-      while (!isStopped()) {
-        triggered.drainPermits();
-        List<CompletableFuture<Void>> wanted = takeConfirmations();
-        try {
-          if (!isStuck() && beat()) {
-            wanted.forEach(this::complete);
-          } else {
-            putBack(wanted);
-          }
-          boolean unused = triggered.tryAcquire(interval, TimeUnit.NANOSECONDS);
-        } catch (IOException | RuntimeException e) {
-          // Also a failure of Ratis while the leadership ends must not end the heartbeats of
-          // others.
-          LOG.debug("no answer to a heartbeat of {}", sender, e);
-          accepted = null;
-          peers.settings().metrics().heartbeatFailed();
-          sender.countFailure();
+    while (!isStopped()) {
+      triggered.drainPermits();
+      List<CompletableFuture<Void>> wanted = takeConfirmations();
+      try {
+        if (!isStuck() && beat()) {
+          wanted.forEach(this::complete);
+        } else {
           putBack(wanted);
-          disconnect();
-          sender.disconnect();
-          sender.onSilence();
-          // A read must not shorten it: a member that is down would be tried without a pause.
-          boolean unused = stopped.await(RETRY_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
         }
+        boolean unused = triggered.tryAcquire(interval, TimeUnit.NANOSECONDS);
+      } catch (IOException | RuntimeException e) {
+        // Also a failure of Ratis while the leadership ends must not end the heartbeats of
+        // others.
+        LOG.debug("no answer to a heartbeat of {}", sender, e);
+        accepted = null;
+        peers.settings().metrics().heartbeatFailed();
+        sender.countFailure();
+        putBack(wanted);
+        sender.onSilence();
+        // A read must not shorten it: a member that is down would be tried without a pause.
+        boolean unused = stopped.await(RETRY_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
       }
-    } finally {
-      disconnect();
     }
   }
 
@@ -137,21 +132,13 @@ public final class Heartbeats {
   }
 
   /** Sends a heartbeat. Returns true if the follower confirms that this member leads. */
-  private boolean beat() throws IOException {
+  private boolean beat() throws IOException, InterruptedException {
     FollowerInfo follower = sender.getFollower();
     long sentNanos = System.nanoTime();
     follower.updateLastRpcSendTime(true);
     byte[] request = request();
-    // Heartbeats go out on time however late the follower answers, or it would take a busy leader
-    // for a lost one.
-    byte[] answer =
-        connection()
-            .ask(
-                RequestKind.HEARTBEAT,
-                request,
-                peers.settings().heartbeatInterval(),
-                RequestKind.COMMIT,
-                this::request);
+    SharedConnection connection = peers.connection(sender.getFollowerId(), Lane.CONTROL);
+    byte[] answer = ask(connection, request);
     sender.count(request.length, answer.length);
     AppendEntriesReplyProto reply = AppendEntriesReplyProto.parseFrom(answer);
     follower.updateLastRpcResponseTime();
@@ -161,6 +148,10 @@ public final class Heartbeats {
         .heartbeatAnswered(RatisIds.member(sender.getFollowerId()), System.nanoTime() - sentNanos);
     if (reply.getResult() == AppendResult.NOT_LEADER) {
       accepted = null;
+      if (reply.getTerm() == requests.term()) {
+        // Two leaders of one term: the next introduction finds the one that runs on a copy.
+        connection.close();
+      }
       if (!sender.onFollowerTerm(reply.getTerm())
           && reply.getTerm() > sender.getServer().getInfo().getCurrentTerm()) {
         ConfigurationChanges.stepDown(sender.getLeaderState(), reply.getTerm());
@@ -175,6 +166,33 @@ public final class Heartbeats {
     connectivity.answered(reply);
     accepted = new Accepted(sentNanos, ConnectivityMonitor.isOneWay(reply));
     return true;
+  }
+
+  /**
+   * Sends a heartbeat, and waits for the answer. A notice goes out at each interval meanwhile, or a
+   * busy follower would take its leader for lost.
+   */
+  private byte[] ask(SharedConnection connection, byte[] request)
+      throws IOException, InterruptedException {
+    boolean wasOpen = connection.isOpen();
+    CompletableFuture<byte[]> answer =
+        connection.ask(RequestKind.HEARTBEAT, request, peers.settings().silenceMax());
+    while (!isStopped()) {
+      try {
+        return answer.get(peers.settings().heartbeatInterval().toNanos(), TimeUnit.NANOSECONDS);
+      } catch (TimeoutException late) {
+        if (connection.isOpen() && !isStopped()) {
+          connection.tell(RequestKind.COMMIT, request());
+        }
+      } catch (ExecutionException e) {
+        // After a refusal, the introduction of the next connection may tell the reason.
+        if (wasOpen && !isStopped()) {
+          connection.close();
+        }
+        throw new IOException("the heartbeat has failed", e.getCause());
+      }
+    }
+    throw new IOException("this member does not lead any more");
   }
 
   /** Returns true if the follower has accepted a heartbeat that was sent after a moment. */
@@ -263,29 +281,6 @@ public final class Heartbeats {
                 new RetryableException("this member does not lead any more", null)));
   }
 
-  private SerialConnection connection() throws IOException {
-    SerialConnection open = connection.get();
-    if (open == null) {
-      open = peers.connection(sender.getFollowerId(), peers.settings().silenceMax());
-      connection.set(open);
-      if (isStopped()) {
-        disconnect();
-      }
-    }
-    return open;
-  }
-
-  private void disconnect() {
-    SerialConnection open = connection.getAndSet(null);
-    if (open != null) {
-      try {
-        open.close();
-      } catch (IOException e) {
-        LOG.debug("connection not closed cleanly", e);
-      }
-    }
-  }
-
   private boolean isStopped() {
     return stopped.getCount() == 0;
   }
@@ -303,7 +298,6 @@ public final class Heartbeats {
       lock.unlock();
     }
     fail(takeConfirmations());
-    disconnect();
     trigger();
   }
 }

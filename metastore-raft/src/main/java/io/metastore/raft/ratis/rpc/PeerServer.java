@@ -1,7 +1,6 @@
 package io.metastore.raft.ratis.rpc;
 
 import io.metastore.core.task.TaskScope;
-import io.metastore.core.task.Ticks;
 import io.metastore.raft.incarnation.AdmissionRounds;
 import io.metastore.raft.ratis.election.ConnectivityMonitor;
 import io.metastore.raft.ratis.election.ElectionRequests;
@@ -18,7 +17,7 @@ import io.metastore.raft.ratis.read.LeaderReads;
 import io.metastore.raft.ratis.replication.EntrySender;
 import io.metastore.raft.ratis.replication.EntrySenders;
 import io.metastore.raft.ratis.replication.UnappliedEntries;
-import io.metastore.raft.transport.Handshake;
+import io.metastore.raft.transport.Lane;
 import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.PeerAddress;
 import io.metastore.raft.transport.PeerLink;
@@ -30,7 +29,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -59,8 +57,6 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.impl.Candidacy;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Ratis' transport over our connections: it listens on the peer port, and sends the votes of this
@@ -71,11 +67,6 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe.
  */
 public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy {
-  private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
-
-  /** Interval at which connections to the other members are opened again. */
-  private static final Duration CONNECT_INTERVAL = Duration.ofMillis(100);
-
   /**
    * Parts of this member that requests of other members go to.
    *
@@ -105,6 +96,7 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
   private final ConnectivityMonitor connectivity;
   private final PeerRequests requests;
   private final PeerLink link;
+  private final StandingConnections connections;
   private final TaskScope heartbeats;
   private final TaskScope tasks;
   private final Map<RaftPeerId, String> addresses = new ConcurrentHashMap<>();
@@ -140,6 +132,7 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
     String name = RatisIds.peer(settings.own().greeting().member()).toString();
     this.link =
         new PeerLink(name + "/raft", introduced, settings.timing().timer(), settings.silenceMax());
+    this.connections = new StandingConnections(link, member.incarnation());
     this.elections = new ElectionRequests(this, link, votes, requests::isRetired);
     this.failover = new Failover(this, detector, elections);
     this.heartbeats = TaskScope.open(name + "/heartbeats");
@@ -151,9 +144,9 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
     return server.getDivision(server.getGroupIds().iterator().next());
   }
 
-  /** Returns the first exchange on the connections that this member opens. */
-  public Handshake handshake() {
-    return admission.handshake();
+  /** Returns the connections to the other members. */
+  public PeerLink link() {
+    return link;
   }
 
   public PeerRequests requests() {
@@ -212,14 +205,19 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
   }
 
   @Override
-  public SharedConnection entryConnection(RaftPeerId id) throws IOException {
-    return SharedConnection.open(
-        target(id), introduced, settings.silenceMax(), heartbeats, settings.timing().timer());
+  public SharedConnection connection(RaftPeerId id, Lane lane) throws IOException {
+    return connections.to(target(id), lane);
   }
 
   @Override
-  public SerialConnection connection(RaftPeerId id, Duration answerTimeout) throws IOException {
-    return new SerialConnection(target(id), introduced, settings.silenceMax(), answerTimeout);
+  public boolean isConnected(RaftPeerId id) {
+    return findTarget(id).filter(link::isConnected).isPresent();
+  }
+
+  @Override
+  public SerialConnection probe(RaftPeerId id) throws IOException {
+    return new SerialConnection(
+        target(id), introduced, settings.silenceMax(), settings.silenceMax());
   }
 
   /** Asks a member for the latest term that it knows. */
@@ -234,9 +232,11 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
 
   @Override
   public PeerAddress target(RaftPeerId id) throws IOException {
-    return address(id)
-        .map(address -> new PeerAddress(RatisIds.member(id), address))
-        .orElseThrow(() -> new IOException("member " + id + " has no address"));
+    return findTarget(id).orElseThrow(() -> new IOException("member " + id + " has no address"));
+  }
+
+  private Optional<PeerAddress> findTarget(RaftPeerId id) {
+    return address(id).map(address -> new PeerAddress(RatisIds.member(id), address));
   }
 
   @Override
@@ -291,29 +291,13 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
         .toList();
   }
 
-  /**
-   * Keeps a connection to each other member. So followers know each other's runs, and an election
-   * does not wait for connections.
-   */
   private void connectLoop(PeerListener port) throws InterruptedException, IOException {
     admission.forks().listen(port::hasConnections, settings.silenceMax());
-    while (true) {
-      TaskScope.pause(Ticks.untilNext(CONNECT_INTERVAL));
-      connect();
-      // Not for ever, because members are added and moved.
-      Duration interval = settings.heartbeatInterval().multipliedBy(10);
-      link.awaitLoss(Duration.ofNanos(Ticks.untilNext(interval)));
-    }
-  }
-
-  private void connect() {
-    try {
-      for (RaftPeerId other : others(division().getRaftConf())) {
-        link.connect(target(other));
-      }
-    } catch (IOException e) {
-      LOG.debug("no connections to the other members", e);
-    }
+    RaftServer.Division division = division();
+    connections.keepOpen(
+        () ->
+            others(division.getRaftConf()).stream().flatMap(id -> findTarget(id).stream()).toList(),
+        settings.heartbeatInterval().multipliedBy(10));
   }
 
   /** Makes this member introduce itself again to all others. */
@@ -375,9 +359,11 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
     throw new UnsupportedOperationException("snapshots are announced by EntrySender");
   }
 
-  /** Ends the admission and opens no further connections, because the log is closed next. */
+  /** Ends the admission and all requests to other members, because the log is closed next. */
   public void endTasks() {
-    tasks.close();
+    try (link) {
+      tasks.close();
+    }
   }
 
   @Override
@@ -389,7 +375,6 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
       }
     } finally {
       endTasks();
-      link.close();
       heartbeats.close();
     }
   }

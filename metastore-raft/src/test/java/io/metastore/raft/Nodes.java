@@ -225,6 +225,11 @@ public final class Nodes {
     parts.log.purge(parts.flusher.flushed().appliedIndex());
   }
 
+  /** Returns the index of the last entry in a node's store. */
+  public static long storedIndex(Node node) {
+    return ((RaftNode) node).parts().views.state().appliedIndex();
+  }
+
   static List<String> keys(Node node) throws Exception {
     return all(node).getKvsList().stream().map(kv -> kv.getKey().toStringUtf8()).toList();
   }

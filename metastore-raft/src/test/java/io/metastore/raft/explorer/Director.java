@@ -230,11 +230,11 @@ final class Director implements Moment.Listener {
   /** Leaves a member behind, if the others can go on without it. */
   private void strand(Member member, Fault before, Fault after, long millis)
       throws InterruptedException {
+    awaitCommit();
     Set<String> voters = stage.logs.committedVoters();
     if (voters.contains(member.name()) && voters.size() < 3) {
       return;
     }
-    awaitCommit();
     boolean lags = before == Fault.LAG;
     take(Decision.of(before.verb(), member.name(), lags ? STRAND_MILLIS_MAX : millis / 8));
     if (lags) {

@@ -129,9 +129,10 @@ public final class Exploration implements Callable<List<String>> {
     if (stage.trace.isViolated()) {
       return "VIOLATED " + stage.trace.violations();
     }
-    return stage.trace.counts().containsKey(Stage.TOO_SLOW)
-        ? "no violation, but the machine is too slow for the last checks; see " + save(stage)
-        : "all invariants hold";
+    if (stage.trace.counts().containsKey(Stage.TOO_SLOW)) {
+      return "no violation, but the machine is too slow for the last checks; see " + save(stage);
+    }
+    return replayed.isPresent() ? "all invariants hold; see " + save(stage) : "all invariants hold";
   }
 
   private Path save(Stage stage) throws IOException {

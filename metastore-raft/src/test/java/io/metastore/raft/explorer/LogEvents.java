@@ -1,5 +1,7 @@
 package io.metastore.raft.explorer;
 
+import io.metastore.raft.Node;
+import io.metastore.raft.Nodes;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
@@ -113,6 +115,19 @@ final class LogEvents {
           Invariant.CONFIGURATION_KEPT,
           "%s stores the configuration of entry %d over that of entry %d"
               .formatted(name, entry.getIndex(), before));
+    }
+  }
+
+  void rebuilt(Node node) {
+    long stored = Nodes.storedIndex(node);
+    long committed = node.consensus().committedIndex();
+    stage.trace.event(name + " has rebuilt its store up to " + stored);
+    stage.trace.count("rebuilt stores");
+    if (stored > committed) {
+      stage.trace.violation(
+          Invariant.STORE_WITHIN_LOG,
+          "%s has a store up to entry %d, and has committed up to %d"
+              .formatted(name, stored, committed));
     }
   }
 

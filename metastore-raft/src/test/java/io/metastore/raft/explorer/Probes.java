@@ -189,6 +189,11 @@ public final class Probes {
         .ifPresent(run -> new LogEvents(run).storing((LogEntryProto) entry));
   }
 
+  /** Follows the rebuild of a wrong store, on the run's own thread. */
+  public static void rebuilt() {
+    CURRENT.get().ifPresent(run -> run.node().ifPresent(new LogEvents(run)::rebuilt));
+  }
+
   /** Precedes the change from a candidate to a leader, under the server's monitor. */
   public static void elected(Object server) {
     owner(server).ifPresent(run -> new LogEvents(run).elected((Division) server));

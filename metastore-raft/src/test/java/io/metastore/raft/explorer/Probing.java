@@ -53,6 +53,9 @@ final class Probing extends ClassVisitor {
   private static final String VOTE = "SegmentedRaftLog.persistMetadata/1";
   private static final String WRITE = "SegmentedRaftLogOutputStream.write/1";
 
+  /** Deletes the mark of a wrong store when that store is rebuilt. */
+  private static final String REBUILD = "StoreGuard.handle/0";
+
   /** Milliseconds that a closing member waits for its calls, in the product and here. */
   private static final Long DRAIN = 1500L;
 
@@ -68,7 +71,8 @@ final class Probing extends ClassVisitor {
 
   /** Returns the methods without which an invariant would not be checked. */
   static Set<String> required() {
-    Set<String> methods = new TreeSet<>(Set.of(OPEN_LOG, COMMIT, OPEN_FILE, SYNC, VOTE, WRITE));
+    Set<String> methods =
+        new TreeSet<>(Set.of(OPEN_LOG, COMMIT, OPEN_FILE, SYNC, VOTE, WRITE, REBUILD));
     methods.addAll(BEFORE.keySet());
     methods.addAll(CHANGES.keySet());
     return methods;
@@ -190,6 +194,9 @@ final class Probing extends ClassVisitor {
         super.visitVarInsn(Opcodes.ILOAD, 5);
         probe("commit", "(L" + owner + ";JLjava/util/function/Consumer;" + OBJECT + "JZ)Z");
       } else {
+        if (method.equals(REBUILD) && called.equals("delete")) {
+          probe("rebuilt", "()V");
+        }
         super.visitMethodInsn(opcode, owner, called, descriptor, isInterface);
         if ((owner.startsWith("java/util/concurrent/locks/") && called.equals("unlock"))
             || (owner.endsWith("/AutoCloseableLock") && called.equals("close"))) {

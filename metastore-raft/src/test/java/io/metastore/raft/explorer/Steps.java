@@ -72,13 +72,7 @@ final class Steps {
       case SHIFT ->
           Decision.of(
               verb, other, dice.oneOf(AT_PIVOT).verb(), millis + 4 * Plan.ELECTION.toMillis());
-      case STRAND ->
-          Decision.of(
-              verb,
-              other,
-              dice.oneOf(BEFORE_STRANDING).verb(),
-              (dice.chance(0.7) ? Fault.PURGE : Fault.THROTTLE).verb(),
-              millis + 4 * Plan.ELECTION.toMillis());
+      case STRAND -> strand(dice, other, millis + 4 * Plan.ELECTION.toMillis());
       case SLOW_CONNECT ->
           Decision.of(verb, dice.between(50, 4 * Plan.ELECTION.toMillis()), 2 * millis);
       case CUT, MISROUTE ->
@@ -99,6 +93,13 @@ final class Steps {
       case REVIVE -> among(dice, verb, Member::hasLeft);
       case ADD_VOTER, ADD_LEARNER, PURGE -> Decision.of(verb);
     };
+  }
+
+  private static Decision strand(Dice dice, String member, long millis) {
+    Fault before = dice.oneOf(BEFORE_STRANDING);
+    // A rebuild fetches a snapshot anyway, which then races with the entries.
+    Fault after = dice.chance(before == Fault.DIVERGE ? 0.6 : 0.1) ? Fault.THROTTLE : Fault.PURGE;
+    return Decision.of(Fault.STRAND.verb(), member, before.verb(), after.verb(), millis);
   }
 
   private static boolean isLearner(Member member) {

@@ -1,9 +1,9 @@
 /**
- * Search for faults of consensus: three to five whole members, with Ratis, its adapter and the
+ * Search for faults of consensus: one to five whole members, with Ratis, its adapter and the
  * transport, on schedules that a seed decides (ADR 46).
  *
  * <pre>
- *   Plan, Choices ─▶ Director ─▶ crashes, lost directories, changes of members, cut links
+ *   Plan, Steps ───▶ Director ─▶ crashes, lost directories, changes of members, cut links
  *        │                              │
  *        ├─▶ Fates ─▶ Connection ◀─▶ Member, Run: the product ◀─▶ Clients, Stranger
  *        └─▶ Pauses ──────│────────────▶│ Probes
@@ -23,9 +23,10 @@
  * <p><b>Aim.</b> Random times rarely hit the milliseconds that matter. So a {@link
  * io.metastore.raft.explorer.Moment} often causes a fault at once, a message may wait for its
  * receiver's next term, and threads pause when such a message meets the one that has released it. A
- * partition may move so that two majorities share one member, which then has a fault. Most steps
- * wait for a working cluster, because only that has a pipeline and a leader to lose. No schedule is
- * written by hand. {@code tests/planted-bugs/run} tests the aim.
+ * partition may move so that two majorities share one member, which then has a fault. A member may
+ * be left behind while the others begin a new term. Most steps wait for a working cluster, because
+ * only that has a pipeline and a leader to lose. No schedule is written by hand. {@code
+ * tests/planted-bugs/run} tests the aim.
  *
  * <p><b>Checks.</b> Each {@link io.metastore.raft.explorer.Invariant} of Raft is checked at the
  * message or the change that would violate it, long before a client could notice. These checks use
@@ -33,6 +34,9 @@
  * the wait for the members to catch up has a deadline. It counts only if the machine was fast
  * enough for the schedule's timeouts, which grow with its {@link
  * io.metastore.raft.explorer.Slowness}.
+ *
+ * <p><b>Speed.</b> A schedule mostly waits for timeouts, so several run at a time, in {@link
+ * io.metastore.raft.explorer.Lanes}.
  *
  * <p><b>Repetition.</b> A seed fixes the plan and the random numbers of each point, such as the
  * 41st APPEND from n1 to n2. It does not fix the threads, the clock or Ratis' election timeouts, so

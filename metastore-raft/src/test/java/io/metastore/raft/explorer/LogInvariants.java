@@ -117,7 +117,7 @@ final class LogInvariants {
           Map.Entry<Position, Voters> logged = configurations.floorEntry(last);
           Voters voters =
               logged != null && logged.getKey().index() >= usedIndex ? logged.getValue() : used;
-          if (!voters.isQuorum(votesOf(term, member))) {
+          if (!voters.isQuorum(votesOf(term, member)) && !voters.isInEveryQuorum(member)) {
             trace.violation(
                 Invariant.ELECTION_QUORUM,
                 "%s leads term %d by %s of %s"

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
  *   <li>Members that have lost data and have not caught up are a minority, or one of two voters.
  *   <li>The others have met the member before. Else its next start looks like its first.
  *   <li>After the copy to which it goes back, the member has started and met all others.
+ *   <li>A member that was once the only voter does not go back. Its copy would need nobody's vote.
  *   <li>A wrong store is the only damage until it is rebuilt, and the others have a majority.
  * </ul>
  *
@@ -89,6 +90,9 @@ final class Losses {
 
   /** Returns the newest copy of a member's directory that all others can tell from the present. */
   Optional<Member.Copy> copyFor(Member member) {
+    if (stage.logs.isAnyQuorum(Set.of(member.name()))) {
+      return Optional.empty();
+    }
     return member.copies().reversed().stream()
         .filter(
             copy ->

@@ -44,6 +44,9 @@ record Plan(
   static final Duration PATIENCE =
       Duration.ofSeconds(Long.getLong("metastore.explorer.patience", 90));
 
+  /** Numbers of founders of consecutive seeds, so that a short exploration has them all. */
+  private static final List<Integer> FOUNDERS = List.of(3, 1, 3, 2, 3, 5, 3, 1, 3, 2, 3, 4);
+
   /** Where the founders' data directories come from. */
   enum Origin {
     EMPTY,
@@ -54,13 +57,13 @@ record Plan(
 
   static Plan of(long seed) {
     Dice dice = new Dice(seed, "plan");
-    int founders = dice.oneOf(List.of(1, 1, 2, 2, 3, 3, 3, 3, 3, 3, 4, 5));
+    int founders = FOUNDERS.get(Math.floorMod(seed, FOUNDERS.size()));
     Origin origin =
         dice.chance(0.8)
             ? Origin.EMPTY
             : founders > 1 && dice.chance(0.5) ? Origin.TWO_BACKUPS : Origin.ONE_BACKUP;
-    boolean early = origin == Origin.TWO_BACKUPS || dice.chance(0.2);
-    boolean hasLearners = !early && founders < 4 && dice.chance(founders == 1 ? 0.8 : 0.2);
+    boolean early = origin == Origin.TWO_BACKUPS || dice.chance(founders == 1 ? 0.1 : 0.2);
+    boolean hasLearners = !early && founders < 4 && (founders == 1 || dice.chance(0.2));
     return new Plan(
         seed,
         founders,
@@ -75,7 +78,7 @@ record Plan(
         dice.oneOf(List.of(0.002, 0.01, 0.03)),
         dice.oneOf(List.of(0.0, 0.5, 1.0, 1.0)),
         dice.oneOf(List.of(0.1, 0.25, 0.5)),
-        dice.oneOf(List.of(0.0, 0.02, 0.1)),
+        dice.oneOf(hasLearners ? List.of(0.05, 0.2) : List.of(0.0, 0.02, 0.1)),
         faults(dice, founders));
   }
 

@@ -13,6 +13,14 @@ record Voters(Set<String> current, Set<String> previous) {
     return isMajority(current, members) && (previous.isEmpty() || isMajority(previous, members));
   }
 
+  /**
+   * Returns true for an only voter that is getting a second one. Ratis elects it without the second
+   * vote. That is safe, because no majority before, during or after the change can do without it.
+   */
+  boolean isInEveryQuorum(String member) {
+    return previous.equals(Set.of(member)) && current.size() == 2 && current.contains(member);
+  }
+
   private static boolean isMajority(Set<String> voters, Set<String> members) {
     return 2 * voters.stream().filter(members::contains).count() > voters.size();
   }

@@ -22,7 +22,7 @@ final class QuietLibraries implements ApplicationListener<ApplicationEnvironment
           RELOCATED + "io.grpc", LogLevel.ERROR,
           RELOCATED + "io.netty", LogLevel.ERROR,
           // It has a line for each step of a close.
-          RELOCATED + "raft.CloseSequence", LogLevel.WARN);
+          RELOCATED + "raft.lifecycle.CloseSequence", LogLevel.WARN);
 
   @Override
   public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {

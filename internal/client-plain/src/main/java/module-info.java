@@ -18,6 +18,7 @@ module io.metastore.client.plain {
   requires io.netty.common;
   requires io.netty.handler;
   requires io.netty.transport;
+  requires org.slf4j;
   requires static org.jspecify;
 
   exports io.metastore.client to

@@ -122,8 +122,8 @@ public interface Metastore extends AutoCloseable {
   TxnResult txn(Txn txn);
 
   /**
-   * Starts a watch. Wrong options do not throw here: the watch ends, and {@link Watch#outcome()}
-   * gives the reason.
+   * Starts a watch. Wrong options do not throw here; see {@link Watch#outcome()}. Without a start
+   * revision, the call waits for the store, and the watch sees every write that begins afterwards.
    */
   Watch watch(WatchOptions options);
 

@@ -73,7 +73,7 @@ final class ClusterConnection implements AutoCloseable {
     // Each client prefers another order, which spreads the clients over the members.
     Collections.shuffle(urls);
     endpoints = urls.stream().map(url -> new EndpointChannel(url, channelTo(url))).toList();
-    failover = new EndpointFailover(this, endpoints);
+    failover = new EndpointFailover(this, endpoints, timeout);
   }
 
   /** Returns a channel that connects at its first call. */
@@ -86,6 +86,7 @@ final class ClusterConnection implements AutoCloseable {
         .channelType(NioSocketChannel.class)
         .eventLoopGroup(loop)
         .directExecutor()
+        .intercept(tls == null ? List.of(new MissingTls(this::execute)) : List.of())
         // No general limit: a call that needs one sets its own.
         .maxInboundMessageSize(Integer.MAX_VALUE)
         .keepAliveTime(PING.toMillis(), TimeUnit.MILLISECONDS)

@@ -4,7 +4,9 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Choice of the endpoint that gets a connection's calls and watches (ADR 17). Belongs to the event
@@ -28,6 +30,9 @@ final class EndpointFailover {
   /** Time between searches without a cause. A watch on a frozen member gives none. */
   private static final Duration INTERVAL = Duration.ofSeconds(2);
 
+  /** The same for a client without valid credentials, because a server logs each refusal. */
+  private static final Duration INTERVAL_REFUSED = Duration.ofMinutes(10);
+
   /** Call or watch that is under way. */
   interface Traffic {
     /** Called when another endpoint has become the current one. */
@@ -39,7 +44,8 @@ final class EndpointFailover {
 
   private final ClusterConnection connection;
   private final LoopTimer timer;
-  // Ordered, so that a watch stays ahead of the write that its caller sent after it.
+  private final Outage outage;
+  // Ordered, so that calls and watches move in the order in which they began.
   private final Set<Traffic> traffic = new LinkedHashSet<>();
   private List<EndpointChannel> endpoints;
   private EndpointChannel current;
@@ -47,8 +53,10 @@ final class EndpointFailover {
   // Index of the endpoint that the search probes next.
   private int next;
 
-  EndpointFailover(ClusterConnection connection, List<EndpointChannel> endpoints) {
+  EndpointFailover(
+      ClusterConnection connection, List<EndpointChannel> endpoints, Duration requestTimeout) {
     this.connection = connection;
+    outage = new Outage(requestTimeout);
     this.endpoints = endpoints;
     timer = new LoopTimer(connection);
     current = endpoints.getFirst();
@@ -60,6 +68,11 @@ final class EndpointFailover {
       search();
     }
     return current;
+  }
+
+  /** Returns the reason why the last probe has failed; empty if it has not. For any thread. */
+  Optional<String> obstacle() {
+    return outage.reason();
   }
 
   void add(Traffic begun) {
@@ -82,9 +95,17 @@ final class EndpointFailover {
     }
   }
 
+  /** Returns to the usual interval of searches, because a login has succeeded. */
+  void loggedIn() {
+    if (!searching) {
+      endSearch(INTERVAL);
+    }
+  }
+
   private void search() {
     if (!searching) {
       searching = true;
+      outage.begin();
       next = 0;
       if (!connection.hasAlternatives() && !current.equals(endpoints.getFirst())) {
         // The two channels of a sole endpoint are alike, so there is none to return to.
@@ -100,7 +121,8 @@ final class EndpointFailover {
       EndpointChannel endpoint = endpoints.get(next++);
       if (!endpoint.isProbing()) {
         timer.set(connection.hasAlternatives() ? HEAD_START : HEAD_START_SOLE, this::probeNext);
-        String token = connection.knownToken();
+        Session session = connection.session().orElse(null);
+        String token = session == null ? Session.NO_TOKEN : session.promisingToken().orElse(null);
         endpoint.probe(connection.callOptions(), token, status -> probed(endpoint, token, status));
         return;
       }
@@ -111,21 +133,24 @@ final class EndpointFailover {
     }
     next = 0;
     if (traffic.isEmpty()) {
-      endSearch();
+      endSearch(INTERVAL);
     } else {
+      outage.warnIfLong();
       timer.set(PAUSE, this::probeNext);
     }
   }
 
-  private void probed(EndpointChannel endpoint, String token, Status status) {
+  private void probed(EndpointChannel endpoint, @Nullable String token, Status status) {
     if (connection.isClosed()) {
       return;
     }
-    if (Session.needsLogin(token, status)) {
-      // The refusal shows that the member has a leader. The next call logs in.
-      connection.session().ifPresent(session -> session.forget(token));
+    // A refusal of the token shows that the member has a leader.
+    boolean refused = Session.needsLogin(token == null ? Session.NO_TOKEN : token, status);
+    if (refused || (token == null && status.isOk())) {
+      connection.session().ifPresent(session -> session.renew(token));
     }
     if (StatusErrors.blamesMember(status)) {
+      outage.failed(endpoint.describe(status));
       if (status.getCode() == Status.Code.DEADLINE_EXCEEDED
           && endpoint.isConnected()
           && !current.isConnected()) {
@@ -139,16 +164,18 @@ final class EndpointFailover {
         probeNext();
       }
     } else if (searching) {
-      endSearch();
+      boolean hopeless = connection.session().map(Session::isPasswordRefused).orElse(refused);
+      endSearch(hopeless ? INTERVAL_REFUSED : INTERVAL);
+      outage.end(endpoint);
       choose(endpoint);
     }
   }
 
-  private void endSearch() {
+  private void endSearch(Duration pause) {
     searching = false;
     timer.cancel();
     if (connection.hasAlternatives()) {
-      timer.set(INTERVAL, this::search);
+      timer.set(pause, this::search);
     }
   }
 

@@ -58,6 +58,8 @@ import io.metastore.core.message.WatchResponse;
  * a request twice has the same effect as sending it once.
  */
 public final class EtcdMethods {
+  /** Protobuf's own limit would refuse the response to a transaction that is nested 50 deep. */
+  private static final int NESTING_MAX = 1000;
 
   /** Method {@code KV/Range}. */
   public static final MethodDescriptor<RangeRequest, RangeResponse> RANGE =
@@ -239,6 +241,6 @@ public final class EtcdMethods {
         .setType(type)
         .setFullMethodName("etcdserverpb." + name)
         .setRequestMarshaller(ProtoUtils.marshaller(request))
-        .setResponseMarshaller(ProtoUtils.marshaller(response));
+        .setResponseMarshaller(ProtoUtils.marshallerWithRecursionLimit(response, NESTING_MAX));
   }
 }

@@ -172,7 +172,7 @@ record GrpcAdminPort(ClusterConnection connection, MemberCalls direct) implement
     return switch (command.getChangeCase()) {
       case ENABLE ->
           auth("AuthEnable", command.getEnable(), timeout)
-              .thenRun(() -> connection.session().ifPresent(own -> own.forget(Session.NO_TOKEN)));
+              .thenRun(() -> connection.session().ifPresent(Session::authenticationEnabled));
       case DISABLE -> auth("AuthDisable", command.getDisable(), timeout);
       case USER_ADD -> auth("UserAdd", command.getUserAdd(), timeout);
       case USER_DELETE -> auth("UserDelete", command.getUserDelete(), timeout);

@@ -83,7 +83,7 @@ record MemberCalls(ClusterConnection store, ConnectOptions options) {
         if (options.endpoints().contains(endpoint)) {
           member.logIn();
         } else {
-          member.useToken(freshToken(store.session().get()));
+          member.useToken(tokenAfter(token, store.session().get()));
         }
         return member.call(method, request, timeout);
       }
@@ -95,9 +95,9 @@ record MemberCalls(ClusterConnection store, ConnectOptions options) {
   /**
    * Logs in at the endpoints. An advertised URL, such as localhost, may lead to another cluster.
    */
-  private static String freshToken(Session session) {
+  private static String tokenAfter(String refusedToken, Session session) {
     try {
-      return session.freshToken().join();
+      return session.tokenAfter(refusedToken).join();
     } catch (CompletionException e) {
       throw e.getCause() instanceof MetastoreException refused ? refused : e;
     }

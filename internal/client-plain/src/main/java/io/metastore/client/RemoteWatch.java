@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,8 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
   private final AtomicLong reconnections = new AtomicLong();
   // Set by any thread, so that a watch that is closed at once opens no stream.
   private volatile boolean ended;
+  // Written by the event loop.
+  private volatile @Nullable String obstacle;
 
   // The fields below belong to the event loop.
   private WatchCreateRequest create = WatchCreateRequest.getDefaultInstance();
@@ -91,6 +94,11 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
   }
 
   @Override
+  public Optional<String> obstacle() {
+    return Optional.ofNullable(obstacle).or(failover::obstacle);
+  }
+
+  @Override
   public void close() {
     ended = true;
     connection.execute(this::stop);
@@ -122,30 +130,29 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
     if (connection.isClosed()) {
       end(ErrorCode.STOPPED);
     } else if (connection.session().isEmpty()) {
-      open(Session.NO_TOKEN);
+      open(Session.NO_TOKEN, false);
     } else {
-      // A fresh token, because a watch ends when its token expires.
-      var unused =
-          connection
-              .session()
-              .get()
-              .freshToken()
-              .whenComplete(
-                  (token, failure) -> {
-                    if (failure == null) {
-                      open(token);
-                    } else if (failure instanceof RefusedException refused) {
-                      end(refused.code());
-                    } else {
-                      reopenLater();
-                    }
-                  });
+      openWith(connection.session().get().token(), false);
     }
   }
 
-  private void open(String token) {
+  private void openWith(CompletableFuture<String> login, boolean afterRefusal) {
+    var unused =
+        login.whenComplete(
+            (token, failure) -> {
+              if (failure == null) {
+                open(token, afterRefusal);
+              } else if (stream == null && failure instanceof RefusedException refused) {
+                end(refused.code());
+              } else if (stream == null) {
+                reopenLater(String.valueOf(failure.getMessage()));
+              }
+            });
+  }
+
+  private void open(String token, boolean afterRefusal) {
     if (!ended && stream == null) {
-      OpenStream opened = new OpenStream(failover.pick());
+      OpenStream opened = new OpenStream(failover.pick(), token, afterRefusal);
       stream = opened;
       create = create.toBuilder().setStartRevision(position.startRevision()).build();
       // The reader may have read its keys over a connection that is lost now.
@@ -156,10 +163,11 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
     }
   }
 
-  private void reopenLater() {
+  private void reopenLater(String reason) {
     if (!ended) {
       dropStream();
-      broken = true;
+      obstacle = reason;
+      broken |= position.startRevision() > 0;
       timer.set(retry, this::open);
       retry = Comparators.min(retry.multipliedBy(2), RETRY_MAX);
     }
@@ -201,6 +209,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
   /** One gRPC call at one endpoint. It is ignored once the watch has dropped it. */
   private final class OpenStream extends ClientCall.Listener<WatchResponse> {
     private final EndpointChannel endpoint;
+    private final String token;
     private final ClientCall<WatchRequest, WatchResponse> call;
 
     // Events of an incomplete response. If the stream breaks, the next one brings them again.
@@ -208,12 +217,16 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
     private boolean awaitingReceiver;
     private boolean readerWantsProgress;
 
-    OpenStream(EndpointChannel endpoint) {
+    // True if the token replaces one that was refused, until the server has accepted the watch.
+    private boolean afterRefusal;
+    private boolean accepted;
+
+    OpenStream(EndpointChannel endpoint, String token, boolean afterRefusal) {
       this.endpoint = endpoint;
-      call =
-          endpoint
-              .channel()
-              .newCall(EtcdMethods.WATCH, connection.callOptions().withWaitForReady());
+      this.token = token;
+      this.afterRefusal = afterRefusal;
+      // The call does not wait for a connection, so that the watch learns why there is none.
+      call = endpoint.channel().newCall(EtcdMethods.WATCH, connection.callOptions());
     }
 
     @Override
@@ -222,8 +235,10 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
         return;
       }
       if (response.getCanceled()) {
-        stop();
-        receiver.send(response);
+        if (!reopensWithNewToken(StatusErrors.ofCanceledWatch(response))) {
+          stop();
+          receiver.send(response);
+        }
       } else if (response.getCreated()) {
         checkHistory(response);
       } else if (response.getWatchId() == ALL_WATCHES && !readerWantsProgress) {
@@ -239,6 +254,20 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
         deliver(response.toBuilder().clearEvents().addAllEvents(fragments).build());
         fragments.clear();
       }
+    }
+
+    /** Opens another stream after a login and returns true, if a new token may mend a refusal. */
+    private boolean reopensWithNewToken(Status refusal) {
+      // Servers deny a new watch with the same text for an outdated token as for a missing right.
+      boolean ambiguous = !accepted && StatusErrors.code(refusal) == ErrorCode.PERMISSION_DENIED;
+      if (afterRefusal
+          || connection.session().isEmpty()
+          || !(ambiguous || Session.needsLogin(token, refusal))) {
+        return false;
+      }
+      dropStream();
+      openWith(connection.session().get().tokenAfter(token), true);
+      return true;
     }
 
     private void checkHistory(WatchResponse created) {
@@ -264,7 +293,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
                       return;
                     }
                     if (failure != null) {
-                      reopenLater();
+                      reopenLater(String.valueOf(failure.getMessage()));
                     } else if (position.isAheadOf(now.getHeader())) {
                       endInOtherHistory(now.getHeader());
                     } else {
@@ -274,6 +303,8 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
     }
 
     private void accept(WatchResponse created) {
+      accepted = true;
+      afterRefusal = false;
       if (broken) {
         broken = false;
         reconnections.incrementAndGet();
@@ -321,8 +352,8 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
           || StatusErrors.canReopen(status)
           || (connection.hasAlternatives() && StatusErrors.isTurnedAway(status))) {
         failover.suspect(endpoint);
-        reopenLater();
-      } else {
+        reopenLater(endpoint.describe(status));
+      } else if (!reopensWithNewToken(status)) {
         end(StatusErrors.code(status));
       }
     }

@@ -108,21 +108,21 @@ final class RetryingCall<Q, R> implements EndpointFailover.Traffic {
   private void attempt() {
     if (connection.session().isEmpty() || method == EtcdMethods.AUTHENTICATE) {
       attempt(Session.NO_TOKEN);
-      return;
+    } else {
+      attemptWith(connection.session().get().token());
     }
+  }
+
+  private void attemptWith(CompletableFuture<String> login) {
     var unused =
-        connection
-            .session()
-            .get()
-            .token()
-            .whenComplete(
-                (token, failure) -> {
-                  if (failure == null) {
-                    attempt(token);
-                  } else if (attempts.isEmpty()) {
-                    answer.completeExceptionally(failure);
-                  }
-                });
+        login.whenComplete(
+            (token, failure) -> {
+              if (failure == null) {
+                attempt(token);
+              } else if (attempts.isEmpty()) {
+                answer.completeExceptionally(failure);
+              }
+            });
   }
 
   private void attempt(String token) {
@@ -161,8 +161,9 @@ final class RetryingCall<Q, R> implements EndpointFailover.Traffic {
     }
     boolean turnedAway = connection.hasAlternatives() && StatusErrors.isTurnedAway(status);
     boolean lost = StatusErrors.isReset(status) || StatusErrors.isConnectionLost(status);
-    if (dropsToken(failed, status)) {
-      attempt();
+    if (needsLogin(failed, status)) {
+      refusedToken = failed.endpoint;
+      attemptWith(connection.session().orElseThrow().tokenAfter(failed.token));
     } else if ((turnedAway || (lost && (!failed.sent || method.isIdempotent())))
         && deadline.timeRemaining(TimeUnit.NANOSECONDS) > retry.toNanos()) {
       retryTimer.set(retry, this::attempt);
@@ -179,18 +180,14 @@ final class RetryingCall<Q, R> implements EndpointFailover.Traffic {
   }
 
   /**
-   * Drops a token that a member has refused for the first time, and returns true. A request that is
-   * refused for its token was not executed.
+   * Returns true if a member has refused the token for the first time. Such a request was not
+   * executed.
    */
-  private boolean dropsToken(Attempt failed, Status status) {
-    if (failed.endpoint.equals(refusedToken)
-        || connection.session().isEmpty()
-        || !Session.needsLogin(failed.token, status)) {
-      return false;
-    }
-    refusedToken = failed.endpoint;
-    connection.session().get().forget(failed.token);
-    return true;
+  private boolean needsLogin(Attempt failed, Status status) {
+    return !failed.endpoint.equals(refusedToken)
+        && connection.session().isPresent()
+        && method != EtcdMethods.AUTHENTICATE
+        && Session.needsLogin(failed.token, status);
   }
 
   /** One gRPC call at one endpoint. */
@@ -245,6 +242,9 @@ final class RetryingCall<Q, R> implements EndpointFailover.Traffic {
     public void onClose(Status status, Metadata trailers) {
       slowTimer.cancel();
       attempts.remove(endpoint);
+      if (MissingTls.REFUSAL.equals(status.getDescription())) {
+        sent = false;
+      }
       if (response != null && (status.isOk() || method.getType() != MethodType.UNARY)) {
         answer.complete(response);
       } else if (connection.isClosed() && !sent) {

@@ -1,18 +1,27 @@
 package io.metastore.client;
 
+import com.google.common.collect.Comparators;
 import io.grpc.Status;
 import io.metastore.api.ConnectOptions.User;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.error.RefusedException;
 import io.metastore.core.message.AuthenticateRequest;
-import io.metastore.core.message.AuthenticateResponse;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Authentication token of a user. It is requested once, and again when a server refuses it. While
- * authentication is off, requests have no token, as in etcd's client. Thread-safe; never blocks.
+ * Owner of a user's token, which calls, watches and probes share. Thread-safe; never blocks.
+ *
+ * <p>It logs in before the first request, when a server refuses the token, and in the middle of a
+ * signed token's life. Only a login that has succeeded replaces the token. So a request waits for a
+ * login only if there is no token yet, or if a server has refused that very request. While
+ * authentication is off, requests have no token, as in etcd's client.
  */
 final class Session {
   /** Token while authentication is off. It is not sent. */
@@ -21,19 +30,25 @@ final class Session {
   /** A login checks a password, which may take longer than a short request timeout. */
   private static final Duration TIMEOUT_MIN = Duration.ofSeconds(5);
 
-  private static final CompletableFuture<String> NONE =
-      CompletableFuture.failedFuture(new IllegalStateException("no token was requested"));
+  private static final Set<ErrorCode> WRONG_USER =
+      Set.of(ErrorCode.AUTH_FAILED, ErrorCode.NO_PASSWORD_USER);
 
   private final ClusterConnection connection;
   private final Duration timeout;
+  private final LoopTimer renewal;
   private volatile User user;
+
   private final ReentrantLock lock = new ReentrantLock();
-  private CompletableFuture<String> token = NONE; // guarded by lock
+  // The fields below are written with the lock. The token is null until the first login.
+  private volatile @Nullable String token;
+  private volatile @Nullable CompletableFuture<String> login;
+  private volatile boolean passwordRefused;
 
   Session(ClusterConnection connection, User user, Duration requestTimeout) {
     this.connection = connection;
-    this.timeout = requestTimeout.compareTo(TIMEOUT_MIN) > 0 ? requestTimeout : TIMEOUT_MIN;
+    this.timeout = Comparators.max(requestTimeout, TIMEOUT_MIN);
     this.user = user;
+    renewal = new LoopTimer(connection);
   }
 
   /** Returns true if a request with a token was refused, and may succeed after a login. */
@@ -57,70 +72,117 @@ final class Session {
     }
   }
 
+  /** Makes the next request log in first, because this client has turned authentication on. */
+  void authenticationEnabled() {
+    lock.lock();
+    try {
+      if (NO_TOKEN.equals(token)) {
+        token = null;
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** Returns the token without requesting one; {@link #NO_TOKEN} if there is none. */
   String knownToken() {
-    lock.lock();
-    try {
-      return token.state() == CompletableFuture.State.SUCCESS ? token.resultNow() : NO_TOKEN;
-    } finally {
-      lock.unlock();
-    }
+    String known = token;
+    return known == null ? NO_TOKEN : known;
   }
 
-  /** Returns the token, which all callers share until it is forgotten; fails without one. */
+  /** Returns true if a server has refused the user since the last login that succeeded. */
+  boolean isPasswordRefused() {
+    return passwordRefused;
+  }
+
+  /** Returns the token, unless a server would probably refuse it. */
+  Optional<String> promisingToken() {
+    return login == null && !passwordRefused ? Optional.ofNullable(token) : Optional.empty();
+  }
+
+  /** Returns the token for a request; fails if the first login fails. */
   CompletableFuture<String> token() {
-    CompletableFuture<String> requested;
+    String known = token;
+    return known == null ? tokenAfter(null) : CompletableFuture.completedFuture(known);
+  }
+
+  /**
+   * Returns the successor of a token. It logs in, unless a login is under way or has replaced that
+   * token already.
+   *
+   * @param old null for any token
+   */
+  CompletableFuture<String> tokenAfter(@Nullable String old) {
+    CompletableFuture<String> next = new CompletableFuture<>();
     lock.lock();
     try {
-      if (!token.isCompletedExceptionally()) {
-        return token;
+      CompletableFuture<String> running = login;
+      String known = token;
+      if (running != null) {
+        return running;
       }
-      requested = new CompletableFuture<>();
-      token = requested;
+      if (known != null && !known.equals(old)) {
+        return CompletableFuture.completedFuture(known);
+      }
+      login = next;
     } finally {
       lock.unlock();
     }
+    // On the event loop, so that the callbacks of the login run there.
+    if (!connection.execute(() -> logIn(next))) {
+      next.completeExceptionally(MetastoreException.of(ErrorCode.STOPPED));
+    }
+    return next;
+  }
+
+  /**
+   * Like {@link #tokenAfter}, for a login that no call has asked for. It does not repeat a wrong
+   * password, because servers lock out a client that does so.
+   */
+  void renew(@Nullable String old) {
+    if (!passwordRefused) {
+      // After a failure the old token stays, and the next call that is refused logs in.
+      var unused = tokenAfter(old);
+    }
+  }
+
+  private void logIn(CompletableFuture<String> next) {
+    User own = user;
     AuthenticateRequest request =
-        AuthenticateRequest.newBuilder().setName(user.name()).setPassword(user.password()).build();
-    CompletableFuture<Void> unused =
+        AuthenticateRequest.newBuilder().setName(own.name()).setPassword(own.password()).build();
+    var unused =
         RetryingCall.send(connection, EtcdMethods.AUTHENTICATE, request, timeout, Integer.MAX_VALUE)
-            .handle(
-                (AuthenticateResponse answer, Throwable failure) -> {
-                  if (failure == null) {
-                    requested.complete(answer.getToken());
-                  } else if (failure instanceof MetastoreException refused
-                      && refused.code() == ErrorCode.AUTH_NOT_ENABLED) {
-                    requested.complete(NO_TOKEN);
+            .whenComplete(
+                (answer, failure) -> {
+                  ErrorCode code =
+                      failure instanceof RefusedException refused
+                          ? refused.code()
+                          : ErrorCode.OTHER;
+                  if (failure == null || code == ErrorCode.AUTH_NOT_ENABLED) {
+                    String issued = failure == null ? answer.getToken() : NO_TOKEN;
+                    if (passwordRefused) {
+                      connection.failover().loggedIn();
+                    }
+                    endLogin(issued, false);
+                    renewal.cancel();
+                    TokenLife.half(issued, Instant.now())
+                        .ifPresent(wait -> renewal.set(wait, () -> renew(issued)));
+                    next.complete(issued);
                   } else {
-                    requested.completeExceptionally(failure);
+                    endLogin(token, passwordRefused || WRONG_USER.contains(code));
+                    next.completeExceptionally(failure);
                   }
-                  return null;
                 });
-    return requested;
   }
 
-  /** Drops a token that a server refused, unless a newer one has replaced it. */
-  void forget(String refused) {
+  private void endLogin(@Nullable String newest, boolean refused) {
     lock.lock();
     try {
-      if (token.state() == CompletableFuture.State.SUCCESS && token.resultNow().equals(refused)) {
-        token = NONE;
-      }
+      token = newest;
+      passwordRefused = refused;
+      login = null;
     } finally {
       lock.unlock();
     }
-  }
-
-  /** Requests a new token, which replaces the current one. */
-  CompletableFuture<String> freshToken() {
-    lock.lock();
-    try {
-      if (token.isDone()) {
-        token = NONE;
-      }
-    } finally {
-      lock.unlock();
-    }
-    return token();
   }
 }

@@ -5,9 +5,10 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.api.error.UnknownOutcomeException;
+import io.metastore.core.message.WatchResponse;
 import java.nio.channels.ClosedChannelException;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Translation of gRPC statuses into the API's exceptions and error codes. */
 final class StatusErrors {
@@ -18,6 +19,10 @@ final class StatusErrors {
   private static final Pattern NO_CONNECTION =
       Pattern.compile(
           "Last Pick Failure=Status\\{(?s:.*?), cause=(?!null)(?:[\\w.$]+(?:Exception|Error): )*(.+)");
+
+  /** The same if no exception has caused the failure. */
+  private static final Pattern NO_CAUSE =
+      Pattern.compile("Last Pick Failure=Status\\{code=\\w+, description=(.*?), cause=null");
 
   private StatusErrors() {}
 
@@ -42,7 +47,8 @@ final class StatusErrors {
     return sent && code == ErrorCode.STOPPED ? new UnknownOutcomeException(code, message) : failure;
   }
 
-  private static String message(Status status) {
+  /** Returns the reason of a failure in one line. */
+  static String message(Status status) {
     if (isConnectionLost(status) && status.getCause() != null) {
       return "connection lost: " + status.getCause();
     }
@@ -50,10 +56,11 @@ final class StatusErrors {
     if (description == null) {
       return status.getCode().name();
     }
-    Matcher noConnection = NO_CONNECTION.matcher(description);
-    return noConnection.find()
-        ? "no connection to a server in time: " + noConnection.group(1)
-        : description;
+    return Stream.of(NO_CONNECTION, NO_CAUSE)
+        .flatMap(pattern -> pattern.matcher(description).results())
+        .findFirst()
+        .map(reason -> "no connection to a server in time: " + reason.group(1))
+        .orElse(description);
   }
 
   /**
@@ -77,6 +84,13 @@ final class StatusErrors {
       // etcd has no error code for the others.
       default -> ErrorCode.OTHER;
     };
+  }
+
+  /** Returns the reason why a server has canceled a watch, in the form of a call's status. */
+  static Status ofCanceledWatch(WatchResponse response) {
+    // The reason has the form "rpc error: code = PermissionDenied desc = etcdserver: ...".
+    return Status.UNKNOWN.withDescription(
+        response.getCancelReason().replaceFirst(".* desc = ", ""));
   }
 
   /** Returns whether the server failed by no fault of the request, for example in its storage. */

@@ -45,6 +45,16 @@ final class StatusErrorsTest {
   }
 
   @Test
+  void callWithoutAConnectionGivesOnlyTheReason() {
+    String grpc =
+        "CallOptions deadline exceeded after 2s. [closed=[], open=[[wait_for_ready, Last Pick"
+            + " Failure=Status{code=UNAVAILABLE, description=no address for db:1, cause=null}]]]";
+    assertEquals(
+        "no connection to a server in time: no address for db:1",
+        StatusErrors.of(Status.DEADLINE_EXCEEDED.withDescription(grpc), false).getMessage());
+  }
+
+  @Test
   void etcdRefusalsBecomeRefusedExceptions() {
     for (ErrorCode code : List.of(ErrorCode.CORRUPT, ErrorCode.PASSWORD_TOO_LONG)) {
       Status status = Status.fromCodeValue(code.status().value()).withDescription(code.text());

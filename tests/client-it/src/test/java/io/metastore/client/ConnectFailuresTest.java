@@ -12,6 +12,7 @@ import io.metastore.api.Lease;
 import io.metastore.api.Metastore;
 import io.metastore.api.OpenOptions;
 import io.metastore.api.Watch;
+import io.metastore.api.WatchOptions;
 import io.metastore.api.WatchOutcome;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
@@ -138,7 +139,7 @@ final class ConnectFailuresTest {
     int port = FreePorts.next();
     ConnectOptions options = ConnectOptions.to("http://127.0.0.1:" + port).asUser("me", "secret");
     try (Metastore store = Metastore.connect(options);
-        Watch watch = store.watch(Keys.all())) {
+        Watch watch = store.watch(WatchOptions.of(Keys.all()).from(1))) {
       // Longer than the timeout of a request for a token.
       assertEquals(Optional.empty(), watch.poll(Duration.ofSeconds(6)));
       assertEquals(Optional.empty(), watch.outcome());

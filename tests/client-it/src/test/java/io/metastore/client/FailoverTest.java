@@ -130,6 +130,22 @@ final class FailoverTest {
   }
 
   @Test
+  void watchThatMovesAtOnceContinuesAfterTheRevisionOfItsLaggingMember() {
+    other.state = State.LEARNER;
+    own.appliedRevision = 5;
+    try (Watch watch = store.watch(Keys.all())) {
+      own.close();
+      other.state = State.SERVING;
+      Await.until("the watch moves", () -> other.count(WatchRequest.class) > 0);
+      WatchRequest moved =
+          (WatchRequest)
+              other.accepted.stream().filter(WatchRequest.class::isInstance).toList().getFirst();
+      assertEquals(6, moved.getCreateRequest().getStartRevision());
+      assertEquals(5, watch.revision());
+    }
+  }
+
+  @Test
   void watchDoesNotTakeALaggingMemberForARestoredOne() {
     other.state = State.LEARNER;
     try (Watch watch = store.watch(Keys.all())) {

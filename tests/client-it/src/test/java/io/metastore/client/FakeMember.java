@@ -9,6 +9,8 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.metastore.api.error.ErrorCode;
+import io.metastore.core.message.AuthStatusResponse;
+import io.metastore.core.message.AuthenticateResponse;
 import io.metastore.core.message.LeaseKeepAliveResponse;
 import io.metastore.core.message.MemberListResponse;
 import io.metastore.core.message.PutResponse;
@@ -48,6 +50,17 @@ final class FakeMember implements AutoCloseable {
   /** Revision in the responses to watches. Reads always have revision 10. */
   volatile long appliedRevision = 10;
 
+  /** Token that a login returns. Other requests need it, unless it is empty. */
+  volatile String token = "";
+
+  /** Method that refuses every token; empty for none. */
+  volatile String refusingMethod = "";
+
+  volatile boolean loginsFrozen;
+
+  /** Methods of the requests that were refused for their token. */
+  final Queue<String> denied = new ConcurrentLinkedQueue<>();
+
   /** States of single connections, as if this were a load balancer in front of several members. */
   private final Map<SocketAddress, State> connections = new ConcurrentHashMap<>();
 
@@ -58,6 +71,8 @@ final class FakeMember implements AutoCloseable {
   FakeMember(long id) throws IOException {
     ResponseHeader header = ResponseHeader.newBuilder().setMemberId(id).setRevision(10).build();
     add(EtcdMethods.MEMBERS, MemberListResponse::getDefaultInstance);
+    add(EtcdMethods.AUTH_STATUS, AuthStatusResponse::getDefaultInstance);
+    add(EtcdMethods.AUTHENTICATE, () -> AuthenticateResponse.newBuilder().setToken(token).build());
     add(EtcdMethods.PUT, PutResponse::getDefaultInstance);
     add(EtcdMethods.TXN, TxnResponse::getDefaultInstance);
     add(EtcdMethods.RANGE, () -> RangeResponse.newBuilder().setHeader(header).build());
@@ -104,6 +119,16 @@ final class FakeMember implements AutoCloseable {
     }
     if (now != State.FROZEN && response instanceof StatusResponse) {
       now = State.SERVING;
+    }
+    if (response instanceof AuthenticateResponse && loginsFrozen) {
+      now = State.FROZEN;
+    }
+    String method = String.valueOf(call.getMethodDescriptor().getBareMethodName());
+    boolean hasToken = token.equals(Objects.toString(headers.get(CallHeaders.TOKEN), ""));
+    if (method.equals(refusingMethod) || !(hasToken || method.startsWith("Auth"))) {
+      denied.add(method);
+      refuse(call, ErrorCode.INVALID_AUTH_TOKEN);
+      return;
     }
     if (now == State.LEARNER) {
       refuse(call, ErrorCode.NOT_SUPPORTED_FOR_LEARNER);

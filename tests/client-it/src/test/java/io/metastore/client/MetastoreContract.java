@@ -264,35 +264,25 @@ abstract class MetastoreContract {
   @Test
   void watchBeginsNowAndFilters() {
     store.put(key("a"), "1");
+    store.delete(key("a"));
     try (Watch deletes = store.watch(WatchOptions.of(mine()).deletesOnly())) {
-      // Waits until the watch exists on the server: without a start it misses earlier changes.
-      try (Watch probe = store.watch(Keys.one(key("probe")))) {
-        Optional<WatchEvent> seen = Optional.empty();
-        while (seen.isEmpty()) {
-          store.put(key("probe"), "");
-          seen = probe.poll(Duration.ofMillis(100));
-        }
-      }
-      Optional<WatchEvent> event = Optional.empty();
-      while (event.isEmpty()) {
-        store.put(key("b"), "2");
-        store.delete(key("b"));
-        event = deletes.poll(Duration.ofMillis(100));
-      }
-      assertInstanceOf(WatchEvent.Deleted.class, event.get());
+      store.put(key("b"), "2");
+      store.delete(key("b"));
+      WatchEvent first = assertInstanceOf(WatchEvent.Deleted.class, deletes.next());
+      assertEquals(key("b"), first.key().utf8());
     }
   }
 
   @Test
-  void watchWithoutAStartKnowsItsFirstRevision() {
-    long before = store.put(key("a"), "1").revision();
-    try (Watch watch = store.watch(mine())) {
-      long deadline = System.nanoTime() + SOON.toNanos();
-      while (watch.revision() < before) {
-        assertTrue(System.nanoTime() < deadline, "the watch has no revision");
-        assertEquals(Optional.empty(), watch.poll(Duration.ofMillis(1)));
+  void watchWithoutAStartKnowsItsFirstRevisionWhenItReturns() {
+    for (int round = 0; round < 10; round++) {
+      long before = store.put(key("a"), "1").revision();
+      try (Watch watch = store.watch(mine())) {
+        long first = watch.revision();
+        long after = store.put(key("a"), "2").revision();
+        assertTrue(before <= first && first < after, before + " <= " + first + " < " + after);
+        assertEquals(after, watch.next().revision());
       }
-      assertTrue(watch.revision() <= store.status().revision());
     }
   }
 

@@ -166,6 +166,7 @@ public final class TypedMetastore implements Metastore {
         watch.close();
       }
     }
+    watch.awaitStart(timeout);
     return watch;
   }
 

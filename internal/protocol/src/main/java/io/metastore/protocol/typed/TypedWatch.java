@@ -6,6 +6,7 @@ import io.metastore.api.WatchOptions;
 import io.metastore.api.WatchOutcome;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.error.UnavailableException;
 import io.metastore.core.message.Event;
 import io.metastore.core.message.WatchProgressRequest;
 import io.metastore.core.message.WatchRequest;
@@ -16,6 +17,7 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +48,8 @@ final class TypedWatch implements Watch {
   private long received;
   // Size of the events that have arrived since the queue was empty.
   private long arrivedBytes;
+  // True once the store has confirmed the watch.
+  private boolean created;
 
   private final boolean fromNow;
   private final Consumer<TypedWatch> onEnd;
@@ -70,9 +74,28 @@ final class TypedWatch implements Watch {
     return watch;
   }
 
+  /**
+   * Waits until a watch from now on has its first revision. Every write that begins later gets a
+   * higher revision, even if the watch's member lags.
+   *
+   * @throws MetastoreException after the timeout or an interrupt; the watch is then closed
+   */
+  void awaitStart(Duration timeout) {
+    try {
+      if (fromNow && !await(timeout.toNanos(), () -> created || outcome != null)) {
+        throw new UnavailableException(
+            ErrorCode.TIMEOUT,
+            "the watch has not begun in time" + stream.obstacle().map(": "::concat).orElse(""));
+      }
+    } catch (MetastoreException e) {
+      close();
+      throw e;
+    }
+  }
+
   @Override
   public boolean hasNext() {
-    return await(Long.MAX_VALUE);
+    return awaitEvent(Long.MAX_VALUE);
   }
 
   @Override
@@ -88,21 +111,26 @@ final class TypedWatch implements Watch {
 
   @Override
   public Optional<WatchEvent> poll(Duration timeout) {
-    return await(timeout.toNanos()) ? take() : Optional.empty();
+    return awaitEvent(timeout.toNanos()) ? take() : Optional.empty();
   }
 
   /**
    * Waits until an event is available; returns false after the timeout, or if the watch has ended.
    */
-  private boolean await(long nanos) {
+  private boolean awaitEvent(long nanos) {
+    return await(nanos, () -> !waiting.isEmpty());
+  }
+
+  /** Waits for a condition, or until the watch has ended. Returns the condition. */
+  private boolean await(long nanos, BooleanSupplier condition) {
     try {
       lock.lockInterruptibly();
       try {
         long left = nanos;
-        while (waiting.isEmpty() && outcome == null && left > 0) {
+        while (!condition.getAsBoolean() && outcome == null && left > 0) {
           left = changed.awaitNanos(left);
         }
-        return !waiting.isEmpty();
+        return condition.getAsBoolean();
       } finally {
         lock.unlock();
       }
@@ -205,6 +233,7 @@ final class TypedWatch implements Watch {
         // The response was on its way when the watch was closed.
         return;
       }
+      created |= response.getCreated();
       for (Event event : response.getEventsList()) {
         waiting.add(FromMessages.event(event));
         arrivedBytes += event.getSerializedSize();

@@ -1,6 +1,7 @@
 package io.metastore.protocol.typed;
 
 import io.metastore.core.message.WatchRequest;
+import java.util.Optional;
 
 /** Source of the responses of one watch. Thread-safe; no call blocks for long. */
 public interface WatchFeed {
@@ -16,5 +17,10 @@ public interface WatchFeed {
   /** Returns how often the feed has continued after a broken stream. */
   default long reconnections() {
     return 0;
+  }
+
+  /** Returns the reason why the feed's last stream has failed; empty if none has. */
+  default Optional<String> obstacle() {
+    return Optional.empty();
   }
 }

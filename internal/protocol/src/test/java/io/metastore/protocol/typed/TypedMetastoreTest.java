@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Keys;
 import io.metastore.api.Lease;
+import io.metastore.api.WatchOptions;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
@@ -133,8 +134,8 @@ final class TypedMetastoreTest {
               closes.incrementAndGet();
               throw new IllegalStateException("the node does not close");
             });
-    store.watch(Keys.one("a"));
-    store.watch(Keys.one("b"));
+    store.watch(WatchOptions.of(Keys.one("a")).from(1));
+    store.watch(WatchOptions.of(Keys.one("b")).from(1));
     IllegalStateException failure = assertThrows(IllegalStateException.class, store::close);
     assertEquals("a watch does not close", failure.getMessage());
     assertEquals(2, failure.getSuppressed().length);

@@ -1,0 +1,39 @@
+package io.metastore.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.api.Keys;
+import io.metastore.api.Put;
+import io.metastore.api.Range;
+import io.metastore.api.Txn;
+import io.metastore.api.Watch;
+import io.metastore.api.WatchOutcome;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.RefusedException;
+import org.junit.jupiter.api.Test;
+
+/** Part of the contract for requests at the limits, where a network could make a difference. */
+abstract class LimitsContract extends MetastoreContract {
+  @Test
+  void deeplyNestedTransactionHasItsResult() {
+    Txn txn = Txn.when().then(Range.of("/limits/a"));
+    for (int depth = 0; depth < 60; depth++) {
+      txn = Txn.when().then(txn);
+    }
+    assertTrue(store.txn(txn).succeeded());
+  }
+
+  @Test
+  void largeWriteAndEmptyWatchAreRefused() {
+    Put large = Put.of("/limits/a", "x".repeat(3 << 20));
+    assertEquals(
+        ErrorCode.REQUEST_TOO_LARGE,
+        assertThrows(RefusedException.class, () -> store.put(large)).code());
+    try (Watch watch = store.watch(Keys.between("/limits/b", "/limits/a"))) {
+      assertInstanceOf(WatchOutcome.Failed.class, watch.outcome().orElseThrow());
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package io.metastore.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.metastore.api.ConnectOptions;
+import io.metastore.api.Keys;
+import io.metastore.api.Metastore;
+import io.metastore.api.OpenOptions;
+import io.metastore.api.Watch;
+import io.metastore.api.WatchOptions;
+import io.metastore.api.error.UnavailableException;
+import io.metastore.core.tls.KeyFiles;
+import io.metastore.core.tls.TrialCertificates;
+import io.metastore.testkit.Await;
+import io.metastore.testkit.TestThread;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** Tests of what a client says if its TLS does not fit that of the server. */
+final class WrongTlsTest {
+  private static final String UNTRUSTED = "was not issued by a trusted authority";
+
+  @TempDir private static Path folder;
+  private static Metastore server;
+
+  @BeforeAll
+  static void open() throws IOException {
+    TrialCertificates files = TrialCertificates.create(folder, "root");
+    KeyFiles own = files.member();
+    OpenOptions.Tls tls = new OpenOptions.Tls(own.certificate(), own.key(), files.authority());
+    server =
+        Metastore.open(
+            Patient.inMemory()
+                .asMember(OpenOptions.Member.alone().withTls(tls))
+                .servingClients(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
+  }
+
+  @AfterAll
+  static void close() {
+    server.close();
+  }
+
+  private static Metastore connect(String scheme, int port) {
+    return Metastore.connect(
+        ConnectOptions.to(scheme + "://127.0.0.1:" + port)
+            .withRequestTimeout(Duration.ofMillis(200)));
+  }
+
+  private static Metastore connect(String scheme) {
+    return connect(scheme, server.endpoints().getFirst().getPort());
+  }
+
+  private static void awaitReason(String reason, Executable call) {
+    Await.until(
+        "the client says: " + reason,
+        () -> assertThrows(UnavailableException.class, call).toString().endsWith(reason));
+  }
+
+  @Test
+  void clientWithoutTlsIsToldToUseIt() {
+    try (Metastore store = connect("http")) {
+      awaitReason("the server needs TLS; use https://", () -> store.get("k"));
+      awaitReason("the server needs TLS; use https://", () -> store.watch(Keys.all()));
+      awaitReason("the server needs TLS; use https://", () -> store.put("k", ""));
+    }
+  }
+
+  @Test
+  void serverThatHangsUpAsEtcdDoesMayHaveTls() throws IOException {
+    try (ServerSocket port = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+        Metastore store = connect("http", port.getLocalPort())) {
+      TestThread.start(() -> hangUp(port));
+      awaitReason("if it has TLS, use https://", () -> store.get("k"));
+    }
+  }
+
+  private static void hangUp(ServerSocket port) {
+    while (!port.isClosed()) {
+      try (Socket client = port.accept()) {
+        int unused = client.getInputStream().read();
+      } catch (IOException e) {
+        // The test has ended, or the client has left.
+      }
+    }
+  }
+
+  @Test
+  void watchSaysThatItDoesNotTrustTheServer() {
+    Logger log = (Logger) LoggerFactory.getLogger("io.metastore.client.Outage");
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    // The client adds lines while the test reads them.
+    lines.list = new CopyOnWriteArrayList<>();
+    lines.start();
+    log.addAppender(lines);
+    try (Metastore store = connect("https");
+        Watch watch = store.watch(WatchOptions.of(Keys.all()).from(1))) {
+      Await.until(
+          "the reason is in the log",
+          () ->
+              lines.list.stream()
+                  .anyMatch(line -> line.getKeyValuePairs().toString().contains(UNTRUSTED)));
+      awaitReason(UNTRUSTED, () -> store.watch(Keys.all()));
+      assertEquals(Optional.empty(), watch.outcome());
+    } finally {
+      log.detachAppender(lines);
+    }
+  }
+}

@@ -166,7 +166,7 @@ final class NodeParts {
     barrier =
         new ReadBarrier(
             log, timer, Readers.WAITING_MAX, options.tuning().requestTimeout(), options.metrics());
-    consensus = new Consensus(proposer, barrier, log::status);
+    consensus = new Consensus(proposer, barrier, log::status, clock);
     ownBarrier = new ReadBarrier(log, timer, 1, options.tuning().peerTimeout(), NodeMetrics.NONE);
     catchUp = newCatchUpGate();
     startup = newStartup();

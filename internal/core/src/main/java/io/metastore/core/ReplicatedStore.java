@@ -290,8 +290,9 @@ public final class ReplicatedStore implements MetadataStore {
   @Override
   public CompletableFuture<RevisionAtResponse> revisionAt(
       RevisionAtRequest request, Duration timeout) {
+    var clock = parts.consensus().clock();
     return reads.origins(
-        Permissions::requireUser, timeout, view -> OriginQueries.revisionAt(view, request));
+        Permissions::requireUser, timeout, view -> OriginQueries.revisionAt(view, request, clock));
   }
 
   @Override

@@ -36,9 +36,18 @@ public record ArchiveSeries(Path folder, String name, long clusterId) {
    * @param from place of the oldest snapshot
    */
   public record Coverage(LogPosition from, LogPosition to) {
-    /** Returns true if a point is covered. */
+    /**
+     * Returns true if a point is covered. If the clock has gone back to before the beginning, only
+     * a restore can tell whether a later time is covered.
+     */
     public boolean contains(RestorePoint point) {
-      return point.isWithin(from, to);
+      return point.isWithin(
+          from, endsBeforeItBegins() ? to.toBuilder().setTimeMillis(Long.MAX_VALUE).build() : to);
+    }
+
+    /** Returns true if the times show that the clock has gone back. */
+    public boolean endsBeforeItBegins() {
+      return to.getTimeMillis() < from.getTimeMillis();
     }
   }
 

@@ -2,6 +2,7 @@ package io.metastore.core.consensus;
 
 import io.metastore.core.message.Proposal;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -12,8 +13,15 @@ import java.util.function.Supplier;
  * io.metastore.api.error.MetastoreException} only.
  *
  * @param statusSource returns the current {@link #status()}
+ * @param clock gives the positions of the log their times
  */
-public record Consensus(Log log, Barrier readBarrier, Supplier<ConsensusStatus> statusSource) {
+public record Consensus(
+    Log log, Barrier readBarrier, Supplier<ConsensusStatus> statusSource, InstantSource clock) {
+  /** Creates the ports with this machine's clock. */
+  public Consensus(Log log, Barrier readBarrier, Supplier<ConsensusStatus> statusSource) {
+    this(log, readBarrier, statusSource, InstantSource.system());
+  }
+
   /** Port for writes. */
   public interface Log {
     /**

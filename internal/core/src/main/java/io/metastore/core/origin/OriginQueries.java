@@ -11,6 +11,10 @@ import io.metastore.core.mvcc.KeyRanges;
 import io.metastore.core.mvcc.LogCursor;
 import io.metastore.core.mvcc.ReadState;
 import io.metastore.core.mvcc.Revision;
+import io.metastore.protocol.EpochMicros;
+import io.metastore.protocol.RevisionTimes;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.TreeSet;
 
 /** Answers to the questions of clients about origins. The caller checks permissions. Stateless. */
@@ -48,18 +52,31 @@ public final class OriginQueries {
     }
   }
 
-  /** Returns the revision that the store had at a time. Reads neither keys nor their history. */
-  public static RevisionAtResponse revisionAt(ReadState state, RevisionAtRequest request) {
+  /**
+   * Returns the revision that the store had at a time. Reads neither keys nor their history.
+   *
+   * @param clock the cluster's clock. While it is behind, new revisions get times that are too early,
+   *     so a time that it has not reached counts as the future
+   */
+  public static RevisionAtResponse revisionAt(
+      ReadState state, RevisionAtRequest request, InstantSource clock) {
+    Instant now = clock.instant();
     OriginReader reader = new OriginReader(state);
     long time = Math.max(0, request.getTimeMicros());
     long present = request.getPresentMicros();
+    long reached = Math.min(present, RevisionTimes.presentMicros(now));
     long next = reader.firstAfter(time);
     RevisionAtResponse.Builder response = RevisionAtResponse.newBuilder();
     if (reader.find(next - 1).isPresent()) {
+      long nextMicros = reader.timeMicros(next);
+      // The cluster's own clock also exposes a jump that is smaller than the caller's skew.
+      long clusterPresent = EpochMicros.of(now.plus(RevisionTimes.STEP_MAX));
       response
           .setRevision(next - 1)
-          .setFuture(time > present && time > reader.timeMicros(state.revisionToRead()))
-          .setClockAhead(time <= present && reader.timeMicros(next) > present);
+          .setFuture(time > reached && time > reader.timeMicros(state.revisionToRead()))
+          .setClockAhead(
+              RevisionTimes.isClockAhead(time, nextMicros, present)
+                  || RevisionTimes.isClockAhead(time, nextMicros, clusterPresent));
     } else if (next <= state.revisionToRead()) {
       response.setOldestRevision(next).setOldestMicros(reader.timeMicros(next));
     }

@@ -39,6 +39,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -112,8 +113,12 @@ final class OriginsTest {
     }
 
     RevisionAtResponse at(long time, long present) {
+      return at(time, present, Instant.now());
+    }
+
+    RevisionAtResponse at(long time, long present, Instant cluster) {
       var request = RevisionAtRequest.newBuilder().setTimeMicros(time).setPresentMicros(present);
-      return read(view -> OriginQueries.revisionAt(view, request.build()));
+      return read(view -> OriginQueries.revisionAt(view, request.build(), () -> cluster));
     }
 
     void apply(long time, Proposal... proposals) {
@@ -289,6 +294,23 @@ final class OriginsTest {
     assertTrue(store.at(40, 50).getClockAhead());
     assertEquals(RevisionAtResponse.newBuilder().setRevision(4).build(), store.at(900, 50));
     assertTrue(store.at(901, 50).getFuture());
+  }
+
+  @Test
+  void aShortJumpIsReportedByTheClustersClock() throws IOException {
+    Store store = storeAt(1);
+    List.of(10, 30_000_000, 20).forEach(clock -> store.apply(clock, put("")));
+    assertTrue(store.at(40, 60_000_000, Instant.ofEpochSecond(1)).getClockAhead());
+  }
+
+  @Test
+  void aTimeThatTheClustersClockHasNotReachedIsReported() throws IOException {
+    Store store = storeAt(1);
+    List.of(800, 900, 30).forEach(clock -> store.apply(clock, put("")));
+    Instant behind = Instant.EPOCH.minusSeconds(3600);
+    assertEquals(
+        RevisionAtResponse.newBuilder().setRevision(2).build(), store.at(850, 999, behind));
+    assertTrue(store.at(950, 999, behind).getFuture());
   }
 
   @ParameterizedTest

@@ -11,6 +11,7 @@ import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RevisionAtRequest;
 import io.metastore.core.message.RevisionAtResponse;
 import io.metastore.protocol.EpochMicros;
+import io.metastore.protocol.RevisionTimes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -23,9 +24,6 @@ import java.util.concurrent.CompletableFuture;
 /** The typed API's calls for the origins of revisions. Thread-safe. */
 record OriginCalls(StorePort port, Duration timeout) {
   private static final int REQUEST_REVISIONS_MAX = 1000;
-
-  /** Time by which the cluster's clock may be ahead of the caller's. */
-  private static final Duration SKEW_MAX = Duration.ofMinutes(1);
 
   Map<Long, RevisionOrigin> origins(Keys keys, List<Long> revisions) {
     RangeRequest range = ToMessages.range(Range.of(keys));
@@ -56,7 +54,7 @@ record OriginCalls(StorePort port, Duration timeout) {
     RevisionAtRequest request =
         RevisionAtRequest.newBuilder()
             .setTimeMicros(EpochMicros.of(time))
-            .setPresentMicros(EpochMicros.of(Instant.now().plus(SKEW_MAX)))
+            .setPresentMicros(RevisionTimes.presentMicros(Instant.now()))
             .build();
     RevisionAtResponse found = await(port.revisionAt(request, timeout));
     if (found.getOldestRevision() != 0) {
@@ -73,13 +71,14 @@ record OriginCalls(StorePort port, Duration timeout) {
               + " `metastore upgrade finalize`");
     }
     if (found.getFuture()) {
-      throw new RefusedException(ErrorCode.FUTURE_REV, time + " is in the future");
+      boolean ahead = request.getTimeMicros() > request.getPresentMicros();
+      throw new RefusedException(
+          ErrorCode.FUTURE_REV,
+          time + " is in the future" + (ahead ? "" : " by the cluster's clock: give a revision"));
     }
     if (found.getClockAhead()) {
       throw new RefusedException(
-          ErrorCode.FUTURE_REV,
-          "the revisions after %d have times in the future, so a clock is or was wrong: give a revision"
-              .formatted(found.getRevision()));
+          ErrorCode.FUTURE_REV, RevisionTimes.clockAhead(found.getRevision()));
     }
     return found.getRevision();
   }

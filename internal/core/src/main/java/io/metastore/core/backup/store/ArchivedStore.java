@@ -4,6 +4,7 @@ import io.metastore.api.storage.StorageEngine;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.BackupSource;
 import io.metastore.backup.archive.ArchiveSeries;
+import io.metastore.backup.archive.ArchiveSeries.Coverage;
 import io.metastore.backup.archive.RestorePoint;
 import io.metastore.backup.archive.SeriesFiles;
 import io.metastore.backup.file.BackupFile;
@@ -19,6 +20,7 @@ import io.metastore.core.mirror.MirrorTable;
 import io.metastore.core.mvcc.PublishedView;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -54,7 +56,8 @@ public final class ArchivedStore implements AutoCloseable {
    * @param point must be within the series' {@linkplain ArchiveSeries#coverage() coverage}
    * @param engine must be empty. If this fails, its contents are of no use
    * @throws BackupException if a file that is needed is damaged or missing. The message says up to
-   *     which revision the series can be restored
+   *     which revision the series can be restored. Also if a wrong clock leaves the revision of a
+   *     time in doubt
    */
   public static ArchivedStore open(ArchiveSeries series, RestorePoint point, StorageEngine engine)
       throws IOException {
@@ -74,11 +77,18 @@ public final class ArchivedStore implements AutoCloseable {
     StateMachine store = StateMachine.openUpTo(engine, point.revision());
     try (Replay replay = new Replay(store, point, promises, header.getRevisionMicros() != 0)) {
       PublishedView view = replay.run(files, series);
-      if (view.state().isPartial()) {
+      try {
+        if (view.state().isPartial()) {
+          throw new BackupException(
+              "at that point the cluster had only a part of another one, from which it was"
+                  + " migrated; choose a later point");
+        }
+        if (replay.next != null) {
+          new ClockCheck(files, point, view, replay.next).run(promises);
+        }
+      } catch (IOException | RuntimeException e) {
         view.close();
-        throw new BackupException(
-            "at that point the cluster had only a part of another one, from which it was migrated;"
-                + " choose a later point");
+        throw e;
       }
       return new ArchivedStore(series, store, view);
     } catch (IOException | RuntimeException e) {
@@ -133,6 +143,9 @@ public final class ArchivedStore implements AutoCloseable {
     private boolean timed;
     // The store before the first such entry since the last revision.
     private @Nullable PublishedView candidate;
+    // The place whose time shows that nothing up to the point is missing. Null unless the point is
+    // a time.
+    private @Nullable LogPosition next;
 
     Replay(StateMachine store, RestorePoint point, List<LogPosition> promises, boolean timed) {
       this.timed = timed;
@@ -162,15 +175,14 @@ public final class ArchivedStore implements AutoCloseable {
       LogPosition at = LogPosition.newBuilder().setIndex(last).build();
       SeriesFiles unread = files;
       String damage = "";
-      boolean covered = false;
       flush();
-      for (Optional<SeriesFiles.Piece> next = unread.after(at.getIndex());
-          next.isPresent() && !arrived;
-          next = unread.after(at.getIndex())) {
-        unread = unread.without(next.get());
+      for (Optional<SeriesFiles.Piece> file = unread.after(at.getIndex());
+          file.isPresent() && !arrived;
+          file = unread.after(at.getIndex())) {
+        unread = unread.without(file.get());
         LogPiece piece;
         try {
-          piece = LogPiece.read(next.get().path(), this);
+          piece = LogPiece.read(file.get().path(), this);
         } catch (BackupException e) {
           if (e.isNewerFormat()) {
             throw e;
@@ -181,16 +193,19 @@ public final class ArchivedStore implements AutoCloseable {
           continue;
         }
         damage = "";
-        requireContinuation(at, piece, next.get());
+        requireContinuation(at, piece, file.get());
         at = piece.end();
         flush();
-        // No later entry had been applied at that time, but the leader may have appended one.
-        covered |= at.getTimeMillis() >= point.timeMillis();
-        arrived |= covered && !timed;
       }
-      if (!arrived && !covered && endsTooEarly(files, at.getIndex())) {
+      if (!arrived && candidate == null && endsTooEarly(files, at)) {
+        long revision = store.state().revision();
         throw new BackupException(
-            damage + series.lacksLog(at.getIndex(), store.state().revision()));
+            point.timeMicros() != Long.MAX_VALUE
+                    && series.coverage().filter(Coverage::endsBeforeItBegins).isPresent()
+                ? ("the cluster's clock went back, so the revision of that time is in doubt: give a"
+                    + " revision, up to "
+                    + revision)
+                : damage + series.lacksLog(at.getIndex(), revision));
       }
     }
 
@@ -210,18 +225,22 @@ public final class ArchivedStore implements AutoCloseable {
      * Returns true if the point may be after the entry with which the intact log ends. A damaged
      * last part that no manifest promises does not count: it was written just before a crash.
      */
-    private boolean endsTooEarly(SeriesFiles files, long index) throws IOException {
-      if (point.revision() != Long.MAX_VALUE) {
-        return true;
+    private boolean endsTooEarly(SeriesFiles files, LogPosition end) throws IOException {
+      long index = end.getIndex();
+      if (point.timeMicros() == Long.MAX_VALUE) {
+        return point.revision() != Long.MAX_VALUE
+            || promises.stream().anyMatch(promise -> promise.getIndex() > index)
+            || files.pieces().stream().anyMatch(piece -> piece.first() > index + 1)
+            || files.snapshots().stream().anyMatch(snapshot -> snapshot.index() > index);
       }
-      boolean continued =
-          promises.stream().anyMatch(promise -> promise.getIndex() > index)
-              || files.pieces().stream().anyMatch(piece -> piece.first() > index + 1)
-              || files.snapshots().stream().anyMatch(snapshot -> snapshot.index() > index);
-      // A manifest or a snapshot may show that there was no later entry yet at the point's time.
-      return continued
-          && Stream.concat(promises.stream(), files.places().stream())
-              .noneMatch(at -> at.getIndex() <= index && at.getTimeMillis() >= point.timeMillis());
+      // Something must show that there was no later entry yet at the point's time.
+      next =
+          Stream.of(List.of(end), promises, files.places())
+              .flatMap(List::stream)
+              .filter(at -> at.getIndex() <= index && at.getTimeMillis() >= point.timeMillis())
+              .min(Comparator.comparingLong(LogPosition::getTimeMillis))
+              .orElse(null);
+      return next == null;
     }
 
     @Override
@@ -241,6 +260,7 @@ public final class ArchivedStore implements AutoCloseable {
               ? commit.timeMicros() > point.timeMicros()
               : entry.getTimeMillis() > point.timeMillis();
       if (later && !timed) {
+        next = place(entry.getIndex(), entry.getTimeMillis());
         flush();
         arrived = true;
         return;
@@ -248,6 +268,7 @@ public final class ArchivedStore implements AutoCloseable {
       if (later && candidate == null) {
         flush();
         candidate = store.acquire();
+        next = place(entry.getIndex(), commit.timeMicros() / 1000);
       }
       batch.add(commit);
       batchBytes += entry.getGroup().size();
@@ -257,11 +278,16 @@ public final class ArchivedStore implements AutoCloseable {
       }
       if (candidate != null && store.state().revision() != candidate.state().revision()) {
         if (later) {
+          next = place(entry.getIndex(), commit.timeMicros() / 1000);
           arrived = true;
         } else {
           close();
         }
       }
+    }
+
+    private static LogPosition place(long index, long timeMillis) {
+      return LogPosition.newBuilder().setIndex(index).setTimeMillis(timeMillis).build();
     }
 
     /** Gives up the candidate. */

@@ -66,6 +66,23 @@ final class ArchiveRig implements AutoCloseable {
     append(ByteString.copyFrom(EntryGroup.join(List.of(entry), 1000 * timeMillis)));
   }
 
+  /** Writes an entry with one put at a time. Unless it is timed, only the archive has the time. */
+  void writeAt(long timeMillis, boolean timed) {
+    write(List.of(Texts.put("key", value)), timed ? timeMillis : 0);
+    log.add(log.removeLast().toBuilder().setTimeMillis(timeMillis).build());
+  }
+
+  /** Archives entries of {@link #writeAt} as one part, which is complete up to a time. */
+  void partUntil(ArchiveSeries series, int after, int last, long timeMillis) throws IOException {
+    LogPosition start = series.complete().orElse(LogPosition.getDefaultInstance());
+    try (SeriesWriter writer = new SeriesWriter(series, MEMBER, start)) {
+      for (ArchivedEntry entry : log.subList(after, last)) {
+        writer.add(entry);
+      }
+      writer.finish(last + 1L, timeMillis);
+    }
+  }
+
   /** Writes an entry again, as a member does that does not know whether it is in the log. */
   void repeat(long index) {
     append(log.get((int) index - 1).getGroup());

@@ -9,8 +9,6 @@ import io.metastore.protocol.history.TypedTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
@@ -31,7 +29,7 @@ public final class ArchivePoint {
       if (text.matches("\\d+")) {
         return RestorePoint.atRevision(Long.parseLong(text));
       }
-      TypedTime time = TypedTime.parse(text, ZonedDateTime.now(ZoneId.systemDefault()));
+      TypedTime time = TypedTime.parse(text);
       if (time.zoneAssumed() || !text.matches("\\d{4}-.*")) {
         spec.commandLine()
             .getErr()

@@ -10,14 +10,15 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
+import java.time.Instant;
 import java.time.ZoneId;
-import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Parameters of a request: those in the query and, for a POST, those in a form as {@code curl -d}
@@ -41,6 +42,8 @@ final class Parameters {
       Set.of("name", "password", "grant", "revoke", "key", "range_end", "value");
 
   private final Map<String, List<String>> values = new TreeMap<>();
+  // Names of the parameters that have a plus sign as they were sent.
+  private final Set<String> withPlus = new TreeSet<>();
   // Set while the request is read.
   private boolean hasForm;
 
@@ -105,6 +108,9 @@ final class Parameters {
         values
             .computeIfAbsent(name, first -> new ArrayList<>())
             .add(parts.length == 1 ? "" : decode(parts[1]));
+        if (field.contains("+")) {
+          withPlus.add(name);
+        }
       } else if (isForm && TEXTS.contains(name)) {
         throw ProblemException.invalid("parameter " + name + " ends in &" + ENCODE);
       }
@@ -234,15 +240,24 @@ final class Parameters {
     if (!values.containsKey(name)) {
       return Optional.empty();
     }
-    // In a query, a plus sign that is not encoded arrives as a space.
-    String text = text(name).replaceFirst("(:\\d\\d(?:\\.\\d+)?) (\\d\\d:?\\d\\d)$", "$1+$2");
+    ZoneId zone = zone();
+    // A plus sign that is not encoded arrives as a space. An encoded space stays a space.
+    String text =
+        withPlus.contains(name)
+            ? text(name).replaceFirst("(:\\d\\d(?:\\.\\d+)?) (\\d\\d:?\\d\\d)$", "$1+$2")
+            : text(name);
     try {
-      ZoneId zone = ZoneId.of(hasAny("zone") ? text("zone").replace(' ', '+') : "UTC");
-      return Optional.of(TypedTime.parse(text, ZonedDateTime.now(zone)));
-    } catch (DateTimeException e) {
-      throw ProblemException.invalid("parameter zone must be one such as Europe/Berlin or -05:00");
+      return Optional.of(TypedTime.parse(text, Instant.now(), () -> zone));
     } catch (IllegalArgumentException e) {
       throw ProblemException.invalid("parameter " + name + ": " + e.getMessage());
+    }
+  }
+
+  private ZoneId zone() {
+    try {
+      return ZoneId.of(hasAny("zone") ? text("zone").replace(' ', '+') : "UTC");
+    } catch (DateTimeException e) {
+      throw ProblemException.invalid("parameter zone must be one such as Europe/Berlin or -05:00");
     }
   }
 

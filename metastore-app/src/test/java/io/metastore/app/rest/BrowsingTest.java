@@ -158,6 +158,10 @@ final class BrowsingTest {
               + "{'revision':2,'deleted':false,'version':1,'bytes':5,T}],'oldest_revision':1}",
           text(server.send("GET", "/history/a/1")));
       assertTrue(text(server.send("GET", "/changes/?limit=1")).contains("'revision':154"));
+      // Only a plus sign that was not encoded may be that of an offset.
+      assertEquals(200, server.send("GET", "/changes/a/?since=2020-01-01%2009:00+10:00").status());
+      assertEquals(
+          400, server.send("GET", "/changes/a/?since=2020-01-01%2009:00%2010:00").status());
       String preview = text(server.send("GET", "/restore/a/?prefix&revision=3"));
       assertTrue(preview.startsWith("200 {'base':154,'create':2,"), preview);
 

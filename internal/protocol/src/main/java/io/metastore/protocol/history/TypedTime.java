@@ -17,14 +17,24 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Time as a person has typed it, such as {@code 10m ago}, {@code 14:05} or {@code 2026-12-29
- * 14:05+01:00}. Immutable.
+ * Time as a person has typed it. Every word is understood, or the whole text is refused. Immutable.
  *
- * @param time in the zone that was typed, or else in that of the reader
+ * <pre>
+ *   now
+ *   amount ... ago                            1h30m ago
+ *   date [clock] [zone | offset]              2026-12-22 14:05 +01:00
+ *   [today | yesterday] clock [zone]          yesterday 14:05
+ * </pre>
+ *
+ * <p>An offset needs a date, because {@code yesterday -7} and {@code 09:00-10:00} mean something
+ * else.
+ *
+ * @param time in the zone that was typed or assumed; in UTC for an age
  * @param zoneAssumed true if the text has no zone, and would be another time in another zone
  */
 public record TypedTime(ZonedDateTime time, boolean zoneAssumed) {
@@ -41,15 +51,25 @@ public record TypedTime(ZonedDateTime time, boolean zoneAssumed) {
   private static final Map<Character, Integer> UNIT_SECONDS =
       Map.of('s', 1, 'm', 60, 'h', 3600, 'd', 86_400, 'w', 604_800);
 
+  /** The date and the clock, both optional, and the rest. */
   private static final Pattern ABSOLUTE =
       Pattern.compile(
-          "(?i)(?=\\d|today|yesterday)"
-              + "(?:(?<year>\\d{4})[-/.](?<month>\\d\\d?+)[-/.](?<day>\\d\\d?+)|(?<word>today|yesterday))?"
-              + "(?:(?:^|T|,? )(?<hour>\\d\\d?):(?<minute>\\d\\d)"
+          "(?is)(?:(?<year>\\d{4})(?<mark>[-/.])(?<month>\\d\\d?+)\\k<mark>(?<day>\\d\\d?+)(?!\\d)"
+              + "|(?<word>today|yesterday)\\b)?"
+              + "(?:(?:^|(?<=-\\d\\d?)T|(?<!^),? )(?<hour>\\d\\d?):(?<minute>\\d\\d)"
               + "(?::(?<second>\\d\\d)(?:[.,](?<fraction>\\d{1,9}))?)?(?: ?(?<half>[ap])m\\b)?)?"
-              // As in the output of Go and Java, the name of a zone may follow its offset.
-              + " ?(?:(?:UTC|GMT)?(?<offset>[-+][\\d:]+)(?: (?![ap]m$)[a-z]+|\\[.+])?"
-              + "|(?<zone>[a-z][-+\\w/]*))?");
+              + "(?<rest>.*)");
+
+  /** In the output of Go and of Java, the name of a zone follows the offset. */
+  private static final Pattern OFFSET =
+      Pattern.compile(
+          "(?i) ?(?:(?:UTC|GMT)(?=[-+])|(?=[-+]\\d\\d))(?<sign>[-+])"
+              + "(?<hours>\\d\\d?+)(?::?(?<minutes>00|30|45))?"
+              + "(?: (?<abbreviation>[a-z]+)|\\[(?<name>[-+\\w/]+)])?");
+
+  private static final Pattern ZONE = Pattern.compile("(?i) ?([a-z][-+\\w/]*)");
+  private static final ZoneOffset WESTMOST = ZoneOffset.ofHours(-12);
+  private static final ZoneOffset EASTMOST = ZoneOffset.ofHours(14);
 
   private static final DateTimeFormatter SHOWN =
       new DateTimeFormatterBuilder()
@@ -58,77 +78,126 @@ public record TypedTime(ZonedDateTime time, boolean zoneAssumed) {
           .appendOffsetId()
           .toFormatter(Locale.ROOT);
 
+  /** Parses a time by the clock and the {@linkplain LocalZone zone} of this process. */
+  public static TypedTime parse(String text) {
+    return parse(text, Instant.now(), () -> LocalZone.of(System.getenv()));
+  }
+
   /**
    * Parses a time. A date alone is the start of that day, and a time alone is of today.
    *
-   * @param now the present, in the zone to assume
+   * @param reader returns the zone to assume; called only if the time depends on that zone
    * @throws IllegalArgumentException if the text is no time, or could be two; the message has the
-   *     remedy, and does not repeat the text
+   *     cause and the remedy, and repeats only printable ASCII of the text
    */
-  public static TypedTime parse(String text, ZonedDateTime now) {
+  public static TypedTime parse(String text, Instant now, Supplier<ZoneId> reader) {
     // Text that was copied from a document may have other spaces and dashes.
     String plain = text.replaceAll("[\\h\\s]+", " ").replaceAll("[\\p{Pd}−]", "-").strip();
-    if (plain.length() > CHARS_MAX) {
-      throw new IllegalArgumentException(EXAMPLES);
+    if (plain.isEmpty() || plain.length() > CHARS_MAX) {
+      throw new IllegalArgumentException(
+          "the time is " + (plain.isEmpty() ? "empty; " : "too long; ") + EXAMPLES);
     }
     try {
-      if (plain.equalsIgnoreCase("now")) {
-        return new TypedTime(now, false);
+      if (plain.matches("(?i)now|.+ ago")) {
+        Duration age = age(plain.substring(0, Math.max(0, plain.lastIndexOf(' '))));
+        return new TypedTime(now.minus(age).atZone(ZoneOffset.UTC), false);
       }
-      return plain.matches("(?i).+ ago")
-          ? new TypedTime(now.minus(age(plain.substring(0, plain.lastIndexOf(' ')))), false)
-          : absolute(plain, now);
+      return absolute(plain, now, reader);
     } catch (DateTimeException e) {
       throw new IllegalArgumentException(e.getMessage() + "; " + EXAMPLES, e);
     }
   }
 
+  private static IllegalArgumentException notUnderstood(String words, String remedy) {
+    return new IllegalArgumentException(
+        "'" + words.strip().replaceAll("[^ -~]", "?") + "' is not understood; " + remedy);
+  }
+
   private static Duration age(String text) {
     Duration age = Duration.ZERO;
     Matcher amount = AMOUNT.matcher(text);
+    int larger = Integer.MAX_VALUE;
     for (int at = 0; at < text.length(); at = amount.end()) {
       if (!amount.region(at, text.length()).lookingAt()) {
-        throw new IllegalArgumentException("write an age in s, m, h, d or w, such as '1h30m ago'");
+        throw notUnderstood(
+            text.substring(at), "write an age in s, m, h, d or w, such as '1h30m ago'");
       }
       int unit = UNIT_SECONDS.getOrDefault(Character.toLowerCase(amount.group(2).charAt(0)), 0);
+      if (unit >= larger) {
+        // The m of 1m2d may mean months.
+        throw notUnderstood(
+            text.substring(at), "write an age from its largest unit to its smallest");
+      }
+      larger = unit;
       String number = Objects.requireNonNullElse(amount.group(1), "1");
       age = age.plus(Duration.parse("PT" + number + "S").multipliedBy(unit));
     }
     return age;
   }
 
-  private static TypedTime absolute(String text, ZonedDateTime now) {
+  private static TypedTime absolute(String text, Instant now, Supplier<ZoneId> reader) {
     if (text.matches("\\d\\d?[-/.]\\d\\d?[-/.]\\d.*")) {
       throw new IllegalArgumentException(
           "the order of day and month is ambiguous; begin with the year, as in 2026-12-22");
     }
     Matcher parts = ABSOLUTE.matcher(text);
-    // In 2026-12-22-14:05 the last part may be an offset or a time.
-    if (!parts.matches() || text.matches("[\\d/.-]{8,10}-[\\d:]+")) {
-      throw new IllegalArgumentException(EXAMPLES);
+    if (!parts.matches() || parts.start("rest") == 0) {
+      throw notUnderstood(text, EXAMPLES);
     }
-    Optional<ZoneId> typed = zone(parts);
-    ZoneId zone = typed.orElse(now.getZone());
-    LocalDate today = now.withZoneSameInstant(zone).toLocalDate();
-    LocalDate date =
-        parts.group("year") == null
-            ? today.minusDays("yesterday".equalsIgnoreCase(parts.group("word")) ? 1 : 0)
-            : LocalDate.of(number(parts, "year"), number(parts, "month"), number(parts, "day"));
+    String rest = parts.group("rest");
+    boolean hasDate = parts.group("year") != null;
+    boolean hasClock = parts.group("hour") != null;
+    if (!hasDate && !hasClock) {
+      // Some programs mean midnight by the word alone, and others the present time of day.
+      throw rest.isEmpty()
+          ? new IllegalArgumentException("add a time of day, as in 'yesterday 00:00'")
+          : notUnderstood(rest, EXAMPLES);
+    }
+    Matcher offset = OFFSET.matcher(rest);
+    // After a date alone, -14:05 may be a clock, and +10 a number of days.
+    if (hasDate && offset.matches() && (hasClock || rest.matches("\\+\\d\\d:\\d\\d"))) {
+      ZonedDateTime time = at(date(parts), parts, offset(offset));
+      requireSameZone(time, offset);
+      return new TypedTime(time, false);
+    }
+    Optional<ZoneId> typed = zone(rest);
+    ZoneId zone = typed.orElseGet(reader);
+    LocalDate date = hasDate ? date(parts) : today(now, zone, reader.get());
+    int daysBack = "yesterday".equalsIgnoreCase(parts.group("word")) ? 1 : 0;
+    return new TypedTime(at(date.minusDays(daysBack), parts, zone), typed.isEmpty());
+  }
+
+  private static LocalDate date(Matcher parts) {
+    return LocalDate.of(number(parts, "year"), number(parts, "month"), number(parts, "day"));
+  }
+
+  private static LocalDate today(Instant now, ZoneId zone, ZoneId reader) {
+    LocalDate today = LocalDate.ofInstant(now, zone);
+    if (!today.equals(LocalDate.ofInstant(now, reader))) {
+      throw new IllegalArgumentException(
+          "the day is ambiguous, because %s has another date than %s now; begin with a date"
+              .formatted(zone.equals(ZoneOffset.UTC) ? "UTC" : zone, reader));
+    }
+    return today;
+  }
+
+  private static ZonedDateTime at(LocalDate date, Matcher parts, ZoneId zone) {
     if (parts.group("hour") == null) {
-      return new TypedTime(date.atStartOfDay(zone), typed.isEmpty());
+      return date.atStartOfDay(zone);
     }
     LocalDateTime local = date.atTime(timeOfDay(parts));
     ZoneOffsetTransition change = zone.getRules().getTransition(local);
     if (change != null) {
       throw new IllegalArgumentException(
-          "that time is ambiguous, because the clocks of %s %s it; add the offset %s or %s"
+          "that time is ambiguous, because the clocks of %s %s it; add the offset %s or %s%s"
               .formatted(
                   zone,
                   change.isGap() ? "skip" : "repeat",
                   change.getOffsetBefore(),
-                  change.getOffsetAfter()));
+                  change.getOffsetAfter(),
+                  parts.group("year") == null ? ", and begin with the date" : ""));
     }
-    return new TypedTime(local.atZone(zone), typed.isEmpty());
+    return local.atZone(zone);
   }
 
   private static LocalTime timeOfDay(Matcher parts) {
@@ -142,16 +211,57 @@ public record TypedTime(ZonedDateTime time, boolean zoneAssumed) {
         hour, number(parts, "minute"), number(parts, "second"), Integer.parseInt(nanos, 0, 9, 10));
   }
 
-  private static Optional<ZoneId> zone(Matcher parts) {
-    String name = parts.group("zone");
-    if (name == null) {
-      return Optional.ofNullable(parts.group("offset"))
-          .map(offset -> ZoneId.of(offset.replaceFirst("^(.)(\\d:)", "$10$2")));
+  private static ZoneOffset offset(Matcher parts) {
+    int seconds = 3600 * number(parts, "hours") + 60 * number(parts, "minutes");
+    seconds *= parts.group("sign").equals("-") ? -1 : 1;
+    if (seconds < WESTMOST.getTotalSeconds() || seconds > EASTMOST.getTotalSeconds()) {
+      throw notUnderstood(parts.group(), "an offset from UTC is between -12:00 and +14:00");
     }
+    return ZoneOffset.ofTotalSeconds(seconds);
+  }
+
+  /** Refuses a word after an offset, unless it names a zone that has this offset at that time. */
+  private static void requireSameZone(ZonedDateTime time, Matcher offset) {
+    String abbreviation = offset.group("abbreviation");
+    String word = abbreviation == null ? offset.group("name") : abbreviation;
+    if (word == null) {
+      return;
+    }
+    DateTimeFormatter naming =
+        DateTimeFormatter.ofPattern(abbreviation == null ? "VV" : "zzz", Locale.US);
+    if (ZoneId.getAvailableZoneIds().stream()
+        .map(id -> time.withZoneSameInstant(ZoneId.of(id)))
+        .filter(there -> there.getOffset().equals(time.getOffset()))
+        .noneMatch(there -> naming.format(there).equalsIgnoreCase(word))) {
+      throw notUnderstood(
+          word,
+          "it is not a zone with the offset "
+              + offset.group("sign")
+              + offset.group("hours")
+              + ":"
+              + Objects.requireNonNullElse(offset.group("minutes"), "00")
+              + "; "
+              + EXAMPLES);
+    }
+  }
+
+  private static Optional<ZoneId> zone(String rest) {
+    if (rest.isEmpty()) {
+      return Optional.empty();
+    }
+    Matcher zone = ZONE.matcher(rest);
+    if (!zone.matches() || OFFSET.matcher(rest).matches()) {
+      throw notUnderstood(
+          rest,
+          OFFSET.matcher(rest).matches()
+              ? "an offset needs a date and a time of day; " + EXAMPLES
+              : EXAMPLES);
+    }
+    String name = zone.group(1);
     if (name.matches("(?i)Z|UTC|GMT")) {
       return Optional.of(ZoneOffset.UTC);
     }
-    if (!name.contains("/")) {
+    if (!name.contains("/") || !ZoneId.getAvailableZoneIds().contains(name)) {
       throw new IllegalArgumentException(
           "the zone "
               + name

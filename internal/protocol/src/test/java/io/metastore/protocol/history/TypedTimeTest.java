@@ -5,13 +5,22 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Instant;
+import java.time.ZoneId;
 import java.time.ZonedDateTime;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class TypedTimeTest {
   private static final ZonedDateTime NOW =
       ZonedDateTime.parse("2026-12-22T15:00+01:00[Europe/Berlin]");
+
+  private static TypedTime parse(String text) {
+    return TypedTime.parse(text, NOW.toInstant(), NOW::getZone);
+  }
 
   @ParameterizedTest
   @CsvSource(
@@ -37,10 +46,14 @@ final class TypedTimeTest {
       1h30m ago                            | 22T12:30:00   | false
       1.5 Hours ago                        | 22T12:30:00   | false
       a minute ago                         | 22T13:59:00   | false
+      2026-12-22 08:05:00 -0500 EST        | 22T13:05:00   | false
+      2026-12-22 13:05:00 +0000 UTC        | 22T13:05:00   | false
+      2026-12-22T14:05+01:00[Europe/Paris] | 22T13:05:00   | false
+      13:05 UTC                            | 22T13:05:00   | false
       1 day, 5 mins ago                    | 21T13:55:00   | false
       """)
   void timesAreReadAsPeopleTypeThem(String text, String utc, boolean zoneAssumed) {
-    TypedTime time = TypedTime.parse(text, NOW);
+    TypedTime time = parse(text);
     assertEquals(Instant.parse("2026-12-" + utc + "Z"), time.instant());
     assertEquals(zoneAssumed, time.describe().contains("Europe/Berlin"));
   }
@@ -63,11 +76,40 @@ final class TypedTimeTest {
       1,5h ago               | write an age
       10m                    | write a time
       UTC                    | write a time
+      yesterday -7 days      | -7 days' is not understood
+      yesterday-7            | -7' is not understood
+      yesterday              | add a time of day
+      today 14:05 -10        | an offset needs a date
+      09:00-10:00            | an offset needs a date
+      2026-12-22 +10         | an offset needs a date
+      2026-12-22 -10 days    | -10 days' is not understood
+      2026-12-22 14:05 -1    | -1' is not understood
+      2026-12-22 14:05 +10 h | h' is not understood
+      2026-12-22 14:05-15:00 | between -12:00 and +14:00
+      2026-12-22 14:05+01 EST | EST' is not understood
+      2026-12-22 14:05+01[Asia/Tokyo] | not a zone with the offset +01:00
+      14:05 Pacific/Auckland | another date
+      2026/12/22T14:05       | T14:05' is not understood
+      T14:05                 | T14:05' is not understood
+      1m2d ago               | largest unit
       ''                     | write a time
       """)
   void whatIsAmbiguousIsRefused(String text, String reason) {
-    String said =
-        assertThrows(IllegalArgumentException.class, () -> TypedTime.parse(text, NOW)).toString();
+    String said = assertThrows(IllegalArgumentException.class, () -> parse(text)).toString();
     assertTrue(said.contains(reason), said);
+  }
+
+  @Test
+  void onlyALocalTimeNeedsTheVariableTz() {
+    Supplier<ZoneId> zone = () -> LocalZone.of(Map.of("TZ", "CET-1CEST,M3.5.0,M10.5.0/3"));
+    for (String text : List.of("now", "0s ago", "2026-12-22 14:00 UTC", "2026-12-22 15:00+01")) {
+      assertEquals(NOW.toInstant(), TypedTime.parse(text, NOW.toInstant(), zone).instant());
+    }
+    String said =
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> TypedTime.parse("14:05", NOW.toInstant(), zone))
+            .toString();
+    assertTrue(said.contains("TZ=CET-1CEST"), said);
   }
 }

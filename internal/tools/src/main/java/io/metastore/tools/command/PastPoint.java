@@ -5,8 +5,6 @@ import io.metastore.api.error.RefusedException;
 import io.metastore.protocol.history.TypedTime;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.CommandOutput;
-import java.time.ZoneId;
-import java.time.ZonedDateTime;
 
 /** Arguments that are a revision or a time. Digits alone are a revision. Stateless. */
 final class PastPoint {
@@ -43,7 +41,7 @@ final class PastPoint {
   /** Parses a time, by this machine's clock and zone. */
   static TypedTime time(String text) {
     try {
-      return TypedTime.parse(text, ZonedDateTime.now(ZoneId.systemDefault()));
+      return TypedTime.parse(text);
     } catch (IllegalArgumentException e) {
       throw CommandFailure.usage("'" + text + "': " + e.getMessage());
     }

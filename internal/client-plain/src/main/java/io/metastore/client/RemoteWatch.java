@@ -66,6 +66,9 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
   private WatchPosition position = new WatchPosition(0);
   // True from the failure of a stream until the next stream is accepted.
   private boolean broken;
+  // True while the receiver has only some fragments of a response. Another stream would repeat
+  // them.
+  private boolean withinResponse;
 
   RemoteWatch(ClusterConnection connection, WatchSink receiver) {
     this.connection = connection;
@@ -129,6 +132,8 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
   private void open() {
     if (connection.isClosed()) {
       end(ErrorCode.STOPPED);
+    } else if (withinResponse) {
+      abort();
     } else if (connection.session().isEmpty()) {
       open(Session.NO_TOKEN, false);
     } else {
@@ -244,7 +249,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
       } else if (response.getWatchId() == ALL_WATCHES && !readerWantsProgress) {
         position.progress(response.getHeader(), System.nanoTime());
         call.request(1);
-      } else if (response.getFragment()) {
+      } else if (response.getFragment() && !receiver.takesFragments()) {
         fragments.addAll(response.getEventsList());
         call.request(1);
       } else if (fragments.isEmpty()) {
@@ -330,6 +335,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
 
     private void deliver(WatchResponse response) {
       retry = RETRY_FIRST;
+      withinResponse = response.getFragment();
       position.advance(response);
       receiver.send(response);
       awaitingReceiver = true;

@@ -8,6 +8,7 @@ import io.metastore.api.Metastore;
 import io.metastore.api.RevisionOrigin;
 import io.metastore.protocol.history.KeyHistory;
 import io.metastore.protocol.history.OriginFilter;
+import io.metastore.protocol.history.PrefixChanges;
 import io.metastore.protocol.history.TypedTime;
 import java.io.IOException;
 import java.util.Map;
@@ -85,7 +86,12 @@ final class HistoryResource {
           Metastore typed = store.typed();
           Keys keys = Keys.prefix(request.key());
           PrefixChanges found =
-              PrefixChanges.read(store, keys, filter.start(typed, from), filter.candidates(limit));
+              PrefixChanges.read(
+                  typed,
+                  request.key(),
+                  filter.start(typed, from),
+                  filter.candidates(limit),
+                  store::keep);
           var page =
               filter.select(
                   typed,

@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Bytes;
+import io.metastore.api.Delete;
+import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.app.differential.OurNode;
 import io.metastore.protocol.history.BatchedWrites;
 import io.metastore.protocol.history.BatchedWrites.Write;
+import io.metastore.protocol.history.PrefixChanges;
 import io.metastore.testkit.network.FreePorts;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.command.ClientCommands;
@@ -72,6 +75,38 @@ final class ClientOnMetastoreTest extends ClientClusterContract {
     run("get /timed/a --at 1/2/2026").failed(ExitCodes.USAGE, "ambiguous");
     run("restore --prefix /timed/ --yes --at", time).ok();
     assertEquals("second", run("get /timed/a").ok());
+  }
+
+  @Test
+  void theHistoryOfAPrefixHasALineForEachRevision() {
+    long first = store.put("/team/a", "1").revision();
+    store.put("/teams", "outside");
+    store.put("/team/b", "2");
+    store.delete(Delete.of(Keys.prefix("/team/")));
+
+    assertEquals(
+        "%d\t0\t2\t/team/a\n%d\t1\t0\t/team/b\n%d\t1\t0\t/team/a\n"
+            .formatted(first + 3, first + 2, first),
+        run("history --prefix /team/").ok());
+    String json = run("history --prefix /team/ --json --since", "1h ago").ok();
+    assertTrue(json.matches("(?s)\\{.revision.:\\d+,.time.:.*\"deletes\":2.*"), json);
+    run("history --prefix /team/ --limit 1").failed(0, "continue with --rev " + (first + 2));
+    run("history --prefix /team/ --by ann").failed(ExitCodes.NOT_FOUND, "no such change");
+    run("history --prefix /team/ --since", "yesterday -7 days").failed(ExitCodes.USAGE, "-7 days");
+  }
+
+  @Test
+  void theHistoryOfAPrefixWithLongKeysComesInPages() {
+    for (int i = 0; i < 10; i++) {
+      store.put("/long/" + i + "k".repeat(1 << 20), "");
+    }
+    long deletion = store.delete(Delete.of(Keys.prefix("/long/"))).revision();
+
+    PrefixChanges page = PrefixChanges.read(store, Bytes.of("/long/"), 0, 100, key -> {});
+    assertEquals(10, page.changes().getFirst().deletes());
+    assertEquals(7, page.changes().size());
+    assertEquals(deletion - 7, page.next());
+    assertEquals(11, run("history --prefix /long/").ok().lines().count());
   }
 
   @Test

@@ -1,7 +1,6 @@
 package io.metastore.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -20,6 +19,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Test of the gRPC stream behind a watch. */
 @Timeout(300)
@@ -30,8 +31,20 @@ final class RemoteWatchTest {
     private final CompletableFuture<WatchResponse> events = new CompletableFuture<>();
     private final CompletableFuture<ErrorCode> ended = new CompletableFuture<>();
 
+    private final boolean fragments;
+
     SlowReceiver(int responses) {
+      this(responses, false);
+    }
+
+    SlowReceiver(int responses, boolean fragments) {
       received = new CountDownLatch(responses);
+      this.fragments = fragments;
+    }
+
+    @Override
+    public boolean takesFragments() {
+      return fragments;
     }
 
     @Override
@@ -53,8 +66,10 @@ final class RemoteWatchTest {
     }
   }
 
-  @Test
-  void aResponseInFragmentsIsPassedOnWhole() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aResponseInFragmentsIsPassedOnWholeUnlessTheReceiverTakesThem(boolean fragments)
+      throws Exception {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (Metastore server = Metastore.open(OpenOptions.inMemory().servingClients(any))) {
       for (int i = 0; i < 3; i++) {
@@ -63,7 +78,7 @@ final class RemoteWatchTest {
       ClusterConnection connection =
           new ClusterConnection(ConnectOptions.to(server.endpoints().getFirst().toString()));
       try {
-        SlowReceiver receiver = new SlowReceiver(2);
+        SlowReceiver receiver = new SlowReceiver(2, fragments);
         RemoteWatch watch = new RemoteWatch(connection, receiver);
         watch.request(
             WatchRequest.newBuilder()
@@ -74,8 +89,14 @@ final class RemoteWatchTest {
                         .setStartRevision(1)
                         .setFragment(true))
                 .build());
-        assertFalse(receiver.events.get(60, TimeUnit.SECONDS).getFragment());
+        assertEquals(fragments, receiver.events.get(60, TimeUnit.SECONDS).getFragment());
         assertEquals("k0", receiver.events.get().getEvents(0).getKv().getKey().toStringUtf8());
+        if (fragments) {
+          // Another stream would repeat the fragment, or skip the rest of its revision.
+          connection.execute(watch::move);
+          assertEquals(
+              ErrorCode.TIMEOUT_DUE_TO_CONNECTION_LOST, receiver.ended.get(60, TimeUnit.SECONDS));
+        }
       } finally {
         connection.close();
       }

@@ -172,7 +172,7 @@ final class ToMessages {
     return message.build();
   }
 
-  static WatchRequest watch(WatchOptions options) {
+  static WatchRequest watch(WatchOptions options, boolean fragments) {
     Interval keys = Interval.of(options.keys());
     WatchCreateRequest.Builder create =
         WatchCreateRequest.newBuilder()
@@ -180,6 +180,7 @@ final class ToMessages {
             .setRangeEnd(keys.end())
             .setStartRevision(options.startRevision())
             .setPrevKv(options.previous())
+            .setFragment(fragments)
             .setProgressNotify(true);
     if (!options.puts()) {
       create.addFilters(FilterType.NOPUT);

@@ -155,8 +155,18 @@ public final class TypedMetastore implements Metastore {
 
   @Override
   public Watch watch(WatchOptions options) {
+    return watch(options, false);
+  }
+
+  /**
+   * Opens a watch.
+   *
+   * @param fragments true to get a large revision in parts, so that it need not fit in memory. The
+   *     watch then fails if its connection is lost within a revision
+   */
+  public Watch watch(WatchOptions options, boolean fragments) {
     requireOpen();
-    TypedWatch watch = TypedWatch.open(port, options, watches::remove);
+    TypedWatch watch = TypedWatch.open(port, options, fragments, watches::remove);
     watches.add(watch);
     // close() sets closing before it reads watches, so either it sees this watch, or closing is
     // seen here.

@@ -52,10 +52,13 @@ final class TypedWatch implements Watch {
   private boolean created;
 
   private final boolean fromNow;
+  private final boolean fragments;
   private final Consumer<TypedWatch> onEnd;
   private final WatchFeed stream;
 
-  private TypedWatch(StorePort port, WatchOptions options, Consumer<TypedWatch> onEnd) {
+  private TypedWatch(
+      StorePort port, WatchOptions options, boolean fragments, Consumer<TypedWatch> onEnd) {
+    this.fragments = fragments;
     this.revision = Math.max(0, options.startRevision() - 1);
     this.received = revision;
     this.fromNow = options.startRevision() == 0;
@@ -68,9 +71,10 @@ final class TypedWatch implements Watch {
    *
    * @param onEnd called once, when no more events will arrive
    */
-  static TypedWatch open(StorePort port, WatchOptions options, Consumer<TypedWatch> onEnd) {
-    TypedWatch watch = new TypedWatch(port, options, onEnd);
-    watch.stream.request(ToMessages.watch(options));
+  static TypedWatch open(
+      StorePort port, WatchOptions options, boolean fragments, Consumer<TypedWatch> onEnd) {
+    TypedWatch watch = new TypedWatch(port, options, fragments, onEnd);
+    watch.stream.request(ToMessages.watch(options, fragments));
     return watch;
   }
 
@@ -287,6 +291,11 @@ final class TypedWatch implements Watch {
       } finally {
         lock.unlock();
       }
+    }
+
+    @Override
+    public boolean takesFragments() {
+      return fragments;
     }
 
     @Override

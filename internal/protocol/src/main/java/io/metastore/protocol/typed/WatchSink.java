@@ -11,6 +11,11 @@ public interface WatchSink {
   /** Returns true if there is room for a response. Called by any thread. */
   boolean isReady();
 
+  /** Returns true if a feed that would join the fragments of a response must pass each one on. */
+  default boolean takesFragments() {
+    return false;
+  }
+
   /** Takes a response. */
   void send(WatchResponse response);
 

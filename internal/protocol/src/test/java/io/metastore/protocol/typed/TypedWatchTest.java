@@ -39,7 +39,7 @@ final class TypedWatchTest {
               receivers.add((WatchSink) arguments[0]);
               return stream;
             });
-    return TypedWatch.open(calls, WatchOptions.of(Keys.all()), watch -> {});
+    return TypedWatch.open(calls, WatchOptions.of(Keys.all()), false, watch -> {});
   }
 
   private interface Answer {

@@ -2,11 +2,12 @@ package io.metastore.tools.command;
 
 import io.metastore.api.Bytes;
 import io.metastore.api.KeyValue;
-import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
 import io.metastore.api.RevisionOrigin;
 import io.metastore.protocol.history.KeyHistory;
+import io.metastore.protocol.history.LocalZone;
 import io.metastore.protocol.history.OriginFilter;
+import io.metastore.protocol.history.PrefixChanges;
 import io.metastore.protocol.history.TypedTime;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.terminal.CommandFailure;
@@ -16,28 +17,37 @@ import io.metastore.tools.terminal.SafeText;
 import io.metastore.tools.terminal.TextStyle;
 import java.io.IOException;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** Command {@code metastore history}. */
-@Command(name = "history", description = "List the versions of a key, also of a deleted one.")
+@Command(
+    name = "history",
+    description = "List the versions of a key, also of a deleted one, or the changes of a prefix.")
 final class HistoryCommand extends ClientCommand {
   private static final int PAGE_VERSIONS = 1000;
 
   /** With all digits, so that a time that is copied from the table selects its revision. */
   private static final String LOCAL_TIME = "uuuu-MM-dd HH:mm:ss.SSSSSSXXX";
 
-  @Mixin private KeySyntax syntax = new KeySyntax();
+  /**
+   * Changes of one kind, the newest first.
+   *
+   * @param next the revision at which older changes begin; 0 if there are none
+   */
+  private record Page(List<Change> changes, long next, long oldestRevision) {}
 
-  @Parameters(index = "0", paramLabel = "<key>", description = "The key.")
-  private String key = "";
+  /** A revision, and what adds its cells to a row. */
+  private record Change(long revision, UnaryOperator<OutputRow> cells) {}
+
+  @Mixin private KeySelection selection = new KeySelection();
 
   @Option(
       names = {"--rev", "--at"},
@@ -45,7 +55,7 @@ final class HistoryCommand extends ClientCommand {
       description = "Look back from this revision or time.")
   private String point = "0";
 
-  @Option(names = "--limit", paramLabel = "<n>", description = "Versions to list. Default: 20")
+  @Option(names = "--limit", paramLabel = "<n>", description = "Revisions to list. Default: 20")
   private long limit = 20;
 
   @Option(names = "--by", paramLabel = "<user>", description = "Only the changes of this user.")
@@ -75,43 +85,65 @@ final class HistoryCommand extends ClientCommand {
     OriginFilter filter =
         new OriginFilter(Optional.ofNullable(user), time("Since", since), time("Until", until));
     boolean withOrigins = detailed || !filter.isEmpty() || out().isTerminal() || out().isJson();
-    Bytes name = syntax.key(key);
+    Bytes name = selection.bytes();
+    String noun = selection.isPrefix() ? "change" : "version";
     long from = filter.start(store, PastPoint.revision(store, out(), "--rev", point, 0));
-    KeyHistory page;
+    Page page;
     try (OutputTable table = out().table()) {
       do {
         int wanted = (int) Math.min(left, PAGE_VERSIONS);
-        page = KeyHistory.read(store, name, from, filter.candidates(wanted));
+        page = read(store, name, from, filter.candidates(wanted));
         var selected =
             filter.select(
-                store,
-                Keys.one(name),
-                page.versions(),
-                KeyHistory.Version::revision,
-                page.next(),
-                wanted);
+                store, selection.keys(), page.changes(), Change::revision, page.next(), wanted);
         // The first page decides on the columns. Another member may answer for the next.
         withOrigins &= selected.supported() || left < limit;
-        for (KeyHistory.Version version : selected.changes()) {
-          OutputRow row = new OutputRow().with("revision", version.revision());
-          RevisionOrigin origin = selected.origins().get(version.revision());
-          table.add(withVersion(withOrigins ? withOrigin(row, origin) : row, version));
+        for (Change change : selected.changes()) {
+          OutputRow row = new OutputRow().with("revision", change.revision());
+          RevisionOrigin origin = selected.origins().get(change.revision());
+          table.add(change.cells().apply(withOrigins ? withOrigin(row, origin) : row));
         }
         left -= selected.changes().size();
         from = selected.next();
       } while (left > 0 && from != 0);
     }
     if (from != 0) {
-      out().note("There are earlier versions: continue with --rev " + from + ".");
-    } else if (page.isCompacted()) {
+      out()
+          .note(
+              (selection.isPrefix() ? "There may be" : "There are")
+                  + " earlier "
+                  + noun
+                  + "s: continue with --rev "
+                  + from
+                  + ".");
+    } else if (page.oldestRevision() > 1) {
       out().note("Compaction has ended the history at revision " + page.oldestRevision() + ".");
     }
     if (left == limit) {
       throw new CommandFailure(
           ExitCodes.NOT_FOUND,
-          "there is no " + (filter.isEmpty() ? "" : "such ") + "version of " + SafeText.key(name));
+          "there is no " + (filter.isEmpty() ? "" : "such ") + noun + " of " + SafeText.key(name));
     }
     return 0;
+  }
+
+  private Page read(Metastore store, Bytes name, long from, int count) {
+    if (selection.isPrefix()) {
+      PrefixChanges found = PrefixChanges.read(store, name, from, count, key -> {});
+      return new Page(
+          found.changes().stream()
+              .map(each -> new Change(each.revision(), row -> withCounts(row, each)))
+              .toList(),
+          found.next(),
+          found.oldestRevision());
+    }
+    KeyHistory found = KeyHistory.read(store, name, from, count);
+    return new Page(
+        found.versions().stream()
+            .map(each -> new Change(each.revision(), row -> withVersion(row, each)))
+            .toList(),
+        found.next(),
+        found.oldestRevision());
   }
 
   private Optional<Instant> time(String meaning, @Nullable String text) {
@@ -132,8 +164,16 @@ final class HistoryCommand extends ClientCommand {
           .with("expired_lease", lease);
     }
     DateTimeFormatter local = DateTimeFormatter.ofPattern(LOCAL_TIME, Locale.ROOT);
-    return row.with("time", local.format(origin.time().atZone(ZoneId.systemDefault())))
+    return row.with(
+            "time", local.format(origin.time().atZone(LocalZone.forOutput(System.getenv()))))
         .with("by", lease == null ? origin.user().orElse("-") : "expiry of lease " + lease);
+  }
+
+  private static OutputRow withCounts(OutputRow row, PrefixChanges.Change change) {
+    return row.with("puts", change.puts())
+        .with("deletes", change.deletes())
+        .with("key", change.firstKey())
+        .styled(change.deletes() == 0 ? TextStyle.PLAIN : TextStyle.RED);
   }
 
   private static OutputRow withVersion(OutputRow row, KeyHistory.Version version) {

@@ -66,8 +66,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
   private WatchPosition position = new WatchPosition(0);
   // True from the failure of a stream until the next stream is accepted.
   private boolean broken;
-  // True while the receiver has only some fragments of a response. Another stream would repeat
-  // them.
+  // True while the receiver has only a part of a response, which another stream cannot continue.
   private boolean withinResponse;
 
   RemoteWatch(ClusterConnection connection, WatchSink receiver) {

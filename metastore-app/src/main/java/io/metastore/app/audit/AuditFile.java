@@ -5,7 +5,6 @@ import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RolloverFailure;
 import io.metastore.app.config.AuditOptions;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -20,7 +19,11 @@ import org.jspecify.annotations.Nullable;
  * File of the audit log, which Logback rotates. Logback's appender does not write it, because that
  * appender hides failed writes and leaves half a line on a full disk. Belongs to one thread.
  */
-final class AuditFile implements Closeable {
+final class AuditFile implements AuditTarget {
+  // S_IFMT and S_IFIFO in the mode of a file.
+  private static final int TYPE_BITS = 0xF000;
+  private static final int TYPE_PIPE = 0x1000;
+
   private final FixedWindowRollingPolicy rotation = new FixedWindowRollingPolicy();
   private final Path path;
   private final long bytesMax;
@@ -31,7 +34,7 @@ final class AuditFile implements Closeable {
   AuditFile(AuditOptions options) throws IOException {
     Path given = options.file();
     // This shows what is wrong with the path. Opening a pipe would wait for a reader.
-    if (!Files.isWritable(given) || Files.isDirectory(given)) {
+    if (!Files.isWritable(given) || !isPipe(given)) {
       open(given).close();
     }
     path = Files.isRegularFile(given) ? given.toRealPath() : given;
@@ -50,6 +53,10 @@ final class AuditFile implements Closeable {
     rotation.start();
   }
 
+  private static boolean isPipe(Path path) throws IOException {
+    return ((Integer) Files.getAttribute(path, "unix:mode") & TYPE_BITS) == TYPE_PIPE;
+  }
+
   private static FileChannel open(Path path) throws IOException {
     return FileChannel.open(
         path,
@@ -58,7 +65,9 @@ final class AuditFile implements Closeable {
   }
 
   /** Appends all of the lines or, in a regular file, none. */
-  void append(ByteBuffer lines) throws IOException {
+  @Override
+  public void append(byte[] bytes) throws IOException {
+    ByteBuffer lines = ByteBuffer.wrap(bytes);
     if (Files.isRegularFile(path) && Files.size(path) + lines.remaining() > rotationBytes) {
       rotate();
     }

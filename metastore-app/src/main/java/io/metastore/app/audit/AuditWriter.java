@@ -3,6 +3,7 @@ package io.metastore.app.audit;
 import com.google.protobuf.ByteString;
 import io.metastore.app.config.AuditOptions;
 import io.metastore.app.config.ServerConfig;
+import io.metastore.app.logging.ProcessOutput;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.options.FileErrors;
@@ -11,7 +12,7 @@ import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -33,7 +34,7 @@ public final class AuditWriter implements AuditLog {
   private final Semaphore freeBytes = new Semaphore(QUEUE_BYTES_MAX);
   private final TaskScope scope =
       TaskScope.open("audit", failure -> LOG.error("audit log has stopped", failure));
-  private final AuditFile file;
+  private final AuditTarget file;
   private final List<ByteString> prefixes;
   private final Counter lost;
   // The thread owns both fields.
@@ -41,7 +42,8 @@ public final class AuditWriter implements AuditLog {
   private boolean failing;
 
   private AuditWriter(AuditOptions options, PrometheusRegistry registry) throws IOException {
-    file = new AuditFile(options);
+    OutputStream standard = ProcessOutput.at(options.file()).orElse(null);
+    file = standard == null ? new AuditFile(options) : standard::write;
     prefixes = options.prefixes().stream().map(ByteString::copyFromUtf8).toList();
     lost =
         Counter.builder()
@@ -116,7 +118,7 @@ public final class AuditWriter implements AuditLog {
           new AuditLine("LinesLost", AuditLine.Outcome.FAILED).with("count", gap).encode());
     }
     try {
-      file.append(ByteBuffer.wrap(batch.toByteArray()));
+      file.append(batch.toByteArray());
       lostInFile += gap;
       failing = false;
     } catch (IOException e) {

@@ -1,6 +1,7 @@
 package io.metastore.app.audit;
 
 import com.google.protobuf.Message;
+import io.grpc.Attributes;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.app.audit.AuditLine.Outcome;
 import io.metastore.core.message.AlarmRequest;
@@ -31,6 +32,12 @@ public record AuditedRequest(
     @Nullable Object response,
     Outcome outcome,
     @Nullable ErrorCode error) {
+  /**
+   * Attribute of the calls that the member itself makes for a restore: the revision that is
+   * restored. Unlike a header, a client cannot set it.
+   */
+  public static final Attributes.Key<Long> RESTORED = Attributes.Key.create("restored-revision");
+
   private static final Pattern ALWAYS_LOGGED =
       Pattern.compile(
           "(Auth|User|Role|Member)(?!Get|List|Status).*"
@@ -47,7 +54,7 @@ public record AuditedRequest(
   /**
    * Adds the request's lines to a log. Most requests have none.
    *
-   * @param restored the revision that the client says it restores; null for other requests
+   * @param restored the value of {@link #RESTORED}; null for other requests
    */
   public void addTo(AuditLog log, @Nullable Long restored) {
     List<KeyWrite> writes = KeyWrite.of(request, response);

@@ -10,8 +10,10 @@ import java.util.stream.Collectors;
 final class RequestFields {
   private RequestFields() {}
 
-  /** Adds the fields of a request to a line. Of a transaction it adds one key. */
-  static void copy(Message request, AuditLine line) {
+  /**
+   * Adds the fields of a request to a line, and returns the line. Of a transaction it adds one key.
+   */
+  static AuditLine copy(Message request, AuditLine line) {
     String type = request.getDescriptorForType().getName();
     for (FieldDescriptor field : request.getDescriptorForType().getFields()) {
       boolean set =
@@ -20,6 +22,7 @@ final class RequestFields {
         copy(type, field.getName(), request.getField(field), line);
       }
     }
+    return line;
   }
 
   private static void copy(String type, String field, Object value, AuditLine line) {
@@ -33,6 +36,7 @@ final class RequestFields {
       case "ID", "targetID", "memberID" ->
           line.with(type.startsWith("Lease") ? "lease" : "member", Long.toHexString((Long) value));
       case "peerURLs" -> line.with("peer_urls", withoutPasswords((List<?>) value));
+      case "clientURLs" -> line.with("client_urls", withoutPasswords((List<?>) value));
       case "perm", "leader", "request_range", "request_txn" -> copy((Message) value, line);
       case "compare", "success", "failure" -> copy((Message) ((List<?>) value).getFirst(), line);
       default -> {}

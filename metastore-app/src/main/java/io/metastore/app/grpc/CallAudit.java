@@ -1,9 +1,7 @@
 package io.metastore.app.grpc;
 
-import com.google.common.primitives.Longs;
 import com.google.protobuf.Message;
 import io.grpc.Grpc;
-import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
@@ -16,7 +14,6 @@ import io.metastore.core.auth.Identity;
 import io.metastore.core.message.AuthenticateRequest;
 import io.metastore.core.reply.OpenResponse;
 import io.metastore.core.task.Failures;
-import io.metastore.protocol.typed.RestoreHeader;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.util.Objects;
@@ -27,20 +24,17 @@ import org.jspecify.annotations.Nullable;
  * Observer of one request, which reports the caller and the outcome to the audit log. Thread-safe.
  */
 final class CallAudit {
-  private static final Metadata.Key<String> RESTORE =
-      Metadata.Key.of(RestoreHeader.NAME, Metadata.ASCII_STRING_MARSHALLER);
-
   private final Callers callers;
   private final ServerCall<?, ?> call;
   private final Message request;
   private final @Nullable Long restored;
   private volatile String user; // that of the certificate, until the caller is identified
 
-  CallAudit(Callers callers, ServerCall<?, ?> call, Metadata headers, Message request) {
+  CallAudit(Callers callers, ServerCall<?, ?> call, Message request) {
     this.callers = callers;
     this.call = call;
     this.request = request;
-    restored = Longs.tryParse(Objects.toString(headers.get(RESTORE), ""));
+    restored = call.getAttributes().get(AuditedRequest.RESTORED);
     user = Objects.toString(call.getAttributes().get(CertificateUser.KEY), "");
   }
 

@@ -162,7 +162,7 @@ final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandle
       ended = true;
       Deadline deadline = Context.current().getDeadline();
       admission = method.admit(deadline);
-      CallAudit audit = method.audit(call, headers, message);
+      CallAudit audit = method.audit(call, message);
       CompletableFuture<T> result =
           delivery
               .observe(audit == null ? action : audit.observe(action))

@@ -59,7 +59,7 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
   public ServerCall.Listener<WatchRequest> startCall(
       ServerCall<WatchRequest, WatchResponse> call, Metadata headers) {
     ErrorCode refusal = method.start(headers);
-    Receiver receiver = new Receiver(call, headers);
+    Receiver receiver = new Receiver(call);
     if (refusal != null) {
       receiver.end(refusal);
       return new ServerCall.Listener<>() {};
@@ -203,7 +203,6 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
   /** Client's end of a watch stream. The store uses it from one thread at a time. */
   private final class Receiver implements WatchReceiver {
     private final ServerCall<WatchRequest, WatchResponse> call;
-    private final Metadata headers;
     // The event loop may end the call while the store sends.
     private final ReentrantLock lock = new ReentrantLock();
     // Guarded by lock, like the field below.
@@ -212,14 +211,13 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
     // Takes precedence over the reason with which the stream ends.
     private volatile @Nullable Status refusal;
 
-    Receiver(ServerCall<WatchRequest, WatchResponse> call, Metadata headers) {
+    Receiver(ServerCall<WatchRequest, WatchResponse> call) {
       this.call = call;
-      this.headers = headers;
     }
 
     @Override
     public void denied(@Nullable Identity caller, WatchCreateRequest keys, ErrorCode reason) {
-      CallAudit audit = method.audit(call, headers, keys);
+      CallAudit audit = method.audit(call, keys);
       if (audit != null) {
         audit.identified(caller);
         audit.ended(Statuses.of(reason));

@@ -24,7 +24,7 @@ final class ConsoleLayout extends LayoutBase<ILoggingEvent> {
       new DateTimeFormatterBuilder().appendInstant(3).toFormatter().withZone(ZoneOffset.UTC);
 
   /** Line breaks and other control characters with the white space around them. */
-  private static final Pattern BREAK = Pattern.compile("\\s*\\p{Cntrl}+\\s*");
+  private static final Pattern BREAK = Pattern.compile("\\s*[\\p{Cc}\\p{Zl}\\p{Zp}]+\\s*");
 
   private final boolean traced;
 
@@ -69,7 +69,10 @@ final class ConsoleLayout extends LayoutBase<ILoggingEvent> {
 
   private static void pair(StringBuilder line, String key, String value) {
     line.append(' ').append(key).append('=');
-    boolean plain = !value.isEmpty() && value.chars().allMatch(c -> c > ' ' && c != '"');
+    boolean plain =
+        !value.isEmpty()
+            && value.chars().allMatch(c -> c > ' ' && c != '"')
+            && !BREAK.matcher(value).find();
     if (plain) {
       line.append(value);
     } else {

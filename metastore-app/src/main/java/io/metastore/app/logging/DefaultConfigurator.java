@@ -19,7 +19,7 @@ public final class DefaultConfigurator extends ContextAwareBase implements Confi
     if (isConfigured()) {
       return ExecutionStatus.INVOKE_NEXT_IF_ANY;
     }
-    Logging.configure(context, LogLevel.WARN, LogFormat.CONSOLE, System.err);
+    Logging.configure(context, LogLevel.WARN, LogFormat.CONSOLE, ProcessOutput.err());
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
 

@@ -15,6 +15,7 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
@@ -48,7 +49,7 @@ public final class Logging {
 
   /** Configures the log, including uncaught exceptions, with output to standard error. */
   public static void start(LogLevel level, LogFormat format) {
-    start(level, format, System.err);
+    start(level, format, ProcessOutput.err());
   }
 
   /**
@@ -63,13 +64,18 @@ public final class Logging {
     for (int i = 0; i < streams.length; i++) {
       streams[i] =
           switch (outputs.get(i)) {
-            case "stderr" -> System.err;
-            case "stdout" -> System.out;
-            // Not closed, because the log ends with the process.
-            default -> new FileOutputStream(outputs.get(i), true);
+            case "stderr" -> ProcessOutput.err();
+            case "stdout" -> ProcessOutput.out();
+            default -> open(outputs.get(i));
           };
     }
     start(level, format, streams);
+  }
+
+  /** The stream is never closed, because the log ends with the process. */
+  private static OutputStream open(String file) throws IOException {
+    OutputStream standard = ProcessOutput.at(Path.of(file)).orElse(null);
+    return standard == null ? new FileOutputStream(file, true) : standard;
   }
 
   private static void start(LogLevel level, LogFormat format, OutputStream... outputs) {

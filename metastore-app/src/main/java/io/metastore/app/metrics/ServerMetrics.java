@@ -2,12 +2,12 @@ package io.metastore.app.metrics;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.core.message.MemberCommand;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /** Metrics that the node records while it runs. Thread-safe. */
@@ -56,7 +56,7 @@ public final class ServerMetrics implements NodeMetrics {
   private final Gauge snapshotBytes;
   private final Gauge snapshotTime;
   private final ArchiveMetrics archive;
-  private final LongConsumer autoCompactions;
+  private final NodeMetrics audit;
   private final Counter storesDiffering;
 
   /** Metrics of the exchange with other members. */
@@ -72,9 +72,9 @@ public final class ServerMetrics implements NodeMetrics {
   /** Metrics of promotions. Gauges, because names of counters must end with _total here. */
   private record LearnerMetrics(Gauge promoted, Gauge refused) {}
 
-  /** Registers the metrics. The consumer gets the revision of each automatic compaction. */
-  public ServerMetrics(PrometheusRegistry registry, LongConsumer autoCompactions) {
-    this.autoCompactions = autoCompactions;
+  /** Registers the metrics. The audit log gets the actions that no client has requested. */
+  public ServerMetrics(PrometheusRegistry registry, NodeMetrics audit) {
+    this.audit = audit;
     this.registry = registry;
     archive = new ArchiveMetrics(registry);
     proposerBatch =
@@ -230,7 +230,12 @@ public final class ServerMetrics implements NodeMetrics {
 
   @Override
   public void autoCompacted(long revision) {
-    autoCompactions.accept(revision);
+    audit.autoCompacted(revision);
+  }
+
+  @Override
+  public void membersChanged(MemberCommand change, boolean certain) {
+    audit.membersChanged(change, certain);
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.grpc.Status;
 import io.metastore.api.Bytes;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.app.audit.AuditedRequest;
 import io.metastore.app.auth.CertificateUser;
 import io.metastore.app.http.Backpressure;
 import io.metastore.app.http.HttpCall;
@@ -21,7 +22,6 @@ import io.metastore.app.port.Disconnection;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.reply.OpenResponse;
 import io.metastore.core.task.Failures;
-import io.metastore.protocol.typed.RestoreHeader;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -43,15 +43,14 @@ final class ApiRequest implements HttpListener {
   private static final Metadata.Key<String> AUTHORIZATION =
       Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
-  private static final Metadata.Key<String> RESTORE =
-      Metadata.Key.of(RestoreHeader.NAME, Metadata.ASCII_STRING_MARSHALLER);
-
   private final HttpExchange exchange;
   private final Services services;
   private final String name;
   // The event loop owns both.
   private final List<ServiceCall<?, ?>> calls = new ArrayList<>();
   private boolean ended;
+  // Set before the first call of a restore, and otherwise 0.
+  private volatile long restoredRevision;
 
   /**
    * Services of a server.
@@ -183,6 +182,11 @@ final class ApiRequest implements HttpListener {
     reply(call(method, request).thenApply(response -> HttpReply.empty(status)));
   }
 
+  /** Marks the writes of this request in the audit log as those of a restore to a revision. */
+  void restores(long revision) {
+    restoredRevision = revision;
+  }
+
   /** Answers with the result of work that blocks. */
   void work(Function<CallerStore, HttpReply> work) {
     reply(services.workers().start(this, work));
@@ -201,6 +205,9 @@ final class ApiRequest implements HttpListener {
         Attributes.newBuilder()
             .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, client.address())
             .set(Disconnection.KEY, exchange::abort);
+    if (restoredRevision != 0) {
+      attributes.set(AuditedRequest.RESTORED, restoredRevision);
+    }
     client.tls().ifPresent(session -> attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, session));
     if (!isOfForeignPage()) {
       client
@@ -228,7 +235,6 @@ final class ApiRequest implements HttpListener {
     if (!authorization.isEmpty()) {
       metadata.put(AUTHORIZATION, authorization);
     }
-    RestoreHeader.value().ifPresent(revision -> metadata.put(RESTORE, revision));
     return metadata;
   }
 

@@ -78,9 +78,10 @@ final class RestoreResource {
 
   /** Answers POST. */
   static void apply(ApiRequest request) {
-    Function<CallerStore, Restoration> plan =
-        plan(
-            request, request.parameters().only("revision", "prefix", "keep_new", "leased", "base"));
+    Parameters parameters =
+        request.parameters().only("revision", "prefix", "keep_new", "leased", "base");
+    Function<CallerStore, Restoration> plan = plan(request, parameters);
+    request.restores(parameters.number("revision"));
     request.work(store -> restore(store.typed(), plan.apply(store)));
   }
 

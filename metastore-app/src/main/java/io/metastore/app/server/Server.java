@@ -6,6 +6,7 @@ import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.app.audit.AuditLine;
 import io.metastore.app.audit.AuditLog;
 import io.metastore.app.audit.AuditWriter;
+import io.metastore.app.audit.OwnActions;
 import io.metastore.app.config.ServerConfig;
 import io.metastore.app.config.value.MetricsDetail;
 import io.metastore.app.metrics.BackupMetrics;
@@ -199,10 +200,7 @@ public final class Server implements AutoCloseable {
 
   private static ServerMetrics metrics(PrometheusRegistry registry, AuditLog audit) {
     JvmMetrics.builder().register(registry);
-    return new ServerMetrics(
-        registry,
-        revision ->
-            audit.add(new AuditLine("Compact", AuditLine.Outcome.OK).with("revision", revision)));
+    return new ServerMetrics(registry, new OwnActions(audit));
   }
 
   private static Optional<ScheduledSnapshots> snapshots(

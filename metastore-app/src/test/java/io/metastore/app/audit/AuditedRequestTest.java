@@ -9,11 +9,14 @@ import io.metastore.core.message.TxnRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Test of the lines that a client without any permission can cause with one request. */
 final class AuditedRequestTest {
+  private static final Pattern PRINTABLE_LINE = Pattern.compile("[^\\p{Cc}\\p{Zl}\\p{Zp}]+\n");
+
   private record Log(List<ByteString> prefixes, List<String> lines) implements AuditLog {
     @Override
     public void add(AuditLine line) {
@@ -39,7 +42,20 @@ final class AuditedRequestTest {
   }
 
   @Test
-  void refusalHasOneLineEvenIfItClaimsToBeARestore() {
+  void noTextBreaksALine() {
+    for (char c = 0; c <= '\u2029'; c++) {
+      AuditLine line =
+          new AuditLine("Put", Outcome.OK)
+              .with("user", c + "\ud800")
+              .with("key", ByteString.copyFrom(new byte[] {(byte) c}));
+      ByteString encoded = ByteString.copyFrom(line.encode());
+      assertTrue(encoded.isValidUtf8());
+      assertTrue(PRINTABLE_LINE.matcher(encoded.toStringUtf8()).matches(), "character " + (int) c);
+    }
+  }
+
+  @Test
+  void refusedRestoreHasOneLine() {
     assertEquals(1, linesOfLargeTxn(Outcome.DENIED, 1L).size());
   }
 }

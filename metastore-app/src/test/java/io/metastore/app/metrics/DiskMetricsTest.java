@@ -2,6 +2,7 @@ package io.metastore.app.metrics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.metastore.core.consensus.NodeMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,7 +21,7 @@ final class DiskMetricsTest {
   })
   void withoutAQuotaTheDiskIsTheLimit(long quota, long free, long reserve, double expected) {
     PrometheusRegistry registry = new PrometheusRegistry();
-    ServerMetrics metrics = new ServerMetrics(registry, revision -> {});
+    ServerMetrics metrics = new ServerMetrics(registry, NodeMetrics.NONE);
     metrics.quota(quota, () -> 1000);
 
     metrics.diskMeasured("store", free, reserve);

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.TextFormat;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
-import io.metastore.api.Keys;
-import io.metastore.api.Metastore;
+import io.grpc.stub.MetadataUtils;
 import io.metastore.app.grpc.stub.AuthGrpc;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.tls.Authority;
@@ -18,7 +18,6 @@ import io.metastore.core.message.AuthUserAddRequest;
 import io.metastore.core.message.AuthUserGrantRoleRequest;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.tls.KeyFiles;
-import io.metastore.protocol.history.Restoration;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.Installed;
 import io.metastore.testkit.network.FreePorts;
@@ -225,20 +224,33 @@ final class AuditLogTest {
   }
 
   @Test
-  void restoresHaveLinesWithoutAnyPrefix() throws Exception {
+  void onlyTheMembersOwnRestoresHaveLinesAsRestores() throws Exception {
     start();
     txn(put("success", "a/1") + put("success", "a/2"));
     server.send("DELETE", "/kv/a/1");
     server.sendText("POST", "/restore/a/?prefix&revision=2", "");
-    try (Metastore client = Metastore.connect(server.url())) {
-      Restoration.of(client, Keys.prefix("a/"), 1).apply(client, done -> {});
-      client.put("quiet", "");
-    }
+    // Clients of 0.2.0 send this header in a restore.
+    Metadata claim = new Metadata();
+    claim.put(Metadata.Key.of("metastore-restore", Metadata.ASCII_STRING_MARSHALLER), "1");
+    assertTrue(
+        KVGrpc.newBlockingStub(channel)
+            .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(claim))
+            .txn(TextFormat.parse(put("success", "quiet"), TxnRequest.class))
+            .getSucceeded());
+    post("kv/put", "{'key':'YQ=='}", "grpc-metadata-metastore-restore", "1");
     post("kv/compaction", "{'revision':2}");
     awaitLine("'Restore','key':'a/1','outcome':'ok'", "'count':1,'to_revision':2");
-    awaitLine("'Restore','key':'a/1'", "'last_key':'a/2','count':2,'to_revision':1");
     awaitLine("'Compact'");
-    assertEquals(3, text().lines().count(), text());
+    assertEquals(2, text().lines().count(), text());
+  }
+
+  @Test
+  void newClientUrlsHaveALine() throws Exception {
+    start();
+    server.awaitText("/members", server.url().substring(server.url().lastIndexOf(':')));
+    stop();
+    start("advertise-client-urls=http://127.0.0.1:1");
+    awaitLine("'MemberUpdate'", "'client_urls':'http://127.0.0.1:1'");
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.metastore.raft.membership;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.error.UnknownOutcomeException;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.consensus.Consensus;
 import io.metastore.core.consensus.ConsensusStatus;
@@ -26,6 +27,7 @@ import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.message.ResponseHeader;
+import io.metastore.core.task.Failures;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.raft.peer.PeerClient;
 import java.time.Duration;
@@ -253,7 +255,7 @@ final class MemberFacade implements ClusterStore, AutoCloseable {
             accepted ->
                 change.hasRemove() && change.getRemove() == consensus.status().memberId()
                     ? leaveToNextLeader(deadline)
-                    : consensus.log().propose(proposal(change), timeout))
+                    : propose(change, timeout))
         .thenCompose(
             reply ->
                 switch (reply) {
@@ -283,6 +285,21 @@ final class MemberFacade implements ClusterStore, AutoCloseable {
           return checks.accepts(known(), change, health);
         },
         deadline);
+  }
+
+  /** Proposes a change. The member that a client has called reports that client's change. */
+  CompletableFuture<Reply> propose(MemberCommand change, Duration timeout) {
+    return consensus
+        .log()
+        .propose(proposal(change), timeout)
+        .whenComplete(
+            (reply, failure) -> {
+              boolean unknown =
+                  failure != null && Failures.cause(failure) instanceof UnknownOutcomeException;
+              if (!change.hasClient() && (unknown || reply instanceof Reply.Done)) {
+                metrics.membersChanged(change, !unknown);
+              }
+            });
   }
 
   /** Returns the proposal of a change, with the client whose permission every member checks. */

@@ -4,7 +4,6 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.StorageView;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.consensus.Consensus;
-import io.metastore.core.member.ClusterStore;
 import io.metastore.core.member.MemberTable;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberCommand;
@@ -125,7 +124,7 @@ final class OwnMembership {
    *
    * @throws RemovedException if the member's removal is committed; the node must stop
    */
-  void run(ConfigurationWaiter waiter, ClusterStore facade)
+  void run(ConfigurationWaiter waiter, MemberFacade facade)
       throws InterruptedException, RemovedException {
     boolean settled = false;
     while (true) {
@@ -138,7 +137,7 @@ final class OwnMembership {
   }
 
   /** Returns true when there was nothing to do. */
-  private boolean update(ConfigurationWaiter waiter, ClusterStore facade)
+  private boolean update(ConfigurationWaiter waiter, MemberFacade facade)
       throws InterruptedException, RemovedException {
     long self = identity.memberId();
     List<Member> members;
@@ -171,7 +170,13 @@ final class OwnMembership {
     }
     if (own.isPresent() && !own.get().equals(published(own.get()))) {
       settled = false;
-      propose(MemberCommand.newBuilder().setPublish(published(own.get())).build());
+      MemberCommand publish = MemberCommand.newBuilder().setPublish(published(own.get())).build();
+      if (own.get().getClientURLsCount() == 0) {
+        // The first start only completes the member's addition, so it is not reported as a change.
+        propose(publish);
+      } else if (consensus.status().hasLeader()) {
+        boolean unused = isDone(facade.propose(publish, CALL_MAX));
+      }
     } else if (own.isPresent()
         && own.get().getIsLearner()
         && options.cluster().entry().may(ClusterEntry.Right.PROMOTE_ITSELF)) {

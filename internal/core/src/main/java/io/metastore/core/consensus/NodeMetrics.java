@@ -1,6 +1,7 @@
 package io.metastore.core.consensus;
 
 import io.metastore.api.error.ErrorCode;
+import io.metastore.core.message.MemberCommand;
 
 /**
  * Receiver of the measurements of one node. Implementations are thread-safe, return at once and do
@@ -107,6 +108,14 @@ public interface NodeMetrics {
 
   /** Called when a client has received a whole snapshot of this size. */
   default void snapshotSent(long bytes) {}
+
+  /**
+   * Called when this member has changed the members without a client's request: as the leader, for
+   * a member that joins or for a program that embeds one; or because its own client URLs are new.
+   *
+   * @param certain false if the change was proposed, but its outcome is unknown
+   */
+  default void membersChanged(MemberCommand change, boolean certain) {}
 
   /** Called when this member, as the leader, gave a learner a vote. */
   default void learnerPromoted() {}

@@ -55,8 +55,8 @@ public final class OriginQueries {
   /**
    * Returns the revision that the store had at a time. Reads neither keys nor their history.
    *
-   * @param clock the cluster's clock. While it is behind, new revisions get times that are too early,
-   *     so a time that it has not reached counts as the future
+   * @param clock the cluster's clock. While it is behind, new revisions get times that are too
+   *     early, so a time that it has not reached counts as the future
    */
   public static RevisionAtResponse revisionAt(
       ReadState state, RevisionAtRequest request, InstantSource clock) {

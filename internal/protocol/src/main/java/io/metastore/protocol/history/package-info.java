@@ -4,6 +4,7 @@
  *
  * <ul>
  *   <li>{@link io.metastore.protocol.history.KeyHistory}: the versions of a key
+ *   <li>{@link io.metastore.protocol.history.PrefixChanges}: the revisions that changed a prefix
  *   <li>{@link io.metastore.protocol.history.KeyDifference}: the keys that differ between two
  *       revisions
  *   <li>{@link io.metastore.protocol.history.Restoration}: a preview and a restore
@@ -13,8 +14,8 @@
  * <p>Everything runs on the caller's thread and keeps no state between calls. Failures of the store
  * arrive as its {@link io.metastore.api.error.MetastoreException}.
  *
- * <p>May use only the public API and {@code RestoreHeader}, so it works with etcd too, and with the
- * rights of the caller.
+ * <p>Makes only calls of the typed API, so it works with etcd too, and with the rights of the
+ * caller.
  */
 @NullMarked
 package io.metastore.protocol.history;

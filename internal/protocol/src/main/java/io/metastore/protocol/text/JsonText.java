@@ -81,8 +81,8 @@ public final class JsonText {
     private final int[] ascii = standardAsciiEscapesForJSON();
 
     Escapes() {
-      for (char c = 0; c < ' '; c++) {
-        if (c != '\t' && c != '\n' && c != '\r') {
+      for (char c = 0; c < ascii.length; c++) {
+        if (Character.isISOControl(c) && c != '\t' && c != '\n' && c != '\r') {
           ascii[c] = ESCAPE_CUSTOM;
         }
       }
@@ -96,7 +96,7 @@ public final class JsonText {
     @Override
     public @Nullable SerializableString getEscapeSequence(int code) {
       char c = (char) code;
-      return c < ' ' || Character.isSurrogate(c) || c == '\u2028' || c == '\u2029'
+      return Character.isISOControl(c) || Character.isSurrogate(c) || c == '\u2028' || c == '\u2029'
           ? new SerializedString("\\u" + HexFormat.of().toHexDigits(c))
           : null;
     }

@@ -1,0 +1,34 @@
+package io.metastore.app.audit;
+
+import io.metastore.app.audit.AuditLine.Outcome;
+import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.core.message.MemberCommand;
+
+/** Source of the lines for what a member does without a client's request. Thread-safe. */
+public record OwnActions(AuditLog log) implements NodeMetrics {
+  @Override
+  public void autoCompacted(long revision) {
+    log.add(new AuditLine("Compact", Outcome.OK).with("revision", revision));
+  }
+
+  @Override
+  public void membersChanged(MemberCommand change, boolean certain) {
+    Outcome outcome = certain ? Outcome.OK : Outcome.UNKNOWN;
+    log.add(
+        switch (change.getChangeCase()) {
+          case ADD -> RequestFields.copy(change.getAdd(), new AuditLine("MemberAdd", outcome));
+          case UPDATE ->
+              RequestFields.copy(change.getUpdate(), new AuditLine("MemberUpdate", outcome));
+          case PUBLISH ->
+              RequestFields.copy(change.getPublish(), new AuditLine("MemberUpdate", outcome));
+          case PROMOTE ->
+              new AuditLine("MemberPromote", outcome)
+                  .with("member", Long.toHexString(change.getPromote()));
+          case REMOVE ->
+              new AuditLine("MemberRemove", outcome)
+                  .with("member", Long.toHexString(change.getRemove()));
+          case BOOTSTRAP, SOLE, VERSION, CHANGE_NOT_SET ->
+              new AuditLine("MemberChange", outcome).with("operation", change.getChangeCase());
+        });
+  }
+}

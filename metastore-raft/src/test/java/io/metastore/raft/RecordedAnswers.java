@@ -24,6 +24,8 @@ import io.metastore.core.message.LeaseLeasesRequest;
 import io.metastore.core.message.LeaseTimeToLiveRequest;
 import io.metastore.core.message.LeaseTimeToLiveResponse;
 import io.metastore.core.message.MemberListResponse;
+import io.metastore.core.message.OriginsRequest;
+import io.metastore.core.message.OriginsResponse;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.WatchCreateRequest;
@@ -53,6 +55,17 @@ record RecordedAnswers(Path folder) {
     assertLeases(node);
     assertUsers(node);
     assertEquals(AlarmResponse.parseFrom(bytes("alarms")).getAlarmsList(), node.store().alarms());
+  }
+
+  /** Checks who made the last revision and when, if the release has recorded that. */
+  void assertOrigin(Node node) throws Exception {
+    if (Files.exists(folder.resolve("origin"))) {
+      OriginsResponse recorded = OriginsResponse.parseFrom(bytes("origin"));
+      assertEquals("root", recorded.getOrigins(0).getUser());
+      OriginsRequest.Builder request = OriginsRequest.newBuilder().addRevisions(revision());
+      request.setKey(ByteString.copyFromUtf8("last"));
+      assertEquals(recorded, read(() -> node.store().origins(request.build(), TIMEOUT)));
+    }
   }
 
   /** Checks the members and the id of their cluster. */

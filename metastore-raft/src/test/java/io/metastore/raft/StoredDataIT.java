@@ -49,6 +49,7 @@ final class StoredDataIT {
     assertTrue(fixtures().contains(new Fixture("format-1", "memory")));
     assertTrue(fixtures().contains(new Fixture("format-2", "rocksdb")));
     assertTrue(fixtures().contains(new Fixture("format-3", "rocksdb")));
+    assertTrue(fixtures().contains(new Fixture("format-4", "rocksdb")));
   }
 
   @ParameterizedTest
@@ -59,6 +60,7 @@ final class StoredDataIT {
       Path data = fixture.unpack("single/" + ending, temp.resolve(ending));
       try (Node node = Nodes.startReady(fixture.alone(1, data))) {
         answers.assertContents(node);
+        answers.assertOrigin(node);
         answers.assertMembers(node);
         disarm(node);
         assertEquals(answers.revision() + 1, Nodes.put(node, "new", "release"));
@@ -176,6 +178,9 @@ final class StoredDataIT {
     for (String source : List.of("own", "etcd", "archive")) {
       try (Node node = Nodes.startReady(fixture.alone(1, temp.resolve(source)))) {
         answers.assertContents(node);
+        if (!source.equals("etcd")) {
+          answers.assertOrigin(node);
+        }
       }
     }
     assertEquals(

@@ -26,6 +26,7 @@ import io.metastore.core.message.AuthRoleAddResponse;
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.DeleteRangeRequest;
 import io.metastore.core.message.LeaseGrantRequest;
+import io.metastore.core.message.MoveLeaderRequest;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.ratis.peer.RatisIds;
@@ -126,6 +127,15 @@ final class StoreGuardIT {
       }
       var compaction = CompactionRequest.newBuilder().setRevision(revision).setPhysical(true);
       get(writer.store().compact(compaction.build(), TIMEOUT));
+      // The snapshot then ends in another term than the member's log.
+      long term = writer.consensus().term();
+      String leader = cluster.leader();
+      long next = cluster.node(cluster.other(leader)).consensus().memberId();
+      var move = MoveLeaderRequest.newBuilder().setTargetID(next).build();
+      var unused = cluster.node(leader).cluster().moveLeader(move, TIMEOUT);
+      TestCluster.until("the next term", () -> writer.consensus().term() > term);
+      cluster.leader();
+      put(writer, "large", "");
       if (purged) {
         cluster.nodes().forEach(Nodes::flushAndPurge);
       }

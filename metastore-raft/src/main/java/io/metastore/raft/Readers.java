@@ -2,12 +2,17 @@ package io.metastore.raft;
 
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.storage.StorageEngine;
+import io.metastore.core.apply.PublishedViews;
+import io.metastore.core.hash.StoreHash;
+import io.metastore.core.message.HashKVResponse;
 import io.metastore.core.mvcc.DiskReaders;
+import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.task.ThreadPool;
 import io.metastore.raft.options.NodeOptions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 
 /** Threads and memory with which a member reads its store. Thread-safe. */
@@ -27,6 +32,7 @@ final class Readers implements AutoCloseable {
   final LargeReplies replies;
   final DiskReaders disk;
   private final ExecutorService lists;
+  private final ExecutorService hashes;
   private final List<ThreadPool> diskPools = new ArrayList<>();
 
   Readers(NodeOptions options, MemoryBudget memory, StorageEngine engine) {
@@ -35,6 +41,7 @@ final class Readers implements AutoCloseable {
     scans = new ThreadPool(member + "/scan", THREADS, WAITING_MAX);
     // Other threads read the pieces of large replies, so that no scan waits for them.
     lists = new ThreadPool(member + "/list", THREADS, WAITING_MAX);
+    hashes = new ThreadPool(member + "/hash", 1, WAITING_MAX);
     replies = new LargeReplies(lists, LargeReplies.Limits.of(memory));
     long records = memory.bytes() / DISK_SHARE / options.tuning().limits().requestBytesMax();
     int threads = Math.clamp(records, DISK_THREADS_MIN, DISK_THREADS_MAX);
@@ -53,12 +60,24 @@ final class Readers implements AutoCloseable {
     return diskPools.getLast();
   }
 
+  /** Hashes the history up to a revision, for a comparison that no client's scan delays. */
+  CompletableFuture<HashKVResponse> hash(PublishedViews views, long revision) {
+    return ThreadPool.supply(
+        () -> {
+          try (PublishedView view = views.acquire()) {
+            return StoreHash.kv(view, revision).build();
+          }
+        },
+        hashes);
+  }
+
   /** Drops the open replies, and waits for the running reads. */
   @Override
   public void close() {
     replies.close();
     scans.close();
     lists.close();
+    hashes.close();
     // Scans before gets: an interrupted close drops tasks, for which a prefetch would wait forever.
     diskPools.reversed().forEach(ThreadPool::close);
   }

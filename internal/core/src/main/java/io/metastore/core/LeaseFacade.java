@@ -3,7 +3,6 @@ package io.metastore.core;
 import com.google.protobuf.UnsafeByteOperations;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
-import io.metastore.api.storage.StorageView;
 import io.metastore.core.auth.Permissions;
 import io.metastore.core.consensus.Consensus;
 import io.metastore.core.lease.LeaseRenewer;
@@ -34,7 +33,8 @@ import java.util.concurrent.ThreadLocalRandom;
  * log, and it answers the calls that need no log entry (behaviours 57 to 60 of the contract; etcd
  * {@code server/etcdserver/v3_server.go}).
  *
- * <p>Thread-safe; no method blocks. The keys of a lease are read on the scan executor.
+ * <p>Thread-safe; no method blocks. The keys of a lease are listed on the scan executor. A renewal
+ * never waits for that executor, or its lease would expire behind the scans of other clients.
  */
 final class LeaseFacade {
   /** The limit of etcd: 285 years, which fit in a long as nanoseconds. */
@@ -118,12 +118,22 @@ final class LeaseFacade {
       return consensus
           .readBarrier()
           .await(timeout)
-          .thenCompose(
-              passed ->
-                  reads.runSmallScan(() -> checked(request.getID(), Permissions::checkLeaseWrite)))
+          .thenCompose(passed -> checkRenewal(request.getID()))
           .thenCompose(permitted -> renew(request, timeout));
     }
     return renew(request, timeout);
+  }
+
+  private CompletableFuture<Long> checkRenewal(long id) {
+    return caller.permissions().isAdmin()
+        ? CompletableFuture.completedFuture(id)
+        : reads.runBesideScans(
+            () -> {
+              try (PublishedView view = caller.views().acquire()) {
+                caller.permissions().checkLeaseWrite(id, view.view());
+                return id;
+              }
+            });
   }
 
   private CompletableFuture<LeaseKeepAliveResponse> renew(
@@ -222,19 +232,6 @@ final class LeaseFacade {
               ids.forEach(id -> response.addLeases(LeaseStatus.newBuilder().setID(id)));
               return response.build();
             });
-  }
-
-  /** Check of the permissions for the keys of a lease. */
-  @FunctionalInterface
-  private interface LeaseCheck {
-    void check(Permissions permissions, long id, StorageView view);
-  }
-
-  private long checked(long id, LeaseCheck check) {
-    try (PublishedView view = caller.views().acquire()) {
-      check.check(caller.permissions(), id, view.view());
-      return id;
-    }
   }
 
   private List<Long> checked(List<Long> ids) {

@@ -56,6 +56,9 @@ import java.util.stream.Stream;
  * cached, and the longer reads that need little memory.
  */
 final class ReadPath {
+  /** Number of single keys up to which a transaction is read like a get. */
+  private static final int TXN_GETS_MAX = 4;
+
   private final PublishedViews views;
   private final Consensus consensus;
   private final Executor scans;
@@ -94,18 +97,25 @@ final class ReadPath {
   private CompletableFuture<RangeResponse> start(RangeRequest request, RangeCollector ranges) {
     Supplier<RangeResponse> read = () -> read(request, ranges);
     if (RangeReader.isSingleKey(request)) {
-      // An older version is found by a scan, for which the engine has no hint.
-      return runGet(
-          view ->
-              request.getRevision() <= 0
-                  && view.isCached(Keyspace.CURRENT, request.getKey().toByteArray()),
-          read);
+      return runGet(view -> isCached(view, request), read);
     }
     return isSmall(List.of(request), ranges) ? runSmallScan(read) : runOnScanThread(read);
   }
 
+  private static boolean isCached(StorageView view, RangeRequest get) {
+    // An older version is found by a scan, for which the engine has no hint.
+    return get.getRevision() <= 0 && view.isCached(Keyspace.CURRENT, get.getKey().toByteArray());
+  }
+
   private CompletableFuture<TxnResponse> start(TxnRequest request, RangeCollector ranges) {
-    Supplier<TxnResponse> read = () -> read(request, ranges);
+    List<RangeRequest> gets = Txns.reads(request);
+    if (gets.size() <= TXN_GETS_MAX && gets.stream().allMatch(RangeReader::isSingleKey)) {
+      // Clients check in this way whether they still hold a lock.
+      return runGet(
+          view -> gets.stream().allMatch(get -> isCached(view, get)),
+          () -> read(request, ranges, /* prefetched= */ false));
+    }
+    Supplier<TxnResponse> read = () -> read(request, ranges, /* prefetched= */ true);
     boolean small =
         views.diskReaders().areNeeded()
             && Stream.of(request.getSuccessList(), request.getFailureList())
@@ -285,12 +295,14 @@ final class ReadPath {
     }
   }
 
-  private TxnResponse read(TxnRequest request, RangeCollector ranges) {
+  private TxnResponse read(TxnRequest request, RangeCollector ranges, boolean prefetched) {
     try (PublishedView view = acquireForRead()) {
       if (caller.isChecked()) {
         caller.permissions().check(request, view.view());
       }
-      prefetch(request, view);
+      if (prefetched) {
+        prefetch(request, view);
+      }
       TxnResponse.Builder response = Txns.read(view, request, ranges);
       views.operations().read(Txns.countRanges(response));
       return response.setHeader(complete(response.getHeader())).build();
@@ -346,9 +358,14 @@ final class ReadPath {
   }
 
   /** Runs a scan that needs little memory, so that many may wait for a slow disk at a time. */
-  <R> CompletableFuture<R> runSmallScan(Supplier<R> read) {
+  private <R> CompletableFuture<R> runSmallScan(Supplier<R> read) {
     DiskReaders disk = views.diskReaders();
     return ThreadPool.supply(read, disk.areNeeded() ? disk.scans() : scans);
+  }
+
+  /** Runs a few seeks on threads that no client's scan occupies. */
+  <R> CompletableFuture<R> runBesideScans(Supplier<R> read) {
+    return ThreadPool.supply(read, views.diskReaders().gets());
   }
 
   /** Runs a read of one record on this thread, unless it would wait for a slow disk. */
@@ -357,7 +374,7 @@ final class ReadPath {
       if (views.diskReaders().areNeeded()) {
         try (PublishedView view = views.acquire()) {
           if (!isCached.test(view.view())) {
-            return ThreadPool.supply(read, views.diskReaders().gets());
+            return runBesideScans(read);
           }
         }
       }

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Store with users on a {@link StoreRig}. Barriers pass and scans run as soon as a call waits for
@@ -76,8 +77,8 @@ final class AuthRig implements AutoCloseable {
       if (barrier != null) {
         barrier.complete(null);
       } else if (rig.scans.isEmpty()) {
-        throw new IllegalStateException(
-            "the call waits, but there is neither a barrier nor a scan");
+        // The call is on a thread of the disk. A timeout means that nothing will end it.
+        var unused = call.handle((result, failure) -> true).orTimeout(1, TimeUnit.MINUTES).join();
       }
       rig.scan();
     }

@@ -8,7 +8,8 @@ import java.util.function.BooleanSupplier;
  * Threads that wait for a slow disk in the place of those that serve many clients (ADR 71). Each
  * kind of work has its own, so that none queues behind another. Thread-safe.
  *
- * @param slow true while the engine has slow reads; the threads are used only then
+ * @param slow true while the engine has slow reads; the threads are used only then, except that
+ *     {@code gets} always checks the permissions for renewals of leases
  * @param gets for single records that clients and watchers need
  * @param scans for ranges and transactions that need little memory
  * @param drains for records that the apply thread needs

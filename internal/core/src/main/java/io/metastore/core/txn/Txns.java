@@ -40,6 +40,19 @@ public final class Txns {
         .allMatch(op -> op.hasRequestRange() && op.getRequestRange().getSerializable());
   }
 
+  /** Returns what a read-only transaction may read: the keys of its conditions, and its ranges. */
+  public static List<RangeRequest> reads(TxnRequest request) {
+    Stream<RangeRequest> compared =
+        request.getCompareList().stream()
+            .map(
+                compare ->
+                    RangeRequest.newBuilder()
+                        .setKey(compare.getKey())
+                        .setRangeEnd(compare.getRangeEnd())
+                        .build());
+    return Stream.concat(compared, operations(request).map(RequestOp::getRequestRange)).toList();
+  }
+
   private static Stream<RequestOp> operations(TxnRequest request) {
     return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream());
   }

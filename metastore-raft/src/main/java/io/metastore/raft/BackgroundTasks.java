@@ -79,7 +79,7 @@ final class BackgroundTasks {
     }
     parts.compactor.start(scope, parts.applyLoop::applyMaintenance, parts.flusher::removed);
     parts.countIndexer.start(scope, parts.applyLoop::applyMaintenance);
-    new KeyIndexer(parts.views::acquire, parts.views.operations()::changes, System::nanoTime)
+    new KeyIndexer(parts.views::acquire, parts.views.operations(), System::nanoTime)
         .start(scope, parts.applyLoop::applyMaintenance);
     // A platform thread: at the start of a leadership it reads all leases from the engine.
     scope.forkPlatform("lease-expirer", parts.leaseExpirer::run);

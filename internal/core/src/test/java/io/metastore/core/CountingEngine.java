@@ -10,11 +10,15 @@ import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
 import io.metastore.testkit.storage.ForwardingEngine;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +32,9 @@ public final class CountingEngine extends ForwardingEngine {
   private final AtomicInteger misuses = new AtomicInteger();
   private final AtomicInteger steps = new AtomicInteger();
   private final AtomicInteger valuesRead = new AtomicInteger();
+  private final AtomicLong bytesPassed = new AtomicLong();
+  private final AtomicLong bytesCopied = new AtomicLong();
+  private final Map<Keyspace, List<KeyRange>> scans = new ConcurrentHashMap<>();
   private final AtomicInteger commitsLeft = new AtomicInteger(Integer.MAX_VALUE);
   private final Map<Keyspace, Integer> gets = new ConcurrentHashMap<>();
   private volatile boolean commitsFail;
@@ -66,6 +73,21 @@ public final class CountingEngine extends ForwardingEngine {
   /** Returns how often a cursor's whole value was read. */
   public int valuesRead() {
     return valuesRead.get();
+  }
+
+  /** Returns the size of all values that a get or a cursor was at, which a disk would read. */
+  public long bytesPassed() {
+    return bytesPassed.get();
+  }
+
+  /** Returns the size of the values that gets have returned whole. */
+  public long bytesCopied() {
+    return bytesCopied.get();
+  }
+
+  /** Returns the ranges that were scanned in a keyspace since the last call; none at the first. */
+  public List<KeyRange> takeScans(Keyspace keyspace) {
+    return Objects.requireNonNullElse(scans.put(keyspace, new CopyOnWriteArrayList<>()), List.of());
   }
 
   /** Returns the number of violations of the SPI's rules for closing. */
@@ -114,8 +136,17 @@ public final class CountingEngine extends ForwardingEngine {
 
     @Override
     public Optional<byte[]> get(Keyspace keyspace, byte[] key) {
+      Optional<byte[]> value = getPrefix(keyspace, key, Integer.MAX_VALUE);
+      value.ifPresent(whole -> bytesCopied.addAndGet(whole.length));
+      return value;
+    }
+
+    @Override
+    public Optional<byte[]> getPrefix(Keyspace keyspace, byte[] key, int length) {
       gets.merge(keyspace, 1, Integer::sum);
-      return view.get(keyspace, key);
+      Optional<byte[]> value = view.get(keyspace, key);
+      value.ifPresent(whole -> bytesPassed.addAndGet(whole.length));
+      return value.map(whole -> whole.length > length ? Arrays.copyOf(whole, length) : whole);
     }
 
     @Override
@@ -128,9 +159,10 @@ public final class CountingEngine extends ForwardingEngine {
       if (scansFailIn == keyspace) {
         throw new StorageException("a block of this test's " + keyspace + " is damaged");
       }
+      Optional.ofNullable(scans.get(keyspace)).ifPresent(ranges -> ranges.add(range));
       cursors.incrementAndGet();
       openCursors.incrementAndGet();
-      return new CountedCursor(view.scan(keyspace, range, direction), cursors);
+      return new CountedCursor(view.scan(keyspace, range, direction), cursors, keyspace);
     }
 
     @Override
@@ -146,9 +178,11 @@ public final class CountingEngine extends ForwardingEngine {
   private final class CountedCursor implements Cursor {
     private final Cursor cursor;
     private final AtomicInteger ofView;
+    private final boolean ofRecords;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    CountedCursor(Cursor cursor, AtomicInteger ofView) {
+    CountedCursor(Cursor cursor, AtomicInteger ofView, Keyspace keyspace) {
+      this.ofRecords = keyspace == Keyspace.CURRENT || keyspace == Keyspace.VERSIONS;
       this.cursor = cursor;
       this.ofView = ofView;
     }
@@ -156,7 +190,9 @@ public final class CountingEngine extends ForwardingEngine {
     @Override
     public boolean next() {
       steps.incrementAndGet();
-      return cursor.next();
+      boolean found = cursor.next();
+      bytesPassed.addAndGet(found && ofRecords ? cursor.valueLength() : 0);
+      return found;
     }
 
     @Override
@@ -168,6 +204,11 @@ public final class CountingEngine extends ForwardingEngine {
     public byte[] value() {
       valuesRead.incrementAndGet();
       return cursor.value();
+    }
+
+    @Override
+    public int valueLength() {
+      return cursor.valueLength();
     }
 
     @Override

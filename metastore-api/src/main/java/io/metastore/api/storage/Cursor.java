@@ -47,6 +47,17 @@ public interface Cursor extends AutoCloseable {
     return value();
   }
 
+  /**
+   * Returns the length of the current entry's value, in bytes. An engine that overrides {@link
+   * #valuePrefix} should override this method too.
+   *
+   * @throws IllegalStateException if the last {@link #next()} did not return true
+   * @throws StorageException if the engine cannot read
+   */
+  default int valueLength() {
+    return value().length;
+  }
+
   /** Ends the iteration and frees its resources. Closing twice is harmless. */
   @Override
   void close();

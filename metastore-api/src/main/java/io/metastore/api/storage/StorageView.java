@@ -21,6 +21,20 @@ public interface StorageView extends AutoCloseable {
   Optional<byte[]> get(Keyspace keyspace, byte[] key);
 
   /**
+   * Reads the beginning of one key's value. An engine for which a copy of the whole value is costly
+   * should override this method, which speeds up reads and conditions that need no value.
+   *
+   * @param length number of bytes that the caller needs; not negative
+   * @return a prefix of the value that has at least this length, or the whole value, in an array
+   *     that neither the engine nor the caller may change afterwards; empty if the key is absent
+   * @throws StorageException if the engine cannot read
+   * @throws IllegalStateException if the view is closed
+   */
+  default Optional<byte[]> getPrefix(Keyspace keyspace, byte[] key, int length) {
+    return get(keyspace, key);
+  }
+
+  /**
    * Returns false if a {@link #get} of a key, present or absent, would read from a disk. This
    * method itself must not do so. The answer is a hint, and changes no result; see {@link
    * StorageEngine#hasSlowReads}. The view must be open.

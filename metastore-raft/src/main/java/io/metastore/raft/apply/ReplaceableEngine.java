@@ -59,6 +59,11 @@ public final class ReplaceableEngine implements StorageEngine {
     }
 
     @Override
+    public Optional<byte[]> getPrefix(Keyspace keyspace, byte[] key, int length) {
+      return view.getPrefix(keyspace, key, length);
+    }
+
+    @Override
     public boolean isCached(Keyspace keyspace, byte[] key) {
       return view.isCached(keyspace, key);
     }

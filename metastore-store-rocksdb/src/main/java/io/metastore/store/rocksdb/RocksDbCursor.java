@@ -21,6 +21,8 @@ final class RocksDbCursor implements Cursor {
   /** Bytes of values after which a scan is long. */
   static final int LONG_SCAN_BYTES = 2 << 20;
 
+  private static final int UNKNOWN = -1;
+
   private static final int READAHEAD_BYTES = 64 << 10;
 
   /** Estimate of what a seek reads, from several files. */
@@ -56,6 +58,7 @@ final class RocksDbCursor implements Cursor {
   // Read from RocksDB at the first request, as many scans need only keys.
   private byte @Nullable [] key;
   private byte @Nullable [] value;
+  private int valueLength = UNKNOWN;
 
   /**
    * Creates a cursor.
@@ -82,6 +85,7 @@ final class RocksDbCursor implements Cursor {
     }
     key = null;
     value = null;
+    valueLength = UNKNOWN;
     view.enter();
     try {
       position = position == Position.END || !move() ? Position.END : Position.AT_ENTRY;
@@ -183,7 +187,7 @@ final class RocksDbCursor implements Cursor {
     if (known == null) {
       known = read(RocksIterator::value);
       value = known;
-      valueBytesSeen += known.length;
+      note(known.length);
     }
     return known;
   }
@@ -198,9 +202,25 @@ final class RocksDbCursor implements Cursor {
         iterator -> {
           byte[] prefix = new byte[length];
           int valueBytes = iterator.value(prefix);
-          valueBytesSeen += valueBytes;
+          note(valueBytes);
           return valueBytes < length ? Arrays.copyOf(prefix, valueBytes) : prefix;
         });
+  }
+
+  @Override
+  public int valueLength() {
+    checkAtEntry();
+    if (valueLength == UNKNOWN) {
+      var unused = valuePrefix(1);
+    }
+    return valueLength;
+  }
+
+  private void note(int valueBytes) {
+    if (valueLength == UNKNOWN) {
+      valueLength = valueBytes;
+      valueBytesSeen += valueBytes;
+    }
   }
 
   private byte[] read(Function<RocksIterator, byte[]> part) {

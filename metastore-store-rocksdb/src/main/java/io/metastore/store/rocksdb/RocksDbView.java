@@ -7,12 +7,14 @@ import io.metastore.api.storage.ScanDirection;
 import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageView;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
+import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
@@ -52,6 +54,25 @@ final class RocksDbView implements StorageView {
       byte[] value = database.rocks().get(database.family(keyspace), options, key);
       latency().record(probe, probe.now() - began, value == null ? 0 : value.length);
       return Optional.ofNullable(value);
+    } catch (RocksDBException e) {
+      throw failure(e);
+    } finally {
+      gate.leave();
+    }
+  }
+
+  @Override
+  public Optional<byte[]> getPrefix(Keyspace keyspace, byte[] key, int length) {
+    ReadLatency.Probe probe = latency().sample(() -> isCached(keyspace, key));
+    enter();
+    try {
+      long began = probe.now();
+      byte[] prefix = new byte[length];
+      int valueBytes = database.rocks().get(database.family(keyspace), options, key, prefix);
+      latency().record(probe, probe.now() - began, Math.max(valueBytes, 0));
+      return valueBytes == RocksDB.NOT_FOUND
+          ? Optional.empty()
+          : Optional.of(valueBytes < length ? Arrays.copyOf(prefix, valueBytes) : prefix);
     } catch (RocksDBException e) {
       throw failure(e);
     } finally {

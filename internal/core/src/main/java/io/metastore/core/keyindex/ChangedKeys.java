@@ -1,8 +1,9 @@
 package io.metastore.core.keyindex;
 
+import io.metastore.api.storage.KeyRange;
 import io.metastore.core.mvcc.LogCursor;
 import io.metastore.core.mvcc.LogEntry;
-import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.mvcc.ReadState;
 import io.metastore.core.mvcc.Revision;
 import java.util.Arrays;
 import java.util.NavigableSet;
@@ -21,8 +22,8 @@ record ChangedKeys(NavigableSet<byte[]> keys, Revision end, boolean all) {
 
   private static final int BYTES_MAX = 1 << 20;
 
-  /** Reads the section that begins at a position. */
-  static ChangedKeys since(PublishedView state, Revision position) {
+  /** Reads the section that begins at a position, and keeps the keys of a range. */
+  static ChangedKeys since(ReadState state, Revision position, KeyRange range) {
     NavigableSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
     Revision end = new Revision(state.revisionToRead() + 1, 0);
     int entries = 0;
@@ -33,7 +34,9 @@ record ChangedKeys(NavigableSet<byte[]> keys, Revision end, boolean all) {
         if (entries == ENTRIES_MAX || bytes > BYTES_MAX) {
           return new ChangedKeys(keys, entry.revision(), false);
         }
-        bytes += keys.add(entry.key()) ? entry.key().length : 0;
+        if (range.contains(entry.key()) && keys.add(entry.key())) {
+          bytes += entry.key().length;
+        }
       }
     }
     return new ChangedKeys(keys, end, true);

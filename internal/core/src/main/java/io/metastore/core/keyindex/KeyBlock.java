@@ -3,13 +3,19 @@ package io.metastore.core.keyindex;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import io.metastore.api.storage.KeyRange;
+import io.metastore.api.storage.ScanDirection;
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.mvcc.KeyRecord;
 import io.metastore.core.mvcc.KeyScan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,45 +93,75 @@ final class KeyBlock {
     return encoded;
   }
 
-  /** Returns a scan of all keys of the block. Their records have empty values. */
-  KeyScan scan() {
-    return new Scan(CodedInputStream.newInstance(encoded));
+  /** Returns the part of this block in a range, only for reading; empty if there is none. */
+  Optional<KeyBlock> within(KeyRange other) {
+    KeyRange common =
+        new KeyRange(
+            other.contains(range.from()) ? range.from() : other.from(),
+            range.to().filter(other::contains).or(other::to));
+    return other.contains(common.from()) && range.contains(common.from())
+        ? Optional.of(new KeyBlock(common, encoded))
+        : Optional.empty();
+  }
+
+  /**
+   * Returns a scan of the keys in the block's range. Their records have no values.
+   *
+   * @param changed keys of the range for which the block may be wrong
+   * @param find returns the right record of such a key; empty if the key is not live
+   */
+  KeyScan scan(
+      ScanDirection direction,
+      NavigableSet<byte[]> changed,
+      Function<byte[], Optional<KeyRecord>> find) {
+    List<Entry> entries = new ArrayList<>();
+    try {
+      CodedInputStream in = CodedInputStream.newInstance(encoded);
+      in.skipRawBytes(in.readRawVarint32());
+      while (!in.isAtEnd()) {
+        Entry entry = new Entry(in.readByteArray(), in.readByteArray(), 0);
+        if (range.contains(entry.key()) && (changed.isEmpty() || !changed.contains(entry.key()))) {
+          entries.add(entry);
+        }
+      }
+    } catch (IOException e) {
+      throw damaged(e);
+    }
+    if (!changed.isEmpty()) {
+      for (byte[] key : changed) {
+        find.apply(key).ifPresent(record -> entries.add(new Entry(key, record.metadata(), 0)));
+      }
+      entries.sort(Comparator.comparing(Entry::key, Arrays::compareUnsigned));
+    }
+    return new Scan(direction == ScanDirection.FORWARD ? entries : entries.reversed());
   }
 
   private static final class Scan implements KeyScan {
-    private final CodedInputStream in;
-    private byte[] key = {};
-    private byte[] metadata = {};
+    private final List<Entry> entries;
+    private int at = -1;
 
-    Scan(CodedInputStream in) {
-      this.in = in;
+    Scan(List<Entry> entries) {
+      this.entries = entries;
     }
 
     @Override
     public boolean next() {
-      try {
-        if (in.getTotalBytesRead() == 0) {
-          in.skipRawBytes(in.readRawVarint32());
-        }
-        if (in.isAtEnd()) {
-          return false;
-        }
-        key = in.readByteArray();
-        metadata = in.readByteArray();
-        return true;
-      } catch (IOException e) {
-        throw damaged(e);
-      }
+      return ++at < entries.size();
     }
 
     @Override
     public byte[] key() {
-      return key;
+      return entries.get(at).key();
     }
 
     @Override
     public KeyRecord record() {
-      return KeyRecord.decode(metadata);
+      return KeyRecord.decode(entries.get(at).metadata());
+    }
+
+    @Override
+    public long storedBytes() {
+      return entries.get(at).metadata().length;
     }
 
     @Override

@@ -28,14 +28,13 @@ public final class KeyIndexPass {
   /**
    * Sizes of an index. Readers do not depend on them.
    *
-   * @param keysMin number of keys from which a store has an index
    * @param blockKeysMax at least 2. A new block gets half as many, so that it has room to grow
    * @param stepKeys number of keys after which a step ends; at least {@code blockKeysMax}
    * @param valueFactor a block is stored only if its values are this many times as large
    */
-  public record Limits(int keysMin, int blockKeysMax, int stepKeys, int valueFactor) {
+  public record Limits(int blockKeysMax, int stepKeys, int valueFactor) {
     /** Limits of a member. A step takes some milliseconds. */
-    public static final Limits DEFAULT = new Limits(KeyIndexScan.KEYS_MIN, 128, 4096, 16);
+    public static final Limits DEFAULT = new Limits(128, 4096, 16);
   }
 
   /** Keys count once more for each multiple of this size, which bounds blocks and batches. */
@@ -51,13 +50,19 @@ public final class KeyIndexPass {
   // Null in a pass over all keys.
   private final @Nullable NavigableSet<byte[]> changed;
   private final Revision target;
+  // True if a run of small values may be sampled, because the section has no very large value.
+  private final boolean sampled;
   // The keys before this one are done; null if all are.
   private byte @Nullable [] next = {};
+  // The part of a deleted block that the last step has not covered again.
+  private @Nullable KeyRange uncovered;
   private long keysLeft;
   // Number of looks in a row that have found no large value.
   private int smallValues;
 
-  private KeyIndexPass(Limits limits, @Nullable NavigableSet<byte[]> changed, Revision target) {
+  private KeyIndexPass(
+      Limits limits, @Nullable NavigableSet<byte[]> changed, Revision target, boolean sampled) {
+    this.sampled = sampled;
     this.limits = limits;
     this.changed = changed;
     this.target = target;
@@ -68,28 +73,27 @@ public final class KeyIndexPass {
    *
    * @param view the newest published view, held by the caller during the call
    * @param lagMin number of revisions after the position that are worth a pass; at least 1
+   * @param largePut revision of the newest put of a very large value
    */
-  public static Optional<KeyIndexPass> next(PublishedView view, long lagMin, Limits limits) {
+  public static Optional<KeyIndexPass> next(
+      PublishedView view, long lagMin, long largePut, Limits limits) {
     Revision end = new Revision(view.revisionToRead() + 1, 0);
     Optional<Revision> position = KeyIndexRows.position(view.view());
     long lag = position.map(at -> end.main() - at.main()).orElse(Long.MAX_VALUE);
     // A mirror changes keys without entries in LOG. Only a store without history becomes one.
-    if (view.state().isMirror()
-        || lag < lagMin
-        || (position.isEmpty() && view.keys() < limits.keysMin() && !hasBlocks(view.view()))) {
+    if (view.state().isMirror() || lag < lagMin || (position.isEmpty() && isEmpty(view))) {
       return Optional.empty();
     }
-    if (position.isEmpty() || lag > view.keys()) {
-      return Optional.of(new KeyIndexPass(limits, null, end));
+    if (position.isEmpty() || lag > Math.max(view.keys(), ChangedKeys.ENTRIES_MAX)) {
+      return Optional.of(new KeyIndexPass(limits, null, end, false));
     }
-    ChangedKeys section = ChangedKeys.since(view, position.get());
-    return Optional.of(new KeyIndexPass(limits, section.keys(), section.end()));
+    ChangedKeys section = ChangedKeys.since(view, position.get(), KeyRange.all());
+    boolean sampled = largePut < position.get().main();
+    return Optional.of(new KeyIndexPass(limits, section.keys(), section.end(), sampled));
   }
 
-  private static boolean hasBlocks(StorageView view) {
-    try (Cursor blocks = KeyIndexRows.blocksFrom(view, new byte[0])) {
-      return blocks.next();
-    }
+  private static boolean isEmpty(PublishedView view) {
+    return view.keys() == 0 && !KeyIndexRows.hasBlock(view.view(), KeyRange.all());
   }
 
   /** Returns true after the last step. */
@@ -105,6 +109,9 @@ public final class KeyIndexPass {
   public WriteBatch step(StorageView view) {
     WriteBatch batch = new WriteBatch();
     keysLeft = limits.stepKeys();
+    if (uncovered != null) {
+      next = coverAgain(view, uncovered, batch);
+    }
     while (next != null && keysLeft > 0) {
       byte[] key = changed == null ? next : changed.ceiling(next);
       next = key == null ? null : renew(view, key, batch);
@@ -128,13 +135,15 @@ public final class KeyIndexPass {
       }
       smallValues = 0;
       KeyIndexRows.deleteBlock(batch, block);
-      byte[] done = cover(view, block.range(), batch);
-      if (done != null && block.range().contains(done)) {
-        // The next key may be in the rest of the deleted block, which this view still has.
-        keysLeft = 0;
-      }
-      return done;
+      return coverAgain(view, block.range(), batch);
     }
+  }
+
+  /** Covers the range of a deleted block. No change would lead a later pass to its other keys. */
+  private byte @Nullable [] coverAgain(StorageView view, KeyRange range, WriteBatch batch) {
+    byte[] done = cover(view, range, true, batch);
+    uncovered = done != null && range.contains(done) ? new KeyRange(done, range.to()) : null;
+    return done;
   }
 
   /**
@@ -149,10 +158,11 @@ public final class KeyIndexPass {
             .filter(entry -> entry.valueBytes() >= (long) limits.valueFactor() * entry.bytes())
             .isPresent()) {
       smallValues = 0;
-      return cover(view, range, batch);
+      return cover(view, range, changed == null, batch);
     }
     // In a run of small values the looks become samples. The next block is never passed over.
-    int skipped = Math.min(smallValues++ / LOOKS_PER_STRIDE, limits.blockKeysMax() / 2);
+    int skipped =
+        sampled ? Math.min(smallValues++ / LOOKS_PER_STRIDE, limits.blockKeysMax() / 2) : 0;
     for (byte[] later : changed.tailSet(key, false)) {
       if (skipped-- == 0 || !range.contains(later)) {
         return later;
@@ -167,10 +177,12 @@ public final class KeyIndexPass {
   }
 
   /**
-   * Makes blocks for a range that has none. It ends early at small values, unless the pass is over
-   * all keys, and at the end of the step.
+   * Makes blocks for a range that has none. It ends early at the end of the step.
+   *
+   * @param whole false to end early at small values, too
    */
-  private byte @Nullable [] cover(StorageView view, KeyRange range, WriteBatch batch) {
+  private byte @Nullable [] cover(
+      StorageView view, KeyRange range, boolean whole, WriteBatch batch) {
     List<KeyBlock.Entry> entries = new ArrayList<>();
     byte[] from = range.from();
     long weight = 0;
@@ -183,7 +195,7 @@ public final class KeyIndexPass {
           List<KeyBlock.Entry> half = entries.subList(0, entries.size() / 2);
           byte[] to = entries.get(half.size()).key();
           boolean stored = store(KeyRange.of(from, to), half, batch);
-          if (keysLeft <= 0 || (!stored && changed != null)) {
+          if (keysLeft <= 0 || (!stored && !whole)) {
             return to;
           }
           weight -= half.stream().mapToLong(KeyIndexPass::weight).sum();

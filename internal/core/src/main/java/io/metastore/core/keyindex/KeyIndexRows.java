@@ -41,8 +41,34 @@ final class KeyIndexRows {
 
   /** Opens a cursor over the blocks that end after a key; {@link #block} reads it. */
   static Cursor blocksFrom(StorageView view, byte[] key) {
-    byte[] first = row(BLOCK, Arrays.copyOf(key, key.length + 1));
-    return view.scan(Keyspace.META, KeyRange.of(first, row(AFTER_BLOCKS)), ScanDirection.FORWARD);
+    return blocks(view, KeyRange.from(key), ScanDirection.FORWARD);
+  }
+
+  /**
+   * Opens a cursor over the blocks that overlap a range. An ascending cursor goes on with the
+   * blocks above the range.
+   */
+  static Cursor blocks(StorageView view, KeyRange range, ScanDirection direction) {
+    byte[] end = row(AFTER_BLOCKS);
+    if (direction == ScanDirection.BACKWARD && range.to().isPresent()) {
+      try (Cursor above = blocksFrom(view, range.to().get())) {
+        if (above.next()) {
+          end = block(above).within(range).isPresent() ? after(above.key()) : above.key();
+        }
+      }
+    }
+    return view.scan(Keyspace.META, KeyRange.of(row(BLOCK, after(range.from())), end), direction);
+  }
+
+  /** Returns true if a block overlaps a range. */
+  static boolean hasBlock(StorageView view, KeyRange range) {
+    try (Cursor blocks = blocksFrom(view, range.from())) {
+      return blocks.next() && block(blocks).within(range).isPresent();
+    }
+  }
+
+  private static byte[] after(byte[] key) {
+    return Arrays.copyOf(key, key.length + 1);
   }
 
   static KeyBlock block(Cursor at) {

@@ -2,33 +2,56 @@ package io.metastore.core.keyindex;
 
 import io.metastore.api.storage.Cursor;
 import io.metastore.api.storage.KeyRange;
+import io.metastore.api.storage.ScanDirection;
+import io.metastore.core.mvcc.HistoryScan;
+import io.metastore.core.mvcc.KeyRanges;
 import io.metastore.core.mvcc.KeyRecord;
 import io.metastore.core.mvcc.KeyScan;
-import io.metastore.core.mvcc.PublishedView;
-import java.util.Arrays;
+import io.metastore.core.mvcc.OverlayView;
+import io.metastore.core.mvcc.ReadState;
+import io.metastore.core.mvcc.RecordPart;
+import io.metastore.core.mvcc.Revision;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ascending scan at the newest revision, for readers that need no values. It begins in CURRENT,
- * because a short range is not worth the look at LOG. Then it takes every unchanged block that lies
- * wholly within the rest of its range, and reads CURRENT between them.
+ * Scan for readers that need no values. It begins as a plain scan, because a few small records are
+ * not worth the look at LOG. When the records that it has passed have cost as much as that look, it
+ * continues with the blocks of the index, and scans only between them.
+ *
+ * <p>LOG names the keys that may differ between a block and the revision of the scan: those that
+ * have changed since the index's position, or since that revision if it is older. These keys are
+ * read one by one.
  */
 public final class KeyIndexScan implements KeyScan {
-  /** Number of keys from which a range is worth the index. */
-  public static final int KEYS_MIN = 1024;
+  /** Size of the records from which a range is worth the index. */
+  public static final long BYTES_MIN = 64 << 10;
 
-  private final PublishedView state;
-  private final KeyRange range;
-  private final Function<KeyRange, KeyScan> current;
-  private int keysUntilIndex;
+  /** Cost of a step of a plain scan, as a size of records. */
+  private static final int STEP_BYTES = 64;
+
+  /** Cost of a revision in LOG, likewise. */
+  private static final int REVISION_BYTES = 1 << 10;
+
+  /** Number of changed keys in a block above which a plain scan costs less than their gets. */
+  private static final int CHANGES_MAX = 32;
+
+  private final ReadState state;
+  private final long revision;
+  private final ScanDirection direction;
+  private final Function<KeyRange, KeyScan> plain;
   private KeyScan section;
-  // The block that follows the section.
+  private long passedBytes;
+  // The index is considered when so much is passed. Long.MAX_VALUE after the decision.
+  private long bytesUntilIndex;
+  // What follows the section and the block ahead; null if nothing does. Until the index is in use,
+  // the whole range.
+  private @Nullable KeyRange rest;
+  // The part of a block that follows the section.
   private @Nullable KeyBlock ahead;
-  // Start of what follows the section and that block; null if nothing does.
-  private byte @Nullable [] rest;
   // Both are null unless the index is in use.
   private @Nullable Cursor blocks;
   private @Nullable NavigableSet<byte[]> changed;
@@ -37,66 +60,101 @@ public final class KeyIndexScan implements KeyScan {
    * Opens a scan.
    *
    * @param state held by the caller until the scan is closed
-   * @param keysMin number of keys that are read from CURRENT first; at least 1
-   * @param current opens an ascending scan of CURRENT
+   * @param revision a readable revision
+   * @param bytesMin size of the records that a plain scan reads first; at least 1
+   * @param plain opens a scan without the index, with the same revision and direction
    */
   public KeyIndexScan(
-      PublishedView state, KeyRange range, int keysMin, Function<KeyRange, KeyScan> current) {
+      ReadState state,
+      KeyRange range,
+      long revision,
+      ScanDirection direction,
+      long bytesMin,
+      Function<KeyRange, KeyScan> plain) {
     this.state = state;
-    this.range = range;
-    this.current = current;
-    keysUntilIndex = keysMin;
-    section = current.apply(range);
+    this.revision = revision;
+    this.direction = direction;
+    this.plain = plain;
+    bytesUntilIndex = bytesMin;
+    rest = range;
+    section = plain.apply(range);
   }
 
   @Override
   public boolean next() {
+    if (passedBytes >= bytesUntilIndex && rest != null) {
+      considerIndex(KeyRanges.beyond(rest, section.key(), direction));
+    }
     while (!section.next()) {
-      if (!nextSection()) {
+      if (blocks == null || !nextSection()) {
         return false;
       }
     }
-    if (keysUntilIndex >= 0 && keysUntilIndex-- == 0 && openIndex(section.key())) {
-      return nextSection() && next();
+    if (bytesUntilIndex != Long.MAX_VALUE) {
+      passedBytes += STEP_BYTES + section.storedBytes();
     }
     return true;
   }
 
-  /** Makes a key the start of the rest. Returns false if there is no index, or it lags far. */
-  private boolean openIndex(byte[] from) {
-    Optional<ChangedKeys> since =
-        KeyIndexRows.position(state.view())
-            .filter(at -> state.revisionToRead() - at.main() < ChangedKeys.ENTRIES_MAX)
-            .map(at -> ChangedKeys.since(state, at))
-            .filter(ChangedKeys::all);
-    if (since.isPresent()) {
-      changed = since.get().keys();
-      blocks = KeyIndexRows.blocksFrom(state.view(), from);
-      rest = from;
+  /** Continues with the index, unless it lags too far or has no block in the rest of the range. */
+  private void considerIndex(KeyRange range) {
+    bytesUntilIndex = Long.MAX_VALUE;
+    Revision after = new Revision(revision + 1, 0);
+    Optional<Revision> since =
+        KeyIndexRows.position(state.view()).map(at -> at.compareTo(after) < 0 ? at : after);
+    long lag = since.map(at -> state.revisionToRead() + 1 - at.main()).orElse(Long.MAX_VALUE);
+    if (lag > ChangedKeys.ENTRIES_MAX || range.isEmpty()) {
+      return;
     }
-    return since.isPresent();
+    if (passedBytes < lag * REVISION_BYTES) {
+      bytesUntilIndex = lag * REVISION_BYTES;
+    } else if (KeyIndexRows.hasBlock(state.view(), range)) {
+      ChangedKeys keys = ChangedKeys.since(state, since.orElseThrow(), range);
+      if (keys.all()) {
+        if (state.view() instanceof OverlayView drain) {
+          keys.keys().addAll(drain.writtenKeys(range)); // LOG does not have them yet
+        }
+        changed = keys.keys();
+        blocks = KeyIndexRows.blocks(state.view(), range, direction);
+        rest = range;
+        nextSection();
+      }
+    }
   }
 
   private boolean nextSection() {
     KeyBlock block = ahead;
-    byte[] from = rest;
+    KeyRange range = rest;
     if (block != null) {
       ahead = null;
-      replaceSection(block.scan());
-    } else if (from == null) {
-      return false;
-    } else {
-      block = nextBlock(from);
-      ahead = block;
-      rest = block == null ? null : block.range().to().orElse(null);
-      KeyRange gap =
-          new KeyRange(from, block == null ? range.to() : Optional.of(block.range().from()));
-      if (gap.isEmpty() && block != null) {
-        return nextSection();
-      }
-      replaceSection(current.apply(gap));
+      replaceSection(scan(block));
+      return true;
     }
+    if (range == null) {
+      return false;
+    }
+    block = nextBlock(range);
+    ahead = block;
+    rest = block == null ? null : side(range, block.range(), !isForward());
+    KeyRange gap = block == null ? range : side(range, block.range(), isForward());
+    if (gap == null) {
+      return nextSection();
+    }
+    replaceSection(plain.apply(gap));
     return true;
+  }
+
+  private boolean isForward() {
+    return direction == ScanDirection.FORWARD;
+  }
+
+  /** Returns the keys of a range below or above a part of it; null if there can be none. */
+  private static @Nullable KeyRange side(KeyRange range, KeyRange part, boolean below) {
+    Optional<KeyRange> side =
+        below
+            ? Optional.of(KeyRange.of(range.from(), part.from()))
+            : part.to().map(to -> new KeyRange(to, range.to()));
+    return side.filter(keys -> !keys.isEmpty()).orElse(null);
   }
 
   private void replaceSection(KeyScan next) {
@@ -105,28 +163,23 @@ public final class KeyIndexScan implements KeyScan {
     ended.close();
   }
 
-  /** Returns the next unchanged block between a key and the end of the range; null if none. */
-  private @Nullable KeyBlock nextBlock(byte[] from) {
-    while (blocks != null && changed != null && blocks.next()) {
-      KeyBlock block = KeyIndexRows.block(blocks);
-      KeyRange covered = block.range();
-      if (endsAfterRange(covered)) {
-        break;
-      }
-      byte[] change = changed.ceiling(covered.from());
-      if (Arrays.compareUnsigned(covered.from(), from) >= 0
-          && (change == null || !covered.contains(change))) {
-        return block;
-      }
-    }
-    return null;
+  /** Returns the part of the next block that lies in a range; null if there is none. */
+  private @Nullable KeyBlock nextBlock(KeyRange range) {
+    return blocks != null && blocks.next()
+        ? KeyIndexRows.block(blocks).within(range).orElse(null)
+        : null;
   }
 
-  private boolean endsAfterRange(KeyRange block) {
-    return range
-        .to()
-        .map(end -> block.to().map(to -> Arrays.compareUnsigned(to, end) > 0).orElse(true))
-        .orElse(false);
+  private KeyScan scan(KeyBlock block) {
+    KeyRange range = block.range();
+    NavigableSet<byte[]> later = Objects.requireNonNull(changed).tailSet(range.from(), true);
+    NavigableSet<byte[]> keys = range.to().map(to -> later.headSet(to, false)).orElse(later);
+    return keys.size() > CHANGES_MAX
+        ? plain.apply(range)
+        : block.scan(
+            direction,
+            keys,
+            key -> HistoryScan.find(state.view(), key, revision, RecordPart.METADATA));
   }
 
   @Override
@@ -137,6 +190,11 @@ public final class KeyIndexScan implements KeyScan {
   @Override
   public KeyRecord record() {
     return section.record();
+  }
+
+  @Override
+  public long storedBytes() {
+    return section.storedBytes();
   }
 
   @Override

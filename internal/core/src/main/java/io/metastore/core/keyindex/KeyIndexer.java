@@ -4,6 +4,7 @@ import io.metastore.api.storage.WriteBatch;
 import io.metastore.core.compact.Compactor;
 import io.metastore.core.message.AlarmType;
 import io.metastore.core.mvcc.KnownCounts;
+import io.metastore.core.mvcc.OperationCounts;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.quota.Alarms;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class KeyIndexer {
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** Number of revisions that are worth a pass while writes go on. */
+  /** Number of revisions that are worth another pass before the next look. */
   private static final long LAG_MIN = 256;
 
   /** Changes per second from which a pass would never catch up. */
@@ -39,7 +40,7 @@ public final class KeyIndexer {
   private record Indexed(KnownCounts store, StoreState state) {}
 
   private final Supplier<PublishedView> views;
-  private final LongSupplier changes;
+  private final OperationCounts counts;
   private final LongSupplier nanoTime;
   private long lookedNanos;
   private long lookedChanges;
@@ -50,15 +51,15 @@ public final class KeyIndexer {
    * Creates an indexer. {@link #start} starts it.
    *
    * @param views returns the newest published view, which the indexer closes
-   * @param changes returns the number of changes of keys so far
+   * @param counts counts the changes of keys
    * @param nanoTime a monotonic clock
    */
-  public KeyIndexer(Supplier<PublishedView> views, LongSupplier changes, LongSupplier nanoTime) {
+  public KeyIndexer(Supplier<PublishedView> views, OperationCounts counts, LongSupplier nanoTime) {
     this.views = views;
-    this.changes = changes;
+    this.counts = counts;
     this.nanoTime = nanoTime;
     lookedNanos = nanoTime.getAsLong();
-    lookedChanges = changes.getAsLong();
+    lookedChanges = counts.changes();
   }
 
   /** Starts the passes as a task of a scope. */
@@ -70,8 +71,10 @@ public final class KeyIndexer {
   private void run(Compactor.Applier applier) throws InterruptedException, ExecutionException {
     while (true) {
       TaskScope.pause(LOOK_NANOS);
-      while (measureRate() < RATE_MAX && runPass(applier)) {
+      long lagMin = 1;
+      while (measureRate() < RATE_MAX && runPass(applier, lagMin)) {
         // The next pass follows at once, because a pass takes only a section of LOG.
+        lagMin = LAG_MIN;
       }
     }
   }
@@ -79,7 +82,7 @@ public final class KeyIndexer {
   private long measureRate() {
     long now = nanoTime.getAsLong();
     if (now - lookedNanos >= LOOK_NANOS) {
-      long count = changes.getAsLong();
+      long count = counts.changes();
       rate = (long) ((count - lookedChanges) * 1e9 / (now - lookedNanos));
       lookedNanos = now;
       lookedChanges = count;
@@ -90,7 +93,7 @@ public final class KeyIndexer {
   /**
    * Returns false if no pass is due, if space is lacking, or if the store is replaced or closed.
    */
-  private boolean runPass(Compactor.Applier applier)
+  private boolean runPass(Compactor.Applier applier, long lagMin)
       throws InterruptedException, ExecutionException {
     Optional<KeyIndexPass> pass;
     // Stands for the store, because a snapshot that replaces the store brings a new cache.
@@ -99,10 +102,10 @@ public final class KeyIndexer {
       if (lacksSpace(view) || new Indexed(view.knownCounts(), view.state()).equals(indexed)) {
         return false;
       }
-      boolean idle = changes.getAsLong() == lookedChanges && rate == 0;
-      pass = KeyIndexPass.next(view, idle ? 1 : LAG_MIN, KeyIndexPass.Limits.DEFAULT);
+      pass =
+          KeyIndexPass.next(view, lagMin, counts.largePutRevision(), KeyIndexPass.Limits.DEFAULT);
       store = view.knownCounts();
-      indexed = idle && pass.isEmpty() ? new Indexed(store, view.state()) : null;
+      indexed = lagMin == 1 && pass.isEmpty() ? new Indexed(store, view.state()) : null;
     }
     while (pass.isPresent() && !pass.get().isComplete()) {
       long started = nanoTime.getAsLong();

@@ -5,8 +5,8 @@
  * Ranges whose values are small get no block, because a scan of them costs no more.
  *
  * <p>No write touches the index. It has a <em>position</em> in LOG, and one invariant: <b>a block
- * is right unless LOG has a key of its range after the position.</b> A reader scans CURRENT in the
- * place of such a block, and between blocks. The {@link io.metastore.core.keyindex.KeyIndexer}
+ * is right about every key that LOG does not have after the position.</b> A reader gets the other
+ * keys from CURRENT, and scans between blocks. The {@link io.metastore.core.keyindex.KeyIndexer}
  * renews blocks and moves the position in the background. The index belongs to one member: it is in
  * no digest, hash or backup, and releases that do not know it leave it alone.
  *

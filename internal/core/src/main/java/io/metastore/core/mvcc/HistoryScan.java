@@ -43,6 +43,7 @@ public final class HistoryScan implements KeyScan {
 
   private byte[] key = {};
   private @Nullable KeyRecord record;
+  private long storedBytes;
 
   /** Opens a scan that reads one part of each record. */
   public HistoryScan(
@@ -66,16 +67,22 @@ public final class HistoryScan implements KeyScan {
    * Returns the newest record of a key at or before a revision; empty if the key was not live then.
    */
   public static Optional<KeyRecord> find(StorageView view, byte[] key, long revision) {
-    return view.get(Keyspace.CURRENT, key)
-        .map(KeyRecord::decode)
-        .filter(record -> record.modRevision().main() <= revision)
-        .or(() -> Optional.ofNullable(findVersion(view, key, revision)));
+    return find(view, key, revision, RecordPart.WHOLE);
   }
 
-  private static @Nullable KeyRecord findVersion(StorageView view, byte[] key, long revision) {
+  /** Like {@link #find(StorageView, byte[], long)}, for a part of the record. */
+  public static Optional<KeyRecord> find(
+      StorageView view, byte[] key, long revision, RecordPart part) {
+    return part.find(view, key)
+        .filter(record -> record.modRevision().main() <= revision)
+        .or(() -> Optional.ofNullable(findVersion(view, key, revision, part)));
+  }
+
+  private static @Nullable KeyRecord findVersion(
+      StorageView view, byte[] key, long revision, RecordPart part) {
     KeyRange older = VersionKey.upTo(key, revision);
     try (Cursor cursor = view.scan(Keyspace.VERSIONS, older, ScanDirection.BACKWARD)) {
-      return cursor.next() ? live(cursor.value()) : null;
+      return cursor.next() ? live(part.read(cursor)) : null;
     }
   }
 
@@ -86,6 +93,7 @@ public final class HistoryScan implements KeyScan {
       currentLeft = current.next();
       pending = nextVersion();
     }
+    storedBytes = 0;
     while (currentLeft || pending != null) {
       VersionKey version = pending;
       int order =
@@ -94,6 +102,7 @@ public final class HistoryScan implements KeyScan {
       record = null;
       if (order <= 0) {
         KeyRecord newest = KeyRecord.decode(part.read(current));
+        storedBytes += current.valueLength();
         if (newest.modRevision().main() <= revision) {
           record = newest;
         }
@@ -126,13 +135,14 @@ public final class HistoryScan implements KeyScan {
         version = pending) {
       if (++steps > STEPS_MAX) {
         if (wanted) {
-          record = findVersion(view, key, revision);
+          record = findVersion(view, key, revision, part);
         }
         seekPastKey();
         return;
       }
       if (wanted && version.revision().main() <= revision) {
         record = live(part.read(versions));
+        storedBytes += versions.valueLength();
         // Backwards, the first version that is old enough is the newest of them.
         wanted = isForward();
       }
@@ -163,6 +173,11 @@ public final class HistoryScan implements KeyScan {
   @Override
   public KeyRecord record() {
     return Objects.requireNonNull(record, "the scan is not at a key");
+  }
+
+  @Override
+  public long storedBytes() {
+    return storedBytes;
   }
 
   @Override

@@ -34,7 +34,8 @@ public final class KeyCommands {
 
   /** Returns true if a put needs its key to exist, and it does not. */
   public static boolean lacksKey(ReadState state, PutRequest request) {
-    return needsKey(request) && state.current(request.getKey().toByteArray()).isEmpty();
+    return needsKey(request)
+        && state.current(request.getKey().toByteArray(), RecordPart.METADATA).isEmpty();
   }
 
   /** Applies a put that {@link #refusal} does not refuse. The response has no {@code prev_kv}. */

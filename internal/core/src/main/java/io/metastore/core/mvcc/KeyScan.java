@@ -16,6 +16,9 @@ public interface KeyScan extends AutoCloseable {
   /** Returns the key's record at the revision of the scan, as far as the scan reads it. */
   KeyRecord record();
 
+  /** Returns the size of the stored records that the scan has passed for the current key. */
+  long storedBytes();
+
   @Override
   void close();
 }

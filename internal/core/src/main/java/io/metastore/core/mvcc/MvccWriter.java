@@ -230,9 +230,9 @@ public final class MvccWriter implements ReadState {
 
   /** Returns the newest record of a key as the running command sees it. */
   @Override
-  public Optional<KeyRecord> current(byte[] key) {
+  public Optional<KeyRecord> current(byte[] key, RecordPart part) {
     Optional<KeyRecord> recent = cache.find(key);
-    return recent.isPresent() ? recent : ReadState.super.current(key);
+    return recent.isPresent() ? recent : ReadState.super.current(key, part);
   }
 
   /**
@@ -283,7 +283,7 @@ public final class MvccWriter implements ReadState {
    */
   void put(byte[] key, @Nullable KeyRecord previous, ByteString value, long lease) {
     operations++;
-    counts.put((long) key.length + value.size());
+    counts.put((long) key.length + value.size(), revision + 1);
     Revision modRevision = nextChange();
     KeyRecord record =
         KeyRecord.of(

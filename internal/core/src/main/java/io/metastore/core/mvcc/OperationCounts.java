@@ -11,12 +11,16 @@ import java.util.concurrent.atomic.LongAdder;
  * server/storage/mvcc/metrics_txn.go}.
  */
 public final class OperationCounts {
+  private static final long LARGE_PUT_BYTES = 16 << 10;
+
   private final LongAdder ranges = new LongAdder();
   private final LongAdder puts = new LongAdder();
   private final LongAdder putBytes = new LongAdder();
   private final LongAdder deletes = new LongAdder();
   private final LongAdder txns = new LongAdder();
   private final LongAdder changes = new LongAdder();
+  // Written by the apply thread.
+  private volatile long largePutRevision;
 
   /** Counts ranges that were read together. More than one range is a transaction. */
   public void read(int count) {
@@ -33,7 +37,10 @@ public final class OperationCounts {
    *
    * @param bytes size of key and value
    */
-  void put(long bytes) {
+  void put(long bytes, long revision) {
+    if (bytes >= LARGE_PUT_BYTES) {
+      largePutRevision = revision;
+    }
     puts.increment();
     putBytes.add(bytes);
   }
@@ -67,6 +74,11 @@ public final class OperationCounts {
   /** Returns the size of the keys and values of all puts, in bytes. */
   public long putBytes() {
     return putBytes.sum();
+  }
+
+  /** Returns the revision of the newest put of 16 KiB or more; 0 if there was none. */
+  public long largePutRevision() {
+    return largePutRevision;
   }
 
   /** Returns the number of delete operations, whatever their number of keys. */

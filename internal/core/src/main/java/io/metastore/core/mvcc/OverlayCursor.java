@@ -89,6 +89,11 @@ final class OverlayCursor implements Cursor {
   }
 
   @Override
+  public int valueLength() {
+    return currentAbove == null ? below.valueLength() : currentAbove.getValue().length;
+  }
+
+  @Override
   public void close() {
     below.close();
   }

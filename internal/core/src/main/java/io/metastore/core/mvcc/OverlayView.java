@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -187,18 +188,35 @@ public final class OverlayView implements StorageView {
   }
 
   @Override
+  public Optional<byte[]> getPrefix(Keyspace keyspace, byte[] key, int length) {
+    NavigableMap<byte[], byte[]> above = written.get(keyspace);
+    return above != null && above.containsKey(key)
+        ? get(keyspace, key)
+        : base.getPrefix(keyspace, key, length);
+  }
+
+  @Override
   public Cursor scan(Keyspace keyspace, KeyRange range, ScanDirection direction) {
     Cursor below = base.scan(keyspace, range, direction);
     NavigableMap<byte[], byte[]> above = written.get(keyspace);
     if (above == null || range.isEmpty()) {
       return below;
     }
-    NavigableMap<byte[], byte[]> within = above.tailMap(range.from(), true);
-    if (range.to().isPresent()) {
-      within = within.headMap(range.to().get(), false);
-    }
+    NavigableMap<byte[], byte[]> within = within(above, range);
     return new OverlayCursor(
         below, direction == ScanDirection.FORWARD ? within : within.descendingMap(), direction);
+  }
+
+  /** Returns the keys of a range, which is not empty, that are put or deleted in the overlay. */
+  public Set<byte[]> writtenKeys(KeyRange range) {
+    NavigableMap<byte[], byte[]> above = written.get(Keyspace.CURRENT);
+    return above == null ? Set.of() : within(above, range).keySet();
+  }
+
+  private static NavigableMap<byte[], byte[]> within(
+      NavigableMap<byte[], byte[]> entries, KeyRange range) {
+    NavigableMap<byte[], byte[]> later = entries.tailMap(range.from(), true);
+    return range.to().map(to -> later.headMap(to, false)).orElse(later);
   }
 
   /**

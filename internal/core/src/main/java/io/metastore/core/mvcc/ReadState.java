@@ -1,6 +1,5 @@
 package io.metastore.core.mvcc;
 
-import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.StorageView;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +13,12 @@ public interface ReadState {
 
   /** Returns the newest record of a key; empty if it is not live. */
   default Optional<KeyRecord> current(byte[] key) {
-    return view().get(Keyspace.CURRENT, key).map(KeyRecord::decode);
+    return current(key, RecordPart.WHOLE);
+  }
+
+  /** Returns at least a part of the newest record of a key; empty if it is not live. */
+  default Optional<KeyRecord> current(byte[] key, RecordPart part) {
+    return part.find(view(), key);
   }
 
   /** Returns the newest readable revision, which is also the default for reads. */

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.metastore.core.message.Compare;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.mvcc.ReadState;
+import io.metastore.core.mvcc.RecordPart;
 import io.metastore.core.mvcc.range.RangeReader;
 import java.util.List;
 
@@ -20,11 +21,12 @@ final class Compares {
 
   /** Returns true if a condition holds. For a range, it must hold for every key in it. */
   private static boolean holds(ReadState state, Compare compare) {
+    boolean ofValue = compare.getTarget() == Compare.CompareTarget.VALUE;
+    RecordPart part = ofValue ? RecordPart.WHOLE : RecordPart.METADATA;
     return RangeReader.allMatch(
-            state, compare.getKey(), compare.getRangeEnd(), kv -> holds(compare, kv))
+            state, compare.getKey(), compare.getRangeEnd(), part, kv -> holds(compare, kv))
         // An absent key has no value to compare, so neither "equal" nor "not equal" holds.
-        .orElseGet(
-            () -> compare.getTarget() != Compare.CompareTarget.VALUE && holds(compare, ABSENT));
+        .orElseGet(() -> !ofValue && holds(compare, ABSENT));
   }
 
   private static boolean holds(Compare compare, KeyValue kv) {

@@ -7,6 +7,7 @@ import io.metastore.api.storage.Keyspace;
 import io.metastore.core.Texts;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.mvcc.DrainedStore;
+import io.metastore.core.mvcc.OperationCounts;
 import io.metastore.core.task.TaskScope;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -38,7 +39,7 @@ final class IdleIndexerTest {
                   return store.view().hold();
                 }
               },
-              () -> 0,
+              new OperationCounts(),
               System::nanoTime)
           .start(
               scope,

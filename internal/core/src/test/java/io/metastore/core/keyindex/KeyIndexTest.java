@@ -22,9 +22,12 @@ import io.metastore.core.message.RangeRequest.SortOrder;
 import io.metastore.core.message.RangeRequest.SortTarget;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
+import io.metastore.core.mvcc.HistoryScan;
 import io.metastore.core.mvcc.KeyRecord;
 import io.metastore.core.mvcc.KeyScan;
+import io.metastore.core.mvcc.OperationCounts;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.mvcc.RecordPart;
 import io.metastore.core.task.TaskScope;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -39,6 +42,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -48,7 +52,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests of scans by the key index, against scans of CURRENT. */
 final class KeyIndexTest {
-  private static final KeyIndexPass.Limits SMALL = new KeyIndexPass.Limits(8, 4, 12, 2);
+  private static final KeyIndexPass.Limits SMALL = new KeyIndexPass.Limits(4, 12, 2);
   private static final String LARGE = "v".repeat(600);
   private static final int MANY = 3000;
 
@@ -71,7 +75,7 @@ final class KeyIndexTest {
 
   private static Optional<KeyIndexPass> nextPass(StoreUnderTest store, KeyIndexPass.Limits limits) {
     try (PublishedView view = store.view()) {
-      return KeyIndexPass.next(view, 1, limits);
+      return KeyIndexPass.next(view, 1, 0, limits);
     }
   }
 
@@ -89,29 +93,36 @@ final class KeyIndexTest {
     }
   }
 
-  private KeyScan current(PublishedView view, KeyRange range) {
-    Cursor cursor = view.view().scan(Keyspace.CURRENT, range, ScanDirection.FORWARD);
+  /** Opens a scan without the index, which counts its keys. */
+  private KeyScan plain(
+      PublishedView view, KeyRange range, long revision, ScanDirection direction) {
+    KeyScan scan = new HistoryScan(view.view(), range, revision, direction, RecordPart.WHOLE);
     return new KeyScan() {
       @Override
       public boolean next() {
-        boolean found = cursor.next();
+        boolean found = scan.next();
         scanned += found ? 1 : 0;
         return found;
       }
 
       @Override
       public byte[] key() {
-        return cursor.key();
+        return scan.key();
       }
 
       @Override
       public KeyRecord record() {
-        return KeyRecord.decode(cursor.value());
+        return scan.record();
+      }
+
+      @Override
+      public long storedBytes() {
+        return 1 << 30; // worth the index, however far it lags
       }
 
       @Override
       public void close() {
-        cursor.close();
+        scan.close();
       }
     };
   }
@@ -129,11 +140,18 @@ final class KeyIndexTest {
 
   /** Checks a scan by the index. Returns the number of keys that it has read from CURRENT. */
   private int check(StoreUnderTest store, KeyRange range, String name) {
+    return check(store, range, revision(store), ScanDirection.FORWARD, name);
+  }
+
+  private int check(
+      StoreUnderTest store, KeyRange range, long revision, ScanDirection direction, String name) {
     try (PublishedView view = store.view()) {
-      List<String> expected = all(current(view, range));
+      long readable = Math.max(revision, Math.max(1, view.compactedRevision()));
+      Function<KeyRange, KeyScan> plain = keys -> plain(view, keys, readable, direction);
+      List<String> expected = all(plain.apply(range));
       scanned = 0;
       assertEquals(
-          expected, all(new KeyIndexScan(view, range, 1, keys -> current(view, keys))), name);
+          expected, all(new KeyIndexScan(view, range, readable, direction, 1, plain)), name);
       return scanned;
     }
   }
@@ -173,8 +191,11 @@ final class KeyIndexTest {
         }
         check(store, KeyRange.all(), "seed " + seed);
         byte[] from = bytes(key(random.nextInt(400)));
-        check(store, KeyRange.of(from, bytes("k" + (7 + random.nextInt(2)))), "seed " + seed);
-        check(store, KeyRange.of(bytes("k"), from), "seed " + seed);
+        for (byte[] to : List.of(bytes("k7"), bytes(key(random.nextInt(400))))) {
+          long revision = revision(store) - (random.nextBoolean() ? 0 : random.nextInt(100));
+          ScanDirection direction = ScanDirection.values()[random.nextInt(2)];
+          check(store, KeyRange.of(from, to), revision, direction, "seed " + seed);
+        }
       }
     }
   }
@@ -184,7 +205,7 @@ final class KeyIndexTest {
   }
 
   @Test
-  void onlyChangedBlocksAreScanned() {
+  void onlyBlocksWithManyChangesAreScanned() {
     try (StoreUnderTest store = StoreUnderTest.open("memory", directory)) {
       fill(store, LARGE);
       assertEquals(MANY, check(store, KeyRange.all(), "no index"));
@@ -193,8 +214,9 @@ final class KeyIndexTest {
       assertTrue(firstBlock <= 128, firstBlock + " keys");
 
       store.done(StoreUnderTest.put("k5", LARGE));
-      assertEquals(firstBlock + 64, check(store, KeyRange.all(), "one block has changed"));
+      assertEquals(firstBlock, check(store, KeyRange.all(), "one key has changed"));
       IntStream.range(0, 500).forEach(n -> store.done(StoreUnderTest.put("k5-" + n, LARGE)));
+      assertEquals(firstBlock + 564, check(store, KeyRange.all(), "one block has changed"));
       catchUp(store, KeyIndexPass.Limits.DEFAULT);
       assertEquals(firstBlock, check(store, KeyRange.all(), "renewed"));
     }
@@ -202,7 +224,7 @@ final class KeyIndexTest {
 
   @Test
   void hugeValuesShortenStepsAndBlocks() {
-    KeyIndexPass.Limits limits = new KeyIndexPass.Limits(8, 128, 128, 16);
+    KeyIndexPass.Limits limits = new KeyIndexPass.Limits(128, 128, 16);
     String huge = "v".repeat(512 << 10);
     try (StoreUnderTest store = StoreUnderTest.open("memory", directory)) {
       IntStream.range(0, 40).forEach(n -> store.done(StoreUnderTest.put(key(n), huge)));
@@ -323,7 +345,7 @@ final class KeyIndexTest {
             return store.view();
           };
       try (TaskScope scope = TaskScope.open("test")) {
-        new KeyIndexer(afterClose, () -> 0, System::nanoTime)
+        new KeyIndexer(afterClose, new OperationCounts(), System::nanoTime)
             .start(scope, (batch, wanted) -> CompletableFuture.completedFuture(false));
         assertTrue(begun.tryAcquire(1, TimeUnit.MINUTES), "no pass begins");
       }
@@ -348,7 +370,7 @@ final class KeyIndexTest {
             return store.view();
           };
       try (TaskScope scope = TaskScope.open("test")) {
-        new KeyIndexer(views, () -> 0, System::nanoTime)
+        new KeyIndexer(views, new OperationCounts(), System::nanoTime)
             .start(
                 scope,
                 (batch, wanted) -> {
@@ -369,7 +391,7 @@ final class KeyIndexTest {
       fill(store, LARGE);
       Semaphore committed = new Semaphore(0);
       try (TaskScope scope = TaskScope.open("test")) {
-        new KeyIndexer(store::view, () -> 0, System::nanoTime)
+        new KeyIndexer(store::view, new OperationCounts(), System::nanoTime)
             .start(
                 scope,
                 (batch, wanted) -> {

@@ -1,6 +1,7 @@
 package io.metastore.testkit.storage;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -53,15 +54,22 @@ abstract class ScanContract extends EngineCase {
       assertThrows(IllegalStateException.class, () -> cursor.valuePrefix(1));
       for (byte[] value : values) {
         assertTrue(cursor.next());
+        assertEquals(value.length, cursor.valueLength(), "the length of the value");
         for (int length : new int[] {1, 7, 8, 9, 1000, 0, 2}) {
-          byte[] prefix = cursor.valuePrefix(length);
-          assertTrue(prefix.length >= Math.min(length, value.length), "the prefix is too short");
-          assertTrue(prefix.length <= value.length, "the prefix is longer than the value");
-          assertArrayEquals(Arrays.copyOf(value, prefix.length), prefix);
+          assertPrefix(value, length, cursor.valuePrefix(length));
+          assertPrefix(
+              value, length, view.getPrefix(Keyspace.CURRENT, cursor.key(), length).orElseThrow());
         }
         assertArrayEquals(value, cursor.value(), "the value after its prefixes");
       }
+      assertTrue(view.getPrefix(Keyspace.CURRENT, bytes(9), 1).isEmpty(), "an absent key");
     }
+  }
+
+  private static void assertPrefix(byte[] value, int length, byte[] prefix) {
+    assertTrue(prefix.length >= Math.min(length, value.length), "the prefix is too short");
+    assertTrue(prefix.length <= value.length, "the prefix is longer than the value");
+    assertArrayEquals(Arrays.copyOf(value, prefix.length), prefix);
   }
 
   @Test

@@ -38,6 +38,11 @@ final class CurrentScan implements KeyScan {
   }
 
   @Override
+  public long storedBytes() {
+    return cursor.valueLength();
+  }
+
+  @Override
   public void close() {
     cursor.close();
   }

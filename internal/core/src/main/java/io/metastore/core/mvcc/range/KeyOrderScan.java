@@ -7,7 +7,6 @@ import io.metastore.core.mvcc.KeyRanges;
 import io.metastore.core.mvcc.KeyRecord;
 import io.metastore.core.mvcc.KeyScan;
 import io.metastore.core.mvcc.ReadState;
-import io.metastore.core.mvcc.RecordPart;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -64,8 +63,7 @@ final class KeyOrderScan implements RangeScan {
   private KeyScan openRest() {
     KeyRange rest =
         passed == 0 ? query.range() : KeyRanges.beyond(query.range(), lastKey, direction);
-    RecordPart part = query.request().getKeysOnly() ? RecordPart.METADATA : RecordPart.WHOLE;
-    return KeyScans.open(query.state(), rest, query.revision(), direction, part);
+    return KeyScans.open(query.state(), rest, query.revision(), direction, query.part());
   }
 
   private @Nullable KeyRecord nextRecord(KeyScan keys) {

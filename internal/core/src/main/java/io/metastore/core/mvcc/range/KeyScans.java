@@ -5,7 +5,6 @@ import io.metastore.api.storage.ScanDirection;
 import io.metastore.core.keyindex.KeyIndexScan;
 import io.metastore.core.mvcc.HistoryScan;
 import io.metastore.core.mvcc.KeyScan;
-import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.ReadState;
 import io.metastore.core.mvcc.RecordPart;
 import java.util.function.Function;
@@ -17,16 +16,13 @@ final class KeyScans {
   /** Opens a scan of the keys that were live at a readable revision. */
   static KeyScan open(
       ReadState state, KeyRange range, long revision, ScanDirection direction, RecordPart part) {
-    if (revision != state.revisionToRead()) {
-      return new HistoryScan(state.view(), range, revision, direction, part);
-    }
-    Function<KeyRange, KeyScan> current =
-        keys -> new CurrentScan(state.view(), keys, direction, part);
-    // Not for a running command, whose changes are not in LOG yet.
+    Function<KeyRange, KeyScan> plain =
+        keys ->
+            revision == state.revisionToRead()
+                ? new CurrentScan(state.view(), keys, direction, part)
+                : new HistoryScan(state.view(), keys, revision, direction, part);
     return part == RecordPart.METADATA
-            && direction == ScanDirection.FORWARD
-            && state instanceof PublishedView view
-        ? new KeyIndexScan(view, range, KeyIndexScan.KEYS_MIN, current)
-        : current.apply(range);
+        ? new KeyIndexScan(state, range, revision, direction, KeyIndexScan.BYTES_MIN, plain)
+        : plain.apply(range);
   }
 }

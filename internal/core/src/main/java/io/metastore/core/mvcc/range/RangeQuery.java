@@ -83,10 +83,15 @@ record RangeQuery(ReadState state, RangeRequest request, long revision) {
     return KeyScans.open(state, range(), revision, direction, part);
   }
 
+  /** Returns the part of the records that the reply needs. */
+  RecordPart part() {
+    return request.getKeysOnly() || request.getCountOnly() ? RecordPart.METADATA : RecordPart.WHOLE;
+  }
+
   Optional<KeyRecord> find(byte[] key) {
     return revision == state.revisionToRead()
-        ? state.current(key)
-        : HistoryScan.find(state.view(), key, revision);
+        ? state.current(key, part())
+        : HistoryScan.find(state.view(), key, revision, part());
   }
 
   /** Returns a record as the reply has it. */

@@ -11,6 +11,7 @@ import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.mvcc.KeyRanges;
 import io.metastore.core.mvcc.KeyScan;
+import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.ReadState;
 import io.metastore.core.mvcc.RecordPart;
 import io.metastore.core.mvcc.ReplyRoom;
@@ -83,20 +84,30 @@ public final class RangeReader {
    * Checks whether a condition holds for all live keys of a range at the newest revision. Stops at
    * the first key for which it does not.
    *
+   * @param part the part of the records that the condition needs
    * @return empty if there are no keys
    */
   public static Optional<Boolean> allMatch(
-      ReadState state, ByteString key, ByteString rangeEnd, Predicate<KeyValue> condition) {
+      ReadState state,
+      ByteString key,
+      ByteString rangeEnd,
+      RecordPart part,
+      Predicate<KeyValue> condition) {
     if (KeyRanges.isSingle(rangeEnd)) {
-      return state.current(key.toByteArray()).map(found -> condition.test(found.toKeyValue(key)));
+      return state
+          .current(key.toByteArray(), part)
+          .map(found -> condition.test(found.toKeyValue(key)));
     }
     KeyRange range = KeyRanges.of(key, rangeEnd);
     if (range.isEmpty()) {
       return Optional.empty();
     }
     Optional<Boolean> all = Optional.empty();
+    // The outcome of a write must not depend on the key index, which differs between members.
     try (KeyScan scan =
-        new CurrentScan(state.view(), range, ScanDirection.FORWARD, RecordPart.WHOLE)) {
+        state instanceof PublishedView
+            ? KeyScans.open(state, range, state.revisionToRead(), ScanDirection.FORWARD, part)
+            : new CurrentScan(state.view(), range, ScanDirection.FORWARD, part)) {
       while (all.orElse(true) && scan.next()) {
         ByteString found = UnsafeByteOperations.unsafeWrap(scan.key());
         all = Optional.of(condition.test(scan.record().toKeyValue(found)));

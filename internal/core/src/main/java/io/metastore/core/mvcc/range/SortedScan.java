@@ -19,18 +19,20 @@ import org.jspecify.annotations.Nullable;
  * in the order of their keys.
  *
  * <p>A pass over the range selects the first keys of that order, with a heap of at most {@code
- * limit} keys and their sort targets. The records are read when they are returned. If the selection
+ * limit} keys and their sort targets. Values are read when they are returned. If the selection
  * exceeds its memory, the pass keeps fewer keys, and the next pass continues after the last of
  * them.
  */
 final class SortedScan implements RangeScan {
   private static final int CANDIDATE_OVERHEAD_BYTES = 64;
+  private static final byte[] NO_METADATA = {};
 
-  // A key and its sort target, which is a number or a value. Only the order compares them.
+  // A key and its sort target, which is a number or a value. For a reply without values, it also
+  // has the key's record without the value. Only the order compares candidates.
   @SuppressWarnings("ArrayRecordComponent")
-  private record Candidate(byte[] key, long number, ByteString value) {
+  private record Candidate(byte[] key, long number, ByteString value, byte[] metadata) {
     long bytes() {
-      return (long) CANDIDATE_OVERHEAD_BYTES + key.length + value.size();
+      return (long) CANDIDATE_OVERHEAD_BYTES + key.length + value.size() + metadata.length;
     }
   }
 
@@ -68,7 +70,11 @@ final class SortedScan implements RangeScan {
     }
     last = next;
     left--;
-    return query.toReply(next.key(), query.find(next.key()).orElseThrow());
+    return query.toReply(
+        next.key(),
+        query.request().getKeysOnly()
+            ? KeyRecord.decode(next.metadata())
+            : query.find(next.key()).orElseThrow());
   }
 
   private void select() {
@@ -115,11 +121,12 @@ final class SortedScan implements RangeScan {
   }
 
   private Candidate candidate(byte[] key, KeyRecord record) {
+    byte[] metadata = query.request().getKeysOnly() ? record.metadata() : NO_METADATA;
     return switch (query.request().getSortTarget()) {
-      case VERSION -> new Candidate(key, record.version(), ByteString.EMPTY);
-      case CREATE -> new Candidate(key, record.createRevision(), ByteString.EMPTY);
-      case MOD -> new Candidate(key, record.modRevision().main(), ByteString.EMPTY);
-      case VALUE -> new Candidate(key, 0, record.value());
+      case VERSION -> new Candidate(key, record.version(), ByteString.EMPTY, metadata);
+      case CREATE -> new Candidate(key, record.createRevision(), ByteString.EMPTY, metadata);
+      case MOD -> new Candidate(key, record.modRevision().main(), ByteString.EMPTY, metadata);
+      case VALUE -> new Candidate(key, 0, record.value(), metadata);
       case KEY, UNRECOGNIZED -> throw new IllegalStateException("the order is that of the keys");
     };
   }

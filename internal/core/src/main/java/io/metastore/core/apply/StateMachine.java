@@ -8,6 +8,7 @@ import io.metastore.api.storage.WriteBatch;
 import io.metastore.core.auth.AuthLedger;
 import io.metastore.core.auth.AuthState;
 import io.metastore.core.auth.AuthTable;
+import io.metastore.core.auth.ForeignKeys;
 import io.metastore.core.auth.TokenChange;
 import io.metastore.core.consensus.Reply;
 import io.metastore.core.digest.ChangeDigests;
@@ -46,6 +47,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
   // Used by the apply thread only; filled anew for each drain.
   private final WriteBatch batch = new WriteBatch();
   private final RecordCache cache;
+  private final ForeignKeys foreignKeys = new ForeignKeys();
   private final ReplyRoom replyRoom;
   private final ChangeDigests digests;
   // Used by the apply thread only.
@@ -182,6 +184,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
       SpillRecovery.recover(engine);
       batch.clear();
       cache.clear();
+      foreignKeys.clear();
       applied = AppliedEntries.read(store.newest().view());
       origins = OriginWriter.after(store.newest());
       digests.restart(store.state().appliedIndex());
@@ -202,7 +205,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
   }
 
   private int drain(List<Commit> commits, MvccWriter writer) {
-    AuthLedger ledger = new AuthLedger(store.auth(), writer.view());
+    AuthLedger ledger = new AuthLedger(store.auth(), writer, foreignKeys);
     List<LocalReplies> answers = new ArrayList<>(commits.size());
     long lastIndex = store.state().appliedIndex();
     int proposalCount = 0;
@@ -255,6 +258,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
     // The users that were deleted meanwhile are unknown, so all tokens are dropped.
     listeners.tokens().accept(List.of(new TokenChange.AllDropped()));
     cache.clear();
+    foreignKeys.clear();
     applied = AppliedEntries.read(newest.view());
     origins = OriginWriter.after(newest);
 

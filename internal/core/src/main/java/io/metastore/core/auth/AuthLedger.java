@@ -6,9 +6,11 @@ import io.metastore.core.message.AuthSwitch;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.message.Role;
 import io.metastore.core.message.User;
+import io.metastore.core.mvcc.MvccWriter;
 import io.metastore.core.mvcc.OverlayView;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Users and roles during one drain. Each command sees the changes of the earlier ones. Belongs to
@@ -17,6 +19,7 @@ import java.util.List;
 public final class AuthLedger {
   private final OverlayView view;
   private final List<TokenChange> tokenChanges = new ArrayList<>(0);
+  private final @Nullable ForeignKeys foreignKeys;
   private AuthState state;
 
   /**
@@ -28,6 +31,20 @@ public final class AuthLedger {
   public AuthLedger(AuthState state, OverlayView view) {
     this.state = state;
     this.view = view;
+    this.foreignKeys = null;
+  }
+
+  /**
+   * Starts a drain that continues with what earlier drains have found out about leases.
+   *
+   * @param state the published state
+   * @param writer receives the changes
+   */
+  public AuthLedger(AuthState state, MvccWriter writer, ForeignKeys foreignKeys) {
+    this.state = state;
+    this.view = writer.view();
+    this.foreignKeys = foreignKeys;
+    foreignKeys.follow(writer.leases(), view);
   }
 
   /** Returns the state after the last command. */
@@ -47,7 +64,8 @@ public final class AuthLedger {
    */
   public void check(Proposal proposal) {
     if (state.enabled() && proposal.getFromClient()) {
-      ProposalCheck.check(Permissions.of(state, Identity.of(proposal)), proposal, view);
+      ProposalCheck.check(
+          new Permissions(state, Identity.of(proposal), foreignKeys), proposal, view);
     }
   }
 
@@ -101,6 +119,9 @@ public final class AuthLedger {
 
   private void save(boolean enabled, long revision) {
     state = state.switched(enabled, revision);
+    if (foreignKeys != null) {
+      foreignKeys.clear(); // its answers would keep the former permissions in memory
+    }
     view.put(
         Keyspace.AUTH,
         AuthTable.SWITCH_KEY,

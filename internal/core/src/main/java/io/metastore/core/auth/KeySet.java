@@ -63,17 +63,38 @@ final class KeySet {
 
   /** Returns true if all keys of a range are in the set. */
   boolean covers(KeyRange range) {
+    int at = floor(range.from());
+    return at >= 0 && holds(intervals.get(at), range);
+  }
+
+  /** Returns true if a key is in the set. */
+  boolean contains(byte[] key) {
+    int at = floor(key);
+    return at >= 0 && intervals.get(at).contains(key);
+  }
+
+  /** Returns the first range outside the set from a key on; empty if there is none. */
+  Optional<KeyRange> gapFrom(byte[] key) {
+    int at = floor(key);
+    Optional<byte[]> end =
+        at + 1 < intervals.size() ? Optional.of(intervals.get(at + 1).from()) : Optional.empty();
+    Optional<byte[]> start = contains(key) ? intervals.get(at).to() : Optional.of(key);
+    return start.map(from -> new KeyRange(from, end));
+  }
+
+  /** Returns the index of the last interval that begins at or before a key; -1 if none does. */
+  private int floor(byte[] key) {
     int low = 0;
     int high = intervals.size() - 1;
     while (low <= high) {
       int middle = (low + high) >>> 1;
-      if (Arrays.compareUnsigned(intervals.get(middle).from(), range.from()) <= 0) {
+      if (Arrays.compareUnsigned(intervals.get(middle).from(), key) <= 0) {
         low = middle + 1;
       } else {
         high = middle - 1;
       }
     }
-    return high >= 0 && holds(intervals.get(high), range);
+    return high;
   }
 
   /**

@@ -14,7 +14,6 @@ import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.mvcc.KeyRanges;
-import io.metastore.core.mvcc.LeaseTable;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -34,15 +33,18 @@ public final class Permissions {
 
   private final AuthState state;
   private final Identity caller;
+  // Null except on the apply thread.
+  private final @Nullable ForeignKeys foreignKeys;
 
-  private Permissions(AuthState state, Identity caller) {
+  Permissions(AuthState state, Identity caller, @Nullable ForeignKeys foreignKeys) {
     this.state = state;
     this.caller = caller;
+    this.foreignKeys = foreignKeys;
   }
 
   /** Returns the permissions of a caller. */
   public static Permissions of(AuthState state, Identity caller) {
-    return new Permissions(state, caller);
+    return new Permissions(state, caller, null);
   }
 
   private boolean isUnrestricted() {
@@ -206,13 +208,14 @@ public final class Permissions {
     }
   }
 
-  private static void checkKeys(KeySet granted, long id, StorageView view) {
-    // Most leases lie within one permission. Each put would otherwise read all keys of its lease.
-    if (LeaseTable.span(view, id).map(granted::covers).orElse(true)) {
-      return;
+  private void checkKeys(KeySet granted, long id, StorageView view) {
+    boolean foreign =
+        foreignKeys == null
+            ? ForeignKeys.search(view, id, granted)
+            : foreignKeys.exist(view, id, granted);
+    if (foreign) {
+      throw MetastoreException.of(ErrorCode.PERMISSION_DENIED);
     }
-    LeaseTable.forEachKey(
-        view, id, key -> require(granted, ByteString.copyFrom(key), ByteString.EMPTY));
   }
 
   /**

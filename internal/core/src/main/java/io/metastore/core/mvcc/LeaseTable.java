@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Table of the leases and the keys attached to them, in the LEASE keyspace.
@@ -29,11 +30,27 @@ public final class LeaseTable {
   private static final int KEY_OFFSET = 1 + Long.BYTES;
   private static final byte[] NOTHING = {};
 
+  /** Receiver of the changes of the leases' keys. Called on the apply thread. */
+  public interface Listener {
+    /** Called before a key is attached to a lease, or detached from it. */
+    void changing(long lease, byte[] key, boolean attached);
+
+    /** Called when a lease is removed. */
+    void revoked(long lease);
+  }
+
   private final OverlayView view;
   private final List<LeaseChange> changes = new ArrayList<>();
+  // Belongs to the apply thread.
+  private @Nullable Listener listener;
 
   LeaseTable(OverlayView view) {
     this.view = view;
+  }
+
+  /** Sets the receiver of all further changes. */
+  public void reportTo(Listener receiver) {
+    listener = receiver;
   }
 
   /** Returns a lease by its id; empty if it was not granted, or was revoked. */
@@ -72,23 +89,23 @@ public final class LeaseTable {
 
   /** Returns true if any key is attached to a lease. */
   static boolean hasKeys(StorageView view, long id) {
-    return firstKey(view, id, ScanDirection.FORWARD).isPresent();
+    return firstKey(view, id, KeyRange.all()).isPresent();
   }
 
-  /** Returns the smallest range that has all keys of a lease; empty if there are none. */
-  public static Optional<KeyRange> span(StorageView view, long id) {
-    return firstKey(view, id, ScanDirection.FORWARD)
-        .map(
-            first -> {
-              byte[] last = firstKey(view, id, ScanDirection.BACKWARD).orElseThrow();
-              return KeyRange.of(first, Arrays.copyOf(last, last.length + 1));
-            });
-  }
-
-  private static Optional<byte[]> firstKey(StorageView view, long id, ScanDirection direction) {
-    try (Cursor rows = view.scan(Keyspace.LEASE, attachments(id), direction)) {
+  /** Returns the first key of a lease in a range; empty if there is none. */
+  public static Optional<byte[]> firstKey(StorageView view, long id, KeyRange keys) {
+    KeyRange range =
+        new KeyRange(
+            attachment(id, keys.from()),
+            keys.to().map(to -> attachment(id, to)).or(() -> attachments(id).to()));
+    try (Cursor rows = view.scan(Keyspace.LEASE, range, ScanDirection.FORWARD)) {
       return rows.next() ? Optional.of(attachedKey(rows.key())) : Optional.empty();
     }
+  }
+
+  /** Returns true if a key is attached to a lease. */
+  public static boolean isAttached(StorageView view, long id, byte[] key) {
+    return view.get(Keyspace.LEASE, attachment(id, key)).isPresent();
   }
 
   /** Returns the key of a lease's own record. */
@@ -134,6 +151,9 @@ public final class LeaseTable {
   void revoke(long id) {
     view.delete(Keyspace.LEASE, row(id));
     changes.add(new LeaseChange.Revoked(id));
+    if (listener != null) {
+      listener.revoked(id);
+    }
   }
 
   /** Ends a migration, in which all leases have got the time that they had left elsewhere. */
@@ -147,10 +167,18 @@ public final class LeaseTable {
       return;
     }
     if (from != 0) {
+      report(from, userKey, false);
       view.delete(Keyspace.LEASE, key(ATTACHED, from, userKey));
     }
     if (to != 0) {
+      report(to, userKey, true);
       view.put(Keyspace.LEASE, key(ATTACHED, to, userKey), NOTHING);
+    }
+  }
+
+  private void report(long lease, byte[] userKey, boolean attached) {
+    if (listener != null) {
+      listener.changing(lease, userKey, attached);
     }
   }
 

@@ -13,6 +13,12 @@ final class OpenChecks {
     }
   }
 
+  static void requireNotNegative(int number, String name) {
+    if (number < 0) {
+      throw new IllegalArgumentException(name + " cannot be negative: " + number);
+    }
+  }
+
   static void requireOneLimit(Duration history, long revisions) {
     if (Objects.requireNonNull(history, "history").isNegative() || revisions < 0) {
       throw new IllegalArgumentException(

@@ -1,5 +1,6 @@
 package io.metastore.api;
 
+import static io.metastore.api.OptionsDraft.heap;
 import static java.util.Objects.requireNonNull;
 
 import io.metastore.api.error.ErrorCode;
@@ -25,6 +26,7 @@ import java.util.Optional;
  * @param requestTimeout time that a call may take, positive; 7 seconds by default
  * @param maintenance limits of the store's size
  * @param memoryBytes memory budget of the store; see {@link #withMemory}
+ * @param keyBytesMax length of the longest key that a put may have; 0 for no limit
  */
 public record OpenOptions(
     Optional<Path> directory,
@@ -34,9 +36,10 @@ public record OpenOptions(
     Optional<InetSocketAddress> clients,
     Duration requestTimeout,
     Maintenance maintenance,
-    long memoryBytes)
+    long memoryBytes,
+    int keyBytesMax)
     implements FormerOpenOptions {
-  /** Copies the settings. A timeout or budget out of range is an IllegalArgumentException. */
+  /** Copies the settings. A number or time out of range is an IllegalArgumentException. */
   public OpenOptions {
     requireNonNull(directory, "directory");
     requireNonNull(storage, "storage");
@@ -46,6 +49,20 @@ public record OpenOptions(
     OpenChecks.requirePositive(requestTimeout, "requestTimeout");
     requireNonNull(maintenance, "maintenance");
     MemoryBudget unused = new MemoryBudget(memoryBytes); // checks it
+    OpenChecks.requireNotNegative(keyBytesMax, "keyBytesMax");
+  }
+
+  /** Creates options without a limit for keys. */
+  public OpenOptions(
+      Optional<Path> directory,
+      String storage,
+      Map<String, String> settings,
+      Member member,
+      Optional<InetSocketAddress> clients,
+      Duration timeout,
+      Maintenance maintenance,
+      long memoryBytes) {
+    this(directory, storage, settings, member, clients, timeout, maintenance, memoryBytes, 0);
   }
 
   /** Creates options whose memory budget is the whole heap. */
@@ -58,10 +75,6 @@ public record OpenOptions(
       Duration requestTimeout,
       Maintenance maintenance) {
     this(directory, storage, storageSettings, member, clients, requestTimeout, maintenance, heap());
-  }
-
-  private static long heap() {
-    return MemoryBudget.ofHeap().bytes();
   }
 
   /**
@@ -139,20 +152,11 @@ public record OpenOptions(
         URI peerUrl,
         InetSocketAddress peerListen,
         Map<String, List<URI>> initialCluster,
-        String clusterToken,
+        String token,
         Elections elections,
         Optional<Tls> tls,
         String transport) {
-      this(
-          name,
-          peerUrl,
-          peerListen,
-          initialCluster,
-          clusterToken,
-          elections,
-          tls,
-          transport,
-          FOUND);
+      this(name, peerUrl, peerListen, initialCluster, token, elections, tls, transport, FOUND);
     }
 
     /** Creates a founder with the built-in transport. */
@@ -173,20 +177,13 @@ public record OpenOptions(
     @Deprecated
     public Member(
         String name,
-        URI peerUrl,
-        InetSocketAddress peerListen,
-        Map<String, List<URI>> initialCluster,
-        String clusterToken,
-        Duration heartbeatInterval,
-        Duration electionTimeout) {
-      this(
-          name,
-          peerUrl,
-          peerListen,
-          initialCluster,
-          clusterToken,
-          new Elections(heartbeatInterval, electionTimeout),
-          Optional.empty());
+        URI url,
+        InetSocketAddress listen,
+        Map<String, List<URI>> cluster,
+        String token,
+        Duration heartbeat,
+        Duration election) {
+      this(name, url, listen, cluster, token, new Elections(heartbeat, election), Optional.empty());
     }
 
     /**
@@ -331,6 +328,11 @@ public record OpenOptions(
    */
   public OpenOptions withMemory(long bytes) {
     return OptionsDraft.edit(this, draft -> draft.memoryBytes = bytes);
+  }
+
+  /** Returns these options with a limit for the keys of puts, like {@code --max-key-bytes}. */
+  public OpenOptions withKeyLimit(int bytes) {
+    return OptionsDraft.edit(this, draft -> draft.keyBytesMax = bytes);
   }
 
   /** Returns these options with a limited age of history: older history is discarded. */

@@ -20,7 +20,13 @@ final class OptionsDraft {
   @Nullable InetSocketAddress clients;
   Duration requestTimeout = ConnectOptions.REQUEST_TIMEOUT;
   Maintenance maintenance = Maintenance.none();
-  long memoryBytes = MemoryBudget.ofHeap().bytes();
+  long memoryBytes = heap();
+  int keyBytesMax;
+
+  /** Returns the default memory budget. */
+  static long heap() {
+    return MemoryBudget.ofHeap().bytes();
+  }
 
   /** Returns a changed copy of options. */
   static OpenOptions edit(OpenOptions options, Consumer<OptionsDraft> change) {
@@ -33,6 +39,7 @@ final class OptionsDraft {
     draft.requestTimeout = options.requestTimeout();
     draft.maintenance = options.maintenance();
     draft.memoryBytes = options.memoryBytes();
+    draft.keyBytesMax = options.keyBytesMax();
     change.accept(draft);
     return draft.options();
   }
@@ -52,6 +59,7 @@ final class OptionsDraft {
         Optional.ofNullable(clients),
         requestTimeout,
         maintenance,
-        memoryBytes);
+        memoryBytes,
+        keyBytesMax);
   }
 }

@@ -57,6 +57,13 @@ final class OptionsTest {
   }
 
   @Test
+  void keyLimitIsOffByDefaultAndSurvivesOtherChanges() {
+    assertEquals(0, OpenOptions.inMemory().keyBytesMax());
+    assertEquals(9, OpenOptions.inMemory().withKeyLimit(9).withQuota(1).keyBytesMax());
+    assertRefused("keyBytesMax cannot be negative", () -> OpenOptions.inMemory().withKeyLimit(-1));
+  }
+
+  @Test
   @SuppressWarnings("NullAway") // The test passes null on purpose.
   void nullIsRefusedByName() {
     assertMissing("requestTimeout", () -> OpenOptions.inMemory().withRequestTimeout(null));

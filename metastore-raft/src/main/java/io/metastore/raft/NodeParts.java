@@ -19,8 +19,6 @@ import io.metastore.core.count.CountLimits;
 import io.metastore.core.lease.LeaseExpirer;
 import io.metastore.core.lease.LeaseRenewer;
 import io.metastore.core.member.MemberTable;
-import io.metastore.core.message.HashKVRequest;
-import io.metastore.core.message.HashKVResponse;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.mvcc.PublishedView;
@@ -191,7 +189,7 @@ final class NodeParts {
 
     stateMachine = newStateMachine(tokens);
     applyLoop = new ApplyLoop(stateMachine, flusher, options.metrics());
-    hashes = new WholeHashes(this::hash);
+    hashes = new WholeHashes(revision -> readers.hash(views, revision));
     tables = new TableHashes(views, stateMachine.digests(), System::nanoTime);
     archiver = options.maintenance().archive().map(this::newArchiver).orElse(null);
   }
@@ -270,11 +268,6 @@ final class NodeParts {
         directory.path(),
         memory.bytes(MemoryShare.SNAPSHOT_SORT),
         options.metrics());
-  }
-
-  private CompletableFuture<HashKVResponse> hash(long revision) {
-    return store.hashKv(
-        HashKVRequest.newBuilder().setRevision(revision).build(), options.tuning().peerTimeout());
   }
 
   private Archiver newArchiver(ArchiveOptions archive) {
@@ -383,7 +376,8 @@ final class NodeParts {
                 options.tuning().limits().requestBytesMax(),
                 options.tuning().limits().txnOpsMax(),
                 options.serverVersion(),
-                memory.bytes(MemoryShare.REPLY))),
+                memory.bytes(MemoryShare.REPLY),
+                options.tuning().limits().keyBytesMax())),
         readers.replies);
   }
 }

@@ -1,6 +1,5 @@
 package io.metastore.core;
 
-import io.metastore.api.error.ErrorCode;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryShare;
 import io.metastore.api.storage.StorageSizes;
@@ -11,7 +10,6 @@ import io.metastore.core.backup.send.SnapshotSender;
 import io.metastore.core.backup.send.SnapshotStream;
 import io.metastore.core.compact.Compactor;
 import io.metastore.core.consensus.Consensus;
-import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.lease.LeaseRenewer;
 import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.AlarmRequest;
@@ -52,7 +50,6 @@ import io.metastore.core.message.StatusResponse;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
 import io.metastore.core.origin.OriginQueries;
-import io.metastore.core.quota.Alarms;
 import io.metastore.core.quota.Quota;
 import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.reply.OpenResponse;
@@ -103,11 +100,7 @@ public final class ReplicatedStore implements MetadataStore {
     this.parts = parts;
     this.identity = identity;
     this.writes =
-        new WritePath(
-            parts.consensus(),
-            parts.maintenance().quota(),
-            parts.settings().requestBytesMax(),
-            caller);
+        new WritePath(parts.consensus(), parts.maintenance().quota(), parts.settings(), caller);
     this.reads =
         new ReadPath(
             parts.views(),
@@ -162,13 +155,25 @@ public final class ReplicatedStore implements MetadataStore {
    * @param txnOpsMax largest number of conditions, or of operations in a branch, of a transaction
    * @param serverVersion the version in the response to {@code Status}
    * @param replyBytesMax size of the keys and values in the largest reply that is one message
+   * @param keyBytesMax length of the longest key that a put may have; 0 for no limit
    */
   public record Settings(
       long leaseTtlSecondsMin,
       int requestBytesMax,
       int txnOpsMax,
       String serverVersion,
-      long replyBytesMax) {
+      long replyBytesMax,
+      int keyBytesMax) {
+    /** Creates settings without a limit for keys. */
+    public Settings(
+        long leaseTtlSecondsMin,
+        int requestBytesMax,
+        int txnOpsMax,
+        String serverVersion,
+        long replyBytesMax) {
+      this(leaseTtlSecondsMin, requestBytesMax, txnOpsMax, serverVersion, replyBytesMax, 0);
+    }
+
     /** Creates the settings of a member that has the JVM to itself. */
     public Settings(
         long leaseTtlSecondsMin, int requestBytesMax, int txnOpsMax, String serverVersion) {
@@ -367,28 +372,6 @@ public final class ReplicatedStore implements MetadataStore {
 
   @Override
   public StatusResponse status() {
-    ConsensusStatus status = parts.consensus().status();
-    StorageSizes stored = parts.maintenance().sizes().get();
-    String version = parts.settings().serverVersion();
-    StatusResponse.Builder response =
-        StatusResponse.newBuilder()
-            .setHeader(status.header(parts.views().state().revision()))
-            .setVersion(version)
-            .setDbSize(stored.totalBytes())
-            .setDbSizeInUse(stored.inUseBytes())
-            .setLeader(status.leaderId())
-            // A member without entries is at -1, which clients would read as an unsigned number.
-            .setRaftIndex(Math.max(status.committedIndex(), 0))
-            .setRaftTerm(status.term())
-            .setRaftAppliedIndex(Math.max(status.appliedIndex(), 0))
-            .setIsLearner(status.learner())
-            .setDbSizeQuota(parts.maintenance().quota().bytes())
-            .setStorageVersion(storageVersion())
-            .setDowngradeInfo(reads.downgrade());
-    if (!status.hasLeader()) {
-      response.addErrors(ErrorCode.NO_LEADER.text());
-    }
-    alarms().forEach(alarm -> response.addErrors(Alarms.text(alarm)));
-    return response.build();
+    return MemberStatus.of(parts, reads, storageVersion());
   }
 }

@@ -3,10 +3,14 @@ package io.metastore.core;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.DeleteRangeRequest;
+import io.metastore.core.message.ProposalOrBuilder;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeRequest.SortOrder;
 import io.metastore.core.message.RangeRequest.SortTarget;
+import io.metastore.core.message.RequestOp;
+import io.metastore.core.message.TxnRequest;
+import java.util.List;
 
 /**
  * Checks of a request that need no state, in etcd's order (etcd {@code
@@ -58,6 +62,34 @@ final class Requests {
   /** Checks a delete. */
   static void check(DeleteRangeRequest request) {
     requireKey(request.getKey().isEmpty());
+  }
+
+  /**
+   * Refuses a command that may put a key above a length. Only the proposing member checks this, so
+   * members with different limits apply the same. Longer keys can still be read and deleted.
+   *
+   * @param keyBytesMax 0 for no limit
+   */
+  static void checkKeyLengths(ProposalOrBuilder command, int keyBytesMax) {
+    if (keyBytesMax > 0
+        && Math.max(command.getPut().getKey().size(), longestPutKey(command.getTxn()))
+            > keyBytesMax) {
+      throw MetastoreException.of(ErrorCode.KEY_TOO_LONG);
+    }
+  }
+
+  private static int longestPutKey(TxnRequest txn) {
+    int longest = 0;
+    for (List<RequestOp> branch : List.of(txn.getSuccessList(), txn.getFailureList())) {
+      for (RequestOp op : branch) {
+        int bytes =
+            op.hasRequestTxn()
+                ? longestPutKey(op.getRequestTxn())
+                : op.getRequestPut().getKey().size();
+        longest = Math.max(longest, bytes);
+      }
+    }
+    return longest;
   }
 
   /** Refuses a request without a key. */

@@ -37,36 +37,36 @@ final class WritePath {
 
   private final Consensus consensus;
   private final Quota quota;
-  private final int requestBytesMax;
+  private final ReplicatedStore.Settings settings;
   private final Caller caller;
   private final @Nullable RangeCollector collector;
 
   /**
    * Creates the path.
    *
-   * @param requestBytesMax largest proposal in bytes
+   * @param settings has the limits of proposals and keys
    * @param caller the caller of the commands
    */
-  WritePath(Consensus consensus, Quota quota, int requestBytesMax, Caller caller) {
-    this(consensus, quota, requestBytesMax, caller, null);
+  WritePath(Consensus consensus, Quota quota, ReplicatedStore.Settings settings, Caller caller) {
+    this(consensus, quota, settings, caller, null);
   }
 
   private WritePath(
       Consensus consensus,
       Quota quota,
-      int requestBytesMax,
+      ReplicatedStore.Settings settings,
       Caller caller,
       @Nullable RangeCollector collector) {
     this.collector = collector;
     this.consensus = consensus;
     this.quota = quota;
-    this.requestBytesMax = requestBytesMax;
+    this.settings = settings;
     this.caller = caller;
   }
 
   /** Returns the path for one command, whose records the apply thread passes to a collector. */
   WritePath collectingWith(RangeCollector ranges) {
-    return new WritePath(consensus, quota, requestBytesMax, caller, ranges);
+    return new WritePath(consensus, quota, settings, caller, ranges);
   }
 
   /** Returns true if {@link #propose} would refuse a command with this check at once. */
@@ -107,6 +107,7 @@ final class WritePath {
     }
     try {
       check.run();
+      Requests.checkKeyLengths(builder, settings.keyBytesMax());
     } catch (MetastoreException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -139,7 +140,7 @@ final class WritePath {
   private CompletableFuture<Reply> propose(
       Caller proposer, Proposal.Builder builder, Duration timeout, int attempt) {
     Proposal proposal = proposer.sign(builder).build();
-    if (proposal.getSerializedSize() > requestBytesMax) {
+    if (proposal.getSerializedSize() > settings.requestBytesMax()) {
       return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.REQUEST_TOO_LARGE));
     }
     CompletableFuture<Reply> reply = append(proposal, timeout);

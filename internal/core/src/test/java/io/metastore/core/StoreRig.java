@@ -148,6 +148,15 @@ final class StoreRig implements AutoCloseable {
         replies);
   }
 
+  /** Returns the façade of a member that limits the length of keys. */
+  ReplicatedStore withKeyLimit(int bytes) {
+    return new ReplicatedStore(
+        parts(
+            Runnable::run,
+            Quota.UNLIMITED,
+            new ReplicatedStore.Settings(2, 1 << 20, 128, "3.6.5", 1 << 20, bytes)));
+  }
+
   private ReplicatedStore over(Executor executor, long quotaBytes) {
     return new ReplicatedStore(
         parts(

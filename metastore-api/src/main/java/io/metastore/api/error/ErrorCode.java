@@ -186,6 +186,9 @@ public enum ErrorCode implements io.metastore.api.ErrorCode {
       Status.FAILED_PRECONDITION,
       "metastore: ",
       "this cluster has data that did not come from this source; migrate into a new cluster"),
+  /** A put has a longer key than the member accepts. etcd has no such limit. */
+  KEY_TOO_LONG(
+      Status.INVALID_ARGUMENT, "metastore: ", "key is longer than the member's max-key-bytes"),
   /** The caller cancelled the request. A write may have happened. */
   CANCELED(Status.CANCELLED, "request canceled"),
   /** The caller's deadline passed. A write may have happened. */

@@ -234,7 +234,8 @@ public record ServerConfig(
             new TuningOptions.Limits(
                 found.get(Settings.PROPOSAL_QUEUE_MAX),
                 found.get(Settings.MAX_REQUEST_BYTES),
-                found.get(Settings.MAX_TXN_OPS)));
+                found.get(Settings.MAX_TXN_OPS),
+                found.get(Settings.MAX_KEY_BYTES)));
     return found.present(Settings.REQUEST_TIMEOUT)
         ? tuning.withRequestTimeout(found.get(Settings.REQUEST_TIMEOUT))
         : tuning;

@@ -211,6 +211,14 @@ public final class Settings {
           Integer.toString(DEFAULTS.limits().requestBytesMax()),
           Parsers.number(1024, REQUEST_BYTES_MAX),
           "Size of the largest request, in bytes.");
+  static final Setting<Integer> MAX_KEY_BYTES =
+      new Setting<>(
+          "max-key-bytes",
+          LIMITS,
+          "bytes",
+          Integer.toString(DEFAULTS.limits().keyBytesMax()),
+          Parsers.number(0, REQUEST_BYTES_MAX),
+          "Length of the longest key that a put may have, in bytes; 0 for no limit.");
   static final Setting<Integer> MAX_TXN_OPS =
       new Setting<>(
           "max-txn-ops",
@@ -313,6 +321,7 @@ public final class Settings {
           STORAGE_OPTION,
           PLUGINS_DIR,
           MAX_REQUEST_BYTES,
+          MAX_KEY_BYTES,
           MAX_TXN_OPS,
           WATCH_PROGRESS_NOTIFY_INTERVAL,
           QUOTA_BACKEND_BYTES,

@@ -209,6 +209,7 @@ public final class NodeProvider implements EmbeddedProvider {
             .withElections(
                 member.elections().heartbeatInterval(), member.elections().electionTimeout())
             .withMemory(options.memoryBytes())
+            .withKeyLimit(options.keyBytesMax())
             .withRequestTimeout(options.requestTimeout()),
         new MaintenanceOptions(
             options.maintenance().history(),

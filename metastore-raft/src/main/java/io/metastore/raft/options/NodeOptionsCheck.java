@@ -30,6 +30,9 @@ public final class NodeOptionsCheck {
         options.tuning().limits().requestBytesMax() >= 1,
         "max-request-bytes: must be at least 1, is " + options.tuning().limits().requestBytesMax());
     require(
+        options.tuning().limits().keyBytesMax() >= 0,
+        "max-key-bytes: must be at least 0, is " + options.tuning().limits().keyBytesMax());
+    require(
         options.tuning().electionTimeout().toNanos()
             >= 5 * options.tuning().heartbeatInterval().toNanos(),
         "election-timeout: must be at least 5 times heartbeat-interval, is "

@@ -82,8 +82,27 @@ public record TuningOptions(
    * @param proposalQueueMax maximum number of proposals that wait for the log, at least 1
    * @param requestBytesMax size of the largest proposal, in bytes
    * @param txnOpsMax maximum number of conditions, or of operations in a branch, of a transaction
+   * @param keyBytesMax length of the longest key that a put may have; 0 for no limit
    */
-  public record Limits(int proposalQueueMax, int requestBytesMax, int txnOpsMax) {}
+  public record Limits(int proposalQueueMax, int requestBytesMax, int txnOpsMax, int keyBytesMax) {
+    /** Creates limits that allow keys of any length. */
+    public Limits(int proposalQueueMax, int requestBytesMax, int txnOpsMax) {
+      this(proposalQueueMax, requestBytesMax, txnOpsMax, 0);
+    }
+  }
+
+  /** Returns the same options with another limit for the keys of puts; 0 for none. */
+  public TuningOptions withKeyLimit(int bytes) {
+    return new TuningOptions(
+        heartbeatInterval,
+        electionTimeout,
+        watchProgressInterval,
+        leaseCheckpoints,
+        tokenTtl,
+        new Limits(limits.proposalQueueMax(), limits.requestBytesMax(), limits.txnOpsMax(), bytes),
+        memoryBytes,
+        chosenRequestTimeout);
+  }
 
   /** Returns the same options with another heartbeat interval and election timeout. */
   public TuningOptions withElections(Duration heartbeat, Duration election) {

@@ -118,12 +118,10 @@ record Client(Cluster cluster, Member member, ManagedChannel channel, String use
                         ? pauseMillis
                         : pauseMillis / 4));
         cluster.checkAlive();
-        boolean queued = cluster.isProgressing();
-        if (!isDocumented(e)
-            && !(queued && e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED)) {
+        if (!isDocumented(e)) {
           throw new AssertionError(member + " fails a legal request: " + e.getMessage(), e);
         }
-        if (!queued && System.nanoTime() - start > Connection.DEADLINE.toNanos()) {
+        if (System.nanoTime() - start > Connection.DEADLINE.toNanos()) {
           throw new AssertionError(member + " keeps refusing a request: " + e.getMessage(), e);
         }
         cluster.countRefusal(code(e) == ErrorCode.OTHER ? "DISCONNECTED" : code(e).name());

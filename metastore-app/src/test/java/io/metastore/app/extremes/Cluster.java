@@ -10,7 +10,6 @@ import io.metastore.core.message.AlarmResponse;
 import io.metastore.core.message.HashKVRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,13 +18,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 
 /** Members of one round. Thread-safe once it has started. */
 final class Cluster implements AutoCloseable {
-  private static final Duration PROGRESS_GAP_MAX = Duration.ofMinutes(1);
-
   private final List<Member> members = new ArrayList<>();
   private final Users users = new Users();
   private final Map<String, Integer> refusals = new ConcurrentSkipListMap<>();
-
-  private volatile long lastWriteNanos = System.nanoTime();
 
   /** Starts a member for each set of flags, and waits until all serve. */
   void start(Path folder, List<Flags> flags) throws Exception {
@@ -94,16 +89,6 @@ final class Cluster implements AutoCloseable {
             });
     assertEquals(1, Set.copyOf(hashes).size(), "different hashes " + hashes);
     return hashes.getFirst();
-  }
-
-  /** Records that a workload has got one write further. */
-  void progressed() {
-    lastWriteNanos = System.nanoTime();
-  }
-
-  /** Returns true if requests that wait for long may be behind the writes of a workload. */
-  boolean isProgressing() {
-    return System.nanoTime() - lastWriteNanos < PROGRESS_GAP_MAX.toNanos();
   }
 
   void countRefusal(String reason) {

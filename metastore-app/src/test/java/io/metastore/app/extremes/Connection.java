@@ -27,7 +27,7 @@ import java.util.function.Predicate;
  * @param slow whether the client pauses before it takes a response
  */
 record Connection(ManagedChannel channel, String token, boolean slow) {
-  /** Longest time for a request and its retries, unless the writes of its crowd go on. */
+  /** Longest time for a request and its retries. Only a failing test reaches it. */
   static final Duration DEADLINE = Duration.ofMinutes(3);
 
   private static final long FIRST_PAUSE_MILLIS = 500;

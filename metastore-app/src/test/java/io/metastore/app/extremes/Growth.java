@@ -103,7 +103,8 @@ final class Growth {
     Write revoke = new Write(new Command.Revoke(records.lease()), records.all(), 0);
     requests.put("delete", () -> records.removal(delete).execute(client, client.smallPut()));
     requests.put("revoke", () -> revoke.execute(client, client.smallPut()));
-    Records large = new Records(records.prefix(), new Shape(1, bytes / 2, bytes / 2), 0);
+    int keyBytes = client.member().flags().keyBytesMax();
+    Records large = new Records(records.prefix(), new Shape(1, keyBytes, bytes - keyBytes), 0);
     requests.put("large put", () -> client.call(KVGrpc.getPutMethod(), Requests.put(large.put(0))));
     requests.put("large get", () -> client.read(large.get(0)));
     return requests;

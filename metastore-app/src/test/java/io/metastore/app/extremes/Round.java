@@ -45,9 +45,6 @@ record Round(
     int volumeBytes =
         members == 1 ? ABOVE_HEAP_BYTES : CLUSTER_BYTES.get(index / 2 % CLUSTER_BYTES.size());
     Shape.Kind large = LARGE.get(index % LARGE.size());
-    if (members > 1 && large == Shape.Kind.LONG_KEYS) {
-      volumeBytes = CLUSTER_BYTES.getFirst(); // See docs/internals/verification.md#extremes.
-    }
     List<Flags> first = flags(decks, "first", members);
     Flags widest = Collections.max(first, Comparator.comparingInt(Flags::requestBytesMax));
     List<Workload> workloads =

@@ -112,18 +112,28 @@ final class RoundRun {
     return wait.toNanos();
   }
 
-  /** Each member accepts its largest put, which all members then have, and refuses a larger one. */
+  /**
+   * Each member accepts its largest put with its longest key, which all members then have. It
+   * refuses a larger put, and a longer key.
+   */
   private void checkLimits() throws Exception {
     for (Member member : cluster.members()) {
       Client client = cluster.client(member);
       String prefix = "/" + member + "/";
-      Records largest = new Records(prefix, new Shape(1, 16, member.flags().payloadBytesMax()), 0);
+      int keyBytes = member.flags().keyBytesMax();
+      int valueBytes = member.flags().payloadBytesMax() - keyBytes;
+      Records largest = new Records(prefix, new Shape(1, keyBytes, valueBytes), 0);
+      Records longer = new Records(prefix, new Shape(1, keyBytes + 1, 0), 0);
       Records larger = new Records(prefix, new Shape(1, 16, member.flags().requestBytesMax()), 0);
       client.call(KVGrpc.getPutMethod(), Requests.put(largest.put(0)));
       assertTrue(
           client.failsWith(
               KVGrpc.getPutMethod(), Requests.put(larger.put(0)), ErrorCode.REQUEST_TOO_LARGE),
           member + " accepts a put above its limit");
+      assertTrue(
+          client.failsWith(
+              KVGrpc.getPutMethod(), Requests.put(longer.put(0)), ErrorCode.KEY_TOO_LONG),
+          member + " accepts a key above its limit");
       for (Member reader : cluster.members()) {
         Answer.Found found = (Answer.Found) cluster.client(reader).read(largest.get(0));
         assertEquals(

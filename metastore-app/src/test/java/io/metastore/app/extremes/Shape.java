@@ -7,9 +7,6 @@ record Shape(int keys, int keyBytes, int valueBytes) {
 
   private static final int SHORT_BYTES = 16;
 
-  /** The manual asks for a memory limit of 256 times the longest key. */
-  private static final int KEY_BYTES_MAX = 1536 << 10;
-
   /** Room in a transaction for the encoding of one operation. */
   private static final int OPERATION_BYTES = 48;
 
@@ -29,12 +26,12 @@ record Shape(int keys, int keyBytes, int valueBytes) {
               new Shape(2000, 1 << 10, 3 << 10),
               new Shape(2000, SHORT_BYTES, 10 << 10)));
     }
+    if (kind == Kind.LONG_KEYS) {
+      return new Shape(volumeBytes / limits.keyBytesMax(), limits.keyBytesMax(), SHORT_BYTES);
+    }
     int wanted = decks.deal(kind + " size", List.of(300 << 10, 1 << 20, Integer.MAX_VALUE));
     int bytes = Math.min(wanted, limits.payloadBytesMax() - SHORT_BYTES);
-    int keyBytes = Math.min(bytes, KEY_BYTES_MAX);
-    return kind == Kind.LONG_KEYS
-        ? new Shape(volumeBytes / keyBytes, keyBytes, SHORT_BYTES)
-        : new Shape(volumeBytes / bytes, SHORT_BYTES, bytes);
+    return new Shape(volumeBytes / bytes, SHORT_BYTES, bytes);
   }
 
   int recordBytes() {

@@ -69,7 +69,6 @@ final class WorkloadRun {
           List<Write.Done> done = new ArrayList<>();
           for (Write write = writes.poll(); write != null; write = writes.poll()) {
             done.add(write.execute(client, before));
-            cluster.progressed();
           }
           return done;
         };

@@ -41,6 +41,7 @@ final class Readers implements AutoCloseable {
     scans = new ThreadPool(member + "/scan", THREADS, WAITING_MAX);
     // Other threads read the pieces of large replies, so that no scan waits for them.
     lists = new ThreadPool(member + "/list", THREADS, WAITING_MAX);
+    // A platform thread too, because a hash scans the whole store.
     hashes = new ThreadPool(member + "/hash", 1, WAITING_MAX);
     replies = new LargeReplies(lists, LargeReplies.Limits.of(memory));
     long records = memory.bytes() / DISK_SHARE / options.tuning().limits().requestBytesMax();

@@ -23,7 +23,6 @@ import io.metastore.core.message.RangeRequest.SortTarget;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
 import io.metastore.core.mvcc.HistoryScan;
-import io.metastore.core.mvcc.KeyRecord;
 import io.metastore.core.mvcc.KeyScan;
 import io.metastore.core.mvcc.OperationCounts;
 import io.metastore.core.mvcc.PublishedView;
@@ -97,34 +96,7 @@ final class KeyIndexTest {
   private KeyScan plain(
       PublishedView view, KeyRange range, long revision, ScanDirection direction) {
     KeyScan scan = new HistoryScan(view.view(), range, revision, direction, RecordPart.WHOLE);
-    return new KeyScan() {
-      @Override
-      public boolean next() {
-        boolean found = scan.next();
-        scanned += found ? 1 : 0;
-        return found;
-      }
-
-      @Override
-      public byte[] key() {
-        return scan.key();
-      }
-
-      @Override
-      public KeyRecord record() {
-        return scan.record();
-      }
-
-      @Override
-      public long storedBytes() {
-        return 1 << 30; // worth the index, however far it lags
-      }
-
-      @Override
-      public void close() {
-        scan.close();
-      }
-    };
+    return new CountedScan(scan, () -> scanned++);
   }
 
   private static List<String> all(KeyScan scan) {
@@ -193,7 +165,8 @@ final class KeyIndexTest {
         byte[] from = bytes(key(random.nextInt(400)));
         for (byte[] to : List.of(bytes("k7"), bytes(key(random.nextInt(400))))) {
           long revision = revision(store) - (random.nextBoolean() ? 0 : random.nextInt(100));
-          ScanDirection direction = ScanDirection.values()[random.nextInt(2)];
+          ScanDirection direction =
+              random.nextBoolean() ? ScanDirection.FORWARD : ScanDirection.BACKWARD;
           check(store, KeyRange.of(from, to), revision, direction, "seed " + seed);
         }
       }

@@ -1,14 +1,15 @@
 package io.metastore.client;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.metastore.core.tls.CertificateRequest;
+import io.metastore.core.tls.CertificateRequest.Usage;
+import io.metastore.core.tls.CertifiedKey;
+import io.metastore.core.tls.KeyFiles;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.util.Base64;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 
 /**
  * Self-signed certificate for 127.0.0.1, with its key.
@@ -17,51 +18,14 @@ import java.util.Base64;
  * @param key file in PEM format
  */
 record Certificate(Path certificate, Path key) {
-  private static final char[] PASSWORD = "for the test".toCharArray();
-
-  /** Makes a certificate in a folder, with the JDK's keytool. */
-  static Certificate make(Path folder, String name)
-      throws IOException, InterruptedException, GeneralSecurityException {
-    Path store = folder.resolve(name + ".p12");
-    Process keytool =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                "-J-XX:TieredStopAtLevel=1",
-                "-genkeypair",
-                "-alias",
-                name,
-                "-keyalg",
-                "EC",
-                "-groupname",
-                "secp256r1",
-                "-dname",
-                "CN=" + name,
-                "-ext",
-                "san=ip:127.0.0.1",
-                "-validity",
-                "2",
-                "-storetype",
-                "PKCS12",
-                "-keystore",
-                store.toString(),
-                "-storepass",
-                new String(PASSWORD))
-            .inheritIO()
-            .start();
-    assertEquals(0, keytool.waitFor(), "keytool");
-    KeyStore keys = KeyStore.getInstance("PKCS12");
-    try (InputStream in = Files.newInputStream(store)) {
-      keys.load(in, PASSWORD);
-    }
-    Path certificate = folder.resolve(name + ".crt");
-    Path key = folder.resolve(name + ".key");
-    Files.writeString(certificate, pem("CERTIFICATE", keys.getCertificate(name).getEncoded()));
-    Files.writeString(key, pem("PRIVATE KEY", keys.getKey(name, PASSWORD).getEncoded()));
-    return new Certificate(certificate, key);
-  }
-
-  private static String pem(String what, byte[] content) {
-    String text = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content);
-    return "-----BEGIN " + what + "-----\n" + text + "\n-----END " + what + "-----\n";
+  /** Makes a certificate in a folder, for servers and clients. */
+  static Certificate make(Path folder, String name) throws IOException {
+    KeyFiles files = new KeyFiles(folder.resolve(name + ".crt"), folder.resolve(name + ".key"));
+    CertifiedKey.selfSigned(
+            CertifiedKey.newKey(),
+            CertificateRequest.of(
+                name, List.of("127.0.0.1"), Set.of(Usage.SERVER, Usage.CLIENT), Duration.ofDays(2)))
+        .write(files);
+    return new Certificate(files.certificate(), files.key());
   }
 }

@@ -210,6 +210,9 @@ final class AuthorityRotationIT {
     for (SteadyCalls calls : load) {
       calls.assertNoneFailed();
     }
+    // The load would only slow the next start down.
+    load.forEach(SteadyCalls::close);
+    load.clear();
 
     // All its connections are new, so that the members must accept each other's new certificates.
     member("n1").kill();

@@ -80,8 +80,7 @@ final class ArchiveIT {
         archived(files, Instant.now());
       }
       assertEquals(1, ArchiveSeries.in(files).size(), "the log had everything that was missing");
-      Command verify =
-          Command.run(temp, Map.of(), Command.metastore("snapshot", "verify", files.toString()));
+      Command verify = Command.inThisJvm("snapshot", "verify", files);
       assertEquals(0, verify.exitCode(), verify::toString);
       assertTrue(verify.output().contains(" to revision "), verify::toString);
       assertRestored(files, right);

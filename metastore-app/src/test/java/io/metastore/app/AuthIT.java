@@ -12,6 +12,7 @@ import io.etcd.jetcd.Watch;
 import io.etcd.jetcd.kv.GetResponse;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchResponse;
+import io.metastore.app.differential.OurNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -35,7 +36,7 @@ final class AuthIT {
   @Test
   void etcdctlSetsUsersUpAndClientsLogIn() throws Exception {
     Etcdctl.assumeInstalled();
-    try (ServerProcess server = ServerProcess.start(folder, "--bcrypt-cost=4")) {
+    try (OurNode server = OurNode.startReady(folder, "rocksdb", Map.of())) {
       Etcdctl etcdctl = Etcdctl.of(server);
       assertEquals("User root created", etcdctl.run("user", "add", "root:secret"));
       assertEquals("User alice created", etcdctl.run("user", "add", "alice:pa"));
@@ -96,7 +97,7 @@ final class AuthIT {
     }
   }
 
-  private static void useFromJetcd(ServerProcess server) throws Exception {
+  private static void useFromJetcd(OurNode server) throws Exception {
     String endpoint = "http://" + server.endpoint();
     try (Client alice =
             Client.builder()

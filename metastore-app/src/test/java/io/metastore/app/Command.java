@@ -1,6 +1,11 @@
 package io.metastore.app;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.metastore.app.cli.CommandLineInterface;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -10,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Result of a program that ran in a process of its own.
+ * Result of a program, which has usually run in a process of its own.
  *
  * @param exitCode exit code; above 128 if a signal ended the program
  * @param output standard output
@@ -49,6 +54,22 @@ public record Command(int exitCode, String output, String errors) {
     builder.environment().put("METASTORE_JAVA_OPTS", ServerProcess.JAVA_OPTIONS);
     builder.environment().putAll(environment);
     return builder;
+  }
+
+  /**
+   * Runs a command of {@code metastore} other than a server in this JVM, which saves the start of a
+   * process. Paths must be absolute.
+   */
+  public static Command inThisJvm(Object... arguments) {
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    ByteArrayOutputStream errors = new ByteArrayOutputStream();
+    int exitCode =
+        CommandLineInterface.run(
+            Arrays.stream(arguments).map(String::valueOf).toArray(String[]::new),
+            Map.of(),
+            new PrintStream(output, true, UTF_8),
+            new PrintStream(errors, true, UTF_8));
+    return new Command(exitCode, output.toString(UTF_8), errors.toString(UTF_8));
   }
 
   /** Runs a program in a folder and waits until it ends. */

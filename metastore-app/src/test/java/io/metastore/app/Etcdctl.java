@@ -3,6 +3,7 @@ package io.metastore.app;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.app.differential.OurNode;
 import io.metastore.testkit.Etcd;
 import io.metastore.testkit.Installed;
 import io.metastore.testkit.TestThread;
@@ -23,10 +24,10 @@ final class Etcdctl {
   private static final Path EXECUTABLE = Path.of("/usr/bin/etcdctl");
   private static final long DEADLINE_SECONDS = ServerProcess.DEADLINE_SECONDS;
 
-  private final ServerProcess server;
+  private final String endpoint;
 
-  private Etcdctl(ServerProcess server) {
-    this.server = server;
+  private Etcdctl(String endpoint) {
+    this.endpoint = endpoint;
   }
 
   /** Skips the test if etcdctl is not installed. */
@@ -35,13 +36,17 @@ final class Etcdctl {
   }
 
   static Etcdctl of(ServerProcess server) {
-    return new Etcdctl(server);
+    return new Etcdctl(server.endpoint());
+  }
+
+  static Etcdctl of(OurNode server) {
+    return new Etcdctl(server.endpoint());
   }
 
   private Process launch(String... arguments) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(EXECUTABLE.toString());
-    command.add("--endpoints=" + server.endpoint());
+    command.add("--endpoints=" + endpoint);
     command.addAll(Etcd.PATIENT_ETCDCTL);
     command.addAll(List.of(arguments));
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);

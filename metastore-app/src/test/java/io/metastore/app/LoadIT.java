@@ -1,14 +1,17 @@
 package io.metastore.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
+import io.metastore.testkit.Await;
+import io.metastore.testkit.TestThread;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
@@ -37,7 +40,7 @@ final class LoadIT {
   void everyAcknowledgedPutSurvivesAKill(String engine) throws Exception {
     Path acked = folder.resolve("acked");
     try (ServerProcess server = ServerProcess.start(folder, "--storage=" + engine)) {
-      Process load = load(server, acked);
+      Future<Command> load = load(server, acked);
       awaitAcked(acked, load);
       server.kill();
       assertLoadWasHit(load, acked);
@@ -51,7 +54,7 @@ final class LoadIT {
     Path acked = folder.resolve("acked");
     try (ServerProcess server =
         ServerProcess.start(folder, "--storage=" + engine, "--cors=http://localhost")) {
-      Process load = load(server, acked);
+      Future<Command> load = load(server, acked);
       awaitAcked(acked, load);
       server.terminate();
       server.awaitLine("stopping");
@@ -66,41 +69,38 @@ final class LoadIT {
     assertEverythingIsThere(engine, acked);
   }
 
-  private Process load(ServerProcess server, Path acked) throws IOException {
-    String[] command =
-        Command.metastore(
-            "bench",
-            "put",
-            "--endpoints=" + server.endpoint(),
-            "--conns=4",
-            "--clients=100",
-            "--total=" + PUTS_MAX,
-            "--key-space=" + PUTS_MAX,
-            "--key-size=" + KEY_BYTES,
-            "--sequential-keys",
-            "--warmup=0s",
-            "--give-up=10s",
-            "--record-acked=" + acked);
-    return Command.prepare(folder, Map.of(), command)
-        .redirectErrorStream(true)
-        .redirectOutput(folder.resolve("load").toFile())
-        .start();
+  /** Starts the load. It ends by itself when the server is gone. */
+  private static Future<Command> load(ServerProcess server, Path acked) {
+    return CompletableFuture.supplyAsync(
+        () ->
+            Command.inThisJvm(
+                "bench",
+                "put",
+                "--endpoints=" + server.endpoint(),
+                "--conns=4",
+                "--clients=100",
+                "--total=" + PUTS_MAX,
+                "--key-space=" + PUTS_MAX,
+                "--key-size=" + KEY_BYTES,
+                "--sequential-keys",
+                "--warmup=0s",
+                "--give-up=10s",
+                "--record-acked=" + acked),
+        TestThread::start);
   }
 
-  private void awaitAcked(Path acked, Process load) throws Exception {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
-    while (Files.notExists(acked) || Files.size(acked) < PUTS * (KEY_BYTES + 1L)) {
-      if (load.waitFor(1, TimeUnit.MILLISECONDS) || System.nanoTime() > deadline) {
-        load.destroyForcibly();
-        throw new IllegalStateException("no load: " + Files.readString(folder.resolve("load")));
-      }
-    }
+  private static void awaitAcked(Path acked, Future<Command> load) {
+    Await.until(
+        PUTS + " puts are acknowledged",
+        () -> {
+          assertFalse(load.isDone(), () -> "no load: " + load.resultNow());
+          return acked.toFile().length() >= PUTS * (KEY_BYTES + 1L);
+        });
   }
 
-  private void assertLoadWasHit(Process load, Path acked) throws Exception {
-    assertTrue(load.waitFor(DEADLINE_SECONDS, TimeUnit.SECONDS), "load does not end");
-    String report = Files.readString(folder.resolve("load"));
-    assertNotEquals(0, load.exitValue(), report);
+  private static void assertLoadWasHit(Future<Command> load, Path acked) throws Exception {
+    Command report = load.get(DEADLINE_SECONDS, TimeUnit.SECONDS);
+    assertNotEquals(0, report.exitCode(), report::toString);
     try (Stream<String> keys = Files.lines(acked)) {
       long count = keys.count();
       assertTrue(count >= PUTS && count < PUTS_MAX, count + " acknowledged: " + report);
@@ -110,11 +110,8 @@ final class LoadIT {
   private void assertEverythingIsThere(String engine, Path acked) throws Exception {
     try (ServerProcess server = ServerProcess.start(folder, "--storage=" + engine)) {
       Command verify =
-          Command.run(
-              folder,
-              Map.of(),
-              Command.metastore(
-                  "bench", "verify", "--endpoints=" + server.endpoint(), "--acked=" + acked));
+          Command.inThisJvm(
+              "bench", "verify", "--endpoints=" + server.endpoint(), "--acked=" + acked);
       assertEquals(0, verify.exitCode(), verify::toString);
       try (Stream<String> keys = Files.lines(acked)) {
         long count = keys.count();

@@ -89,7 +89,7 @@ final class SnapshotDiskIT {
       BackupFile.write(new Large(), out);
     }
     Path data = temp.resolve("data");
-    Command restored = run(List.of(), "snapshot", "restore", snapshot, "--data-dir=" + data);
+    Command restored = Command.inThisJvm("snapshot", "restore", snapshot, "--data-dir=" + data);
     assertEquals(0, restored.exitCode(), restored::toString);
     Path full = temp.resolve("full");
     Optional<SmallDisk> mounted = SmallDisk.mount(full, DISK_MEGABYTES);

@@ -9,6 +9,7 @@ import io.etcd.jetcd.Client;
 import io.etcd.jetcd.Watch;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchEvent;
+import io.metastore.app.differential.OurNode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
@@ -30,7 +31,7 @@ final class WatchIT {
   @ValueSource(strings = {"memory", "rocksdb"})
   void etcdctlWatchesHistoryAndWhatHappens(String engine) throws Exception {
     Etcdctl.assumeInstalled();
-    try (ServerProcess server = ServerProcess.start(folder, "--storage=" + engine)) {
+    try (OurNode server = OurNode.startReady(folder, engine, Map.of())) {
       Etcdctl etcdctl = Etcdctl.of(server);
       etcdctl.run("put", "a1", "x");
       etcdctl.run("put", "a2", "y");

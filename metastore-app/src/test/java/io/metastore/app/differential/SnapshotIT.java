@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.metastore.app.cli.CommandLineInterface;
+import io.metastore.app.Command;
 import io.metastore.backup.BackupSink;
 import io.metastore.backup.etcd.EtcdFile;
 import io.metastore.core.message.BackupLease;
@@ -22,16 +22,12 @@ import io.metastore.testkit.Etcd;
 import io.metastore.testkit.Installed;
 import io.metastore.testkit.MemoryFolder;
 import io.metastore.testkit.storage.Seed;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -172,10 +168,8 @@ final class SnapshotIT {
   }
 
   static void metastore(Object... command) {
-    ByteArrayOutputStream output = new ByteArrayOutputStream();
-    PrintStream print = new PrintStream(output, true, StandardCharsets.UTF_8);
-    String[] words = Arrays.stream(command).map(String::valueOf).toArray(String[]::new);
-    assertEquals(0, CommandLineInterface.run(words, Map.of(), print, print), output::toString);
+    Command run = Command.inThisJvm(command);
+    assertEquals(0, run.exitCode(), run::toString);
   }
 
   /** Restores a snapshot for another engine, and compares the new server with the original. */

@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -235,8 +234,7 @@ final class KubernetesIT {
       List<String> arguments = new ArrayList<>(List.of("snapshot", "restore", backup.toString()));
       arguments.addAll(cluster.identity(member));
       arguments.addAll(advisedFlags());
-      Command run =
-          Command.run(folder, Map.of(), Command.metastore(arguments.toArray(String[]::new)));
+      Command run = Command.inThisJvm(arguments.toArray());
       assertEquals(0, run.exitCode(), run::errors);
     }
     cluster.start();

@@ -1,6 +1,5 @@
 package io.metastore.client;
 
-
 import io.metastore.core.tls.CertificateRequest;
 import io.metastore.core.tls.CertificateRequest.Usage;
 import io.metastore.core.tls.CertifiedKey;

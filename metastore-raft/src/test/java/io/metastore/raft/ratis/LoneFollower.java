@@ -395,6 +395,7 @@ public final class LoneFollower implements AutoCloseable {
     executed.complete(null);
     electionGoesOn.complete(null);
     ((PeerServer) server.getServerRpc()).endTasks();
+    PrivateAccess.logWorkers(division().getRaftLog()).endEviction();
     PrivateAccess.logWorkers(division().getRaftLog()).wake();
     server.close();
   }

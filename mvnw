@@ -1,6 +1,7 @@
 #!/bin/sh
 # Runs Maven on a JDK that is new enough, whatever `java` is by default. Without an mvn on PATH, it fetches the Maven
 # of .mvn/maven.sha512 into ~/.cache/metastore: from Apache's archive, or from the Maven repository at MVNW_REPOURL.
+# "./mvnw verify" without further arguments adds the profile quick, and shortens Maven's output.
 set -eu
 
 here=$(cd -- "$(dirname -- "$0")" && pwd -P)
@@ -46,6 +47,38 @@ fetch_maven() (
   mv "$work/$name" "$cache" 2>/dev/null || [ -x "$maven" ] || fail "$cache/$name is damaged. Delete it."
 )
 
+# shorten LOG: copies Maven's output to LOG, and prints the modules, the errors, the result and the number of tests.
+# The last line of the input is Maven's exit code.
+shorten() {
+  run=0 failures=0 errors=0 skipped=0 code=1 shown='' explained=''
+  while IFS= read -r line; do
+    printf '%s\n' "$line" >&3
+    # A line without a level, as in a stack trace, belongs to the line before it.
+    case $line in
+      *'mvnw: exit code '*) code=${line##* } shown='' ;;
+      '[INFO] Building '*']' | '[INFO] BUILD '* | '[INFO] Total time'*) shown='' && printf '%s\n' "${line#* }" ;;
+      '[ERROR]'* | '[WARNING] '*.java:*) shown=yes explained=yes ;;
+      '[INFO]'* | '[WARNING]'*) shown='' ;;
+    esac
+    [ -z "$shown" ] || printf '%s\n' "$line"
+    case $line in
+      *'Time elapsed'*) ;;
+      '['*'] Tests run: '*)
+        IFS=':,' read -r _ a _ b _ c _ d _ <<TOTALS
+$line
+TOTALS
+        run=$((run + a)) failures=$((failures + b)) errors=$((errors + c)) skipped=$((skipped + d))
+        ;;
+    esac
+  done 3>"$1"
+  [ "$code" = 0 ] || [ -n "$explained" ] || tail -n 40 "$1"
+  echo "The whole output, with the seeds of random tests, is in $1."
+  echo "Tests run: $run, Failures: $failures, Errors: $errors, Skipped: $skipped"
+  # Maven can be told to ignore failed tests.
+  [ "$code" != 0 ] || [ $((failures + errors)) = 0 ] || code=1
+  return "$code"
+}
+
 if ! find_java 21 javac; then
   java_missing mvnw 'JDK 21 or later' \
     'Install one (Debian 13: apt install openjdk-21-jdk-headless; others: https://adoptium.net), or set JAVA_HOME to one.'
@@ -64,4 +97,13 @@ fi
 
 JAVA_HOME=$java_home
 export JAVA_HOME
-exec "$maven" "$@"
+if [ "$*" != verify ] || [ "$(pwd -P)" != "$here" ]; then
+  exec "$maven" "$@"
+fi
+
+mkdir -p target
+{
+  code=0
+  "$maven" --batch-mode -Pquick verify 2>&1 || code=$?
+  echo "mvnw: exit code $code"
+} | shorten target/verify.log

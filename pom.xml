@@ -75,7 +75,10 @@
     <it.tags.excluded/>
     <!-- The start cache takes a minute to make, and the quick tests do not need it. -->
     <start.cache>${skipTests}</start.cache>
-    <relocation.skip>false</relocation.skip>
+    <!-- See the profile quick. -->
+    <quick>false</quick>
+    <assembly.skipAssembly>false</assembly.skipAssembly>
+    <relocation.phase>package</relocation.phase>
 
     <checkstyle.version>13.11.0</checkstyle.version>
     <errorprone.version>2.52.0</errorprone.version>
@@ -295,11 +298,11 @@
           <executions>
             <execution>
               <id>relocate</id>
+              <phase>${relocation.phase}</phase>
               <goals>
                 <goal>shade</goal>
               </goals>
               <configuration>
-                <skip>${relocation.skip}</skip>
                 <createDependencyReducedPom>false</createDependencyReducedPom>
                 <minimizeJar>true</minimizeJar>
                 <relocations>
@@ -441,12 +444,11 @@
           <version>1.3.0.Final</version>
           <executions>
             <execution>
-              <phase>package</phase>
+              <phase>${relocation.phase}</phase>
               <goals>
                 <goal>add-module-info</goal>
               </goals>
               <configuration>
-                <skip>${relocation.skip}</skip>
                 <overwriteExistingFiles>true</overwriteExistingFiles>
                 <module>
                   <moduleInfoFile>${project.basedir}/src/main/descriptor/module-info.java</moduleInfoFile>
@@ -592,6 +594,16 @@
 
   <profiles>
     <profile>
+      <!-- For ./mvnw verify: without the distribution and the relocated jars, which no quick test needs. -->
+      <id>quick</id>
+      <properties>
+        <quick>true</quick>
+        <assembly.skipAssembly>true</assembly.skipAssembly>
+        <exec.skip>true</exec.skip>
+        <relocation.phase>none</relocation.phase>
+      </properties>
+    </profile>
+    <profile>
       <!-- Adds the long tests to the quick ones. -->
       <id>long</id>
       <properties>
@@ -707,7 +719,7 @@
         <maven.compiler.proc>full</maven.compiler.proc>
         <assembly.skipAssembly>true</assembly.skipAssembly>
         <exec.skip>true</exec.skip>
-        <relocation.skip>true</relocation.skip>
+        <relocation.phase>none</relocation.phase>
       </properties>
       <build>
         <!-- A folder of its own: Maven takes what was compiled without these checks for up to date. -->

@@ -232,6 +232,7 @@
               <goal>clean</goal>
             </goals>
             <configuration>
+              <skip>${assembly.skipAssembly}</skip>
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
               <filesets>
                 <fileset>
@@ -368,6 +369,13 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- All integration tests are long, because they need the distribution. -->
+      <id>quick</id>
+      <properties>
+        <skipITs>true</skipITs>
+      </properties>
+    </profile>
     <profile>
       <id>arm64</id>
       <activation>

@@ -4,18 +4,25 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: '17 2 * * *'
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
   ci:
+    name: tier ${{ matrix.tier }}
+    strategy:
+      fail-fast: false
+      matrix:
+        tier: [1, 2]
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 90
     # The tests compare with Debian's etcd. They also mount disks and start containers, for which they need root.
     container:
       image: debian:12
@@ -46,14 +53,17 @@ jobs:
           path: |
             ~/.m2/repository
             ~/.cache/metastore
-          key: build-${{ hashFiles('pom.xml', 'tests/compatibility/releases.txt') }}
-          restore-keys: build-
-      - run: bash .ci/run
+          key: build-${{ matrix.tier }}-${{ hashFiles('pom.xml', 'tests/compatibility/releases.txt') }}
+          restore-keys: build-${{ matrix.tier }}-
+      # Each night the second tier runs all groups, also those whose inputs have not changed.
+      - run: bash .ci/run --tier=${{ matrix.tier }} ${{ github.event_name == 'schedule' && '--all --keep-going' || '' }}
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
-          name: test-reports
+          name: test-reports-${{ matrix.tier }}
           path: |
+            target/ci
+            target/verify.log
             */target/*-reports
             */*/target/*-reports
             metastore-raft/target/explorer

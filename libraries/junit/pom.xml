@@ -14,6 +14,8 @@
   <description>A JUnit extension: a fresh store, or a cluster, for tests of any etcd client.</description>
 
   <properties>
+    <!-- All tests are long, because they need the relocated jar. -->
+    <skipTests>${quick}</skipTests>
     <!-- Tests run on the class path, as most programs that use this module do. -->
     <surefire.useModulePath>false</surefire.useModulePath>
     <!-- Tests of clusters mostly wait for elections. -->

@@ -14,6 +14,8 @@
   <description>A store, configuration, locks, health and metrics for Spring Boot 3.5 and 4.</description>
 
   <properties>
+    <!-- All tests are long, because they need the relocated jar. -->
+    <skipTests>${quick}</skipTests>
     <surefire.useModulePath>false</surefire.useModulePath>
     <boot4.skip>true</boot4.skip>
   </properties>

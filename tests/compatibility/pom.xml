@@ -14,6 +14,8 @@
   <description>Checks that this build offers everything that earlier releases offered. Nothing of it is shipped.</description>
 
   <properties>
+    <!-- All tests are long. -->
+    <skipTests>${quick}</skipTests>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
     <!-- The tests of two releases run at the same time. -->

@@ -14,6 +14,8 @@
   <description>Reproduces each known defect of Apache Ratis with the unchanged library. Nothing of it is shipped.</description>
 
   <properties>
+    <!-- All tests are long. -->
+    <skipTests>${quick}</skipTests>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
     <!-- The published jars cannot be on a module path. -->

@@ -24,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -97,7 +96,6 @@ final class BackupScriptsIT {
   }
 
   @Test
-  @Tag("quick")
   void threeMembersGoOnFromABackupThatWasMadeUnderLoad() throws Exception {
     ServerProcess original = ServerProcess.start(Files.createDirectory(temp.resolve("one")));
     servers.add(original);

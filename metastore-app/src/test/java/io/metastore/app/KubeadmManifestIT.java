@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * command and probes run unchanged, in a network namespace that has the node's address and etcd's
  * ports.
  */
+@Tag("chart")
 final class KubeadmManifestIT {
   private static final String ADDRESS = "192.0.2.1";
   private static final List<String> UNSHARE = List.of("unshare", "--map-root-user", "--net");

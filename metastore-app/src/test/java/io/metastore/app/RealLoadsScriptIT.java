@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests of {@code tests/benchmarks/real-loads.sh}. Its server is one member of etcd, which starts
  * fastest.
  */
+@Tag("benchmarks")
 final class RealLoadsScriptIT {
   private static final Path ETCD = Path.of("/usr/bin/etcd");
   private static final String SCRIPT =

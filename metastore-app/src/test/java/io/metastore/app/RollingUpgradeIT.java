@@ -25,6 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,9 +53,19 @@ final class RollingUpgradeIT {
 
   @TempDir private Path temp;
 
+  @Test
+  void clusterRollsForwardAndBackUntilItIsFinalized() throws Exception {
+    upgradeFrom("0.2.0", 4);
+  }
+
   @ParameterizedTest
-  @CsvSource({"0.2.0, 4", "0.1.0, 3", "0.0.2, 2"})
-  void clusterRollsForwardAndBackUntilItIsFinalized(String release, int version) throws Exception {
+  @CsvSource({"0.1.0, 3", "0.0.2, 2"})
+  @Tag("old-releases")
+  void clusterOfAnOlderReleaseRollsToo(String release, int version) throws Exception {
+    upgradeFrom(release, version);
+  }
+
+  private void upgradeFrom(String release, int version) throws Exception {
     Path previous = RELEASES.resolve(release);
     assumeTrue(
         Files.isExecutable(previous.resolve("bin/metastore")),

@@ -7,10 +7,12 @@ import io.metastore.testkit.Installed;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Test of {@code tests/benchmarks/slow-volume.sh} with a small store. */
+@Tag("benchmarks")
 final class SlowVolumeScriptIT {
   @Test
   void everyLoadIsMeasuredAndTheMemberNoticesTheVolume(@TempDir Path folder) throws Exception {

@@ -38,6 +38,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -472,6 +473,7 @@ final class ListPathTest {
   @ParameterizedTest
   @EnumSource(names = {"VERSION", "CREATE", "MOD", "VALUE"})
   @DisplayName("23: a sort target without an order sorts a stream as it sorts a range")
+  @Tag("long")
   void aTargetWithoutOrderSortsTheStream(SortTarget target) {
     fill();
     var unused = rig.consensus.propose(Texts.delete(key(0)), TIMEOUT);

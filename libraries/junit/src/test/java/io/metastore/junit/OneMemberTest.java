@@ -12,11 +12,13 @@ import io.metastore.api.Watch;
 import io.metastore.api.WatchOptions;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @MetastoreTest
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("long")
 class OneMemberTest {
   @Test
   void allClientsSeeTheSameStore(TestStore store, Metastore client) {

@@ -8,13 +8,11 @@ import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
 import io.metastore.api.error.MetastoreException;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @MetastoreTest(members = 3, tls = true)
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@Tag("quick")
 class ThreeMembersTlsIT {
   @Test
   void onlyClientsWithACertificateAreServed(TestStore store, Metastore client) {

@@ -46,6 +46,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -156,6 +157,7 @@ final class AuthOverNodeTest {
   @ParameterizedTest
   @ValueSource(strings = {"memory", "rocksdb"})
   @DisplayName("66, 67, 68: passwords, tokens, and what a restart leaves of them")
+  @Tag("long")
   void usersOutliveARestartAndTokensDoNot(String engine) throws Exception {
     start(engine);
     refused(ErrorCode.AUTH_NOT_ENABLED, () -> login("root", "secret"));

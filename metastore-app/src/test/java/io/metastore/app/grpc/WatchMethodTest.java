@@ -19,6 +19,7 @@ import io.metastore.testkit.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests of the watch method over a fake store. {@link WatchOverNodeTest} uses a real one. */
@@ -108,6 +109,7 @@ final class WatchMethodTest {
 
   @Test
   @DisplayName("54: with hasleader, a stream ends when the leader is lost; without, it goes on")
+  @Tag("long")
   void streamEndsWhenTheLeaderIsLost() throws Exception {
     try (WatchClient demanding = WatchClient.open(demandingLeader());
         WatchClient other = WatchClient.open(WatchGrpc.newStub(channel))) {

@@ -19,10 +19,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands that the chart renders, run as processes under the names of their pods. */
+@Tag("chart")
 final class ChartMembersIT {
   @TempDir private Path folder;
 

@@ -18,6 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The Helm chart in a real API server, with the commands of the manual. No controller runs, so the
  * test sets the result of a job.
  */
+@Tag("chart")
 class ChartObjectsIT {
   private static final String CHART = "packaging/helm/metastore";
   private static final String JOB = "job/store-metastore-scale-down";

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 class SimulationTest {
   private static final String COUNT = "metastore.simulation.schedules";
   private static final int COUNT_DEFAULT = 500;
+  private static final int COUNT_QUICK = 100;
 
   /** Far more schedules than it takes to find a planted fault. */
   private static final int PLANTED_MAX = 500;
@@ -30,9 +31,18 @@ class SimulationTest {
   }
 
   @Test
+  void everyInvariantHoldsOnAFewSchedules() {
+    simulate(COUNT_QUICK);
+  }
+
+  @Test
+  @Tag("long")
   void everyInvariantHoldsOnEverySchedule() {
+    simulate(Long.getLong(COUNT, COUNT_DEFAULT));
+  }
+
+  private static void simulate(long count) {
     LongFunction<String> simulation = new SimulatedClasses().simulation();
-    long count = Long.getLong(COUNT, COUNT_DEFAULT);
     long first = Seed.of("SimulationTest");
     System.out.printf("SimulationTest: %d schedules from -Dmetastore.seed=%d%n", count, first);
     for (long seed = first; seed < first + count; seed++) {

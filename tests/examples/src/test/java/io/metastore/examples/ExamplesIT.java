@@ -12,9 +12,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The README and the projects of two guides, built and run by the commands that they print. */
+@Tag("examples")
 final class ExamplesIT {
   private static final Guide README = new Guide("README.md");
   private static final Guide EMBEDDING = new Guide("docs/embedding.md");

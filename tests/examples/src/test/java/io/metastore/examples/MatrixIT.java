@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * must end by itself, so a thread that is left behind fails its test.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("examples")
 final class MatrixIT {
   private static final Path FOLDER = Path.of("target/matrix").toAbsolutePath();
   private static final Path PROJECT = FOLDER.resolve("project");

@@ -19,14 +19,12 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.objectweb.asm.ClassReader;
 
 /** The contents of the relocated jars, and of the BOM. */
-@Tag("quick")
 final class RelocatedJarsIT {
   private static final Path ROOT = Path.of("../..");
   private static final String SERVICES = "META-INF/services/";

@@ -17,9 +17,11 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The three instances of docs/spring.md, run by its commands on free ports. */
+@Tag("examples")
 final class SpringExampleIT {
   private static final Guide GUIDE = new Guide("docs/spring.md");
   private static final Pattern REPORT = Pattern.compile("report (\\d+): ");

@@ -17,9 +17,11 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.util.AutoCloseableLock;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Defects in the way in which a follower takes entries. */
+@Tag("ratis")
 class AppendDefectsIT {
   @AutoClose private final Group group = new Group();
 

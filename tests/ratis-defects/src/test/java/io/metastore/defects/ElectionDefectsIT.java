@@ -11,9 +11,11 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Defects of candidates, and of the thread that makes a follower one. */
+@Tag("ratis")
 class ElectionDefectsIT {
   @AutoClose private final Group group = new Group();
 

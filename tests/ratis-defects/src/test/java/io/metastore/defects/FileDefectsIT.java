@@ -18,12 +18,14 @@ import java.nio.file.Path;
 import java.util.Set;
 import org.apache.ratis.util.AtomicFileOutputStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Defects in the way in which term, vote and log reach the disk. */
+@Tag("ratis")
 class FileDefectsIT {
   @AutoClose private final Group group = new Group();
 

@@ -12,9 +12,11 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Defects by which one member is taken for another one, or for what it was before. */
+@Tag("ratis")
 class IdentityDefectsIT {
   @AutoClose private final Group group = new Group();
 

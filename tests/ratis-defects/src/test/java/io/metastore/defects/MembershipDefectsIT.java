@@ -23,9 +23,11 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Defects in changes of the configuration. */
+@Tag("ratis")
 class MembershipDefectsIT {
   @AutoClose private final Group group = new Group();
 

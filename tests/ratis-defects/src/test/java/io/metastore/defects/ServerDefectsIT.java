@@ -19,9 +19,11 @@ import org.apache.ratis.util.AwaitToRun;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Defects in reads, and in the start and the end of a server. */
+@Tag("ratis")
 class ServerDefectsIT {
   @AutoClose private final Group group = new Group();
 

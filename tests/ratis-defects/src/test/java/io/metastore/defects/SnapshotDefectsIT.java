@@ -21,9 +21,11 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Defects in the installation of snapshots that a follower fetches by itself. */
+@Tag("ratis")
 class SnapshotDefectsIT {
   @AutoClose private final Group group = new Group();
 

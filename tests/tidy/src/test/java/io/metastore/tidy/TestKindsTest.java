@@ -1,10 +1,13 @@
 package io.metastore.tidy;
 
+import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.FileSystems;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,17 +27,30 @@ class TestKindsTest {
   private static final Predicate<String> NEEDS_PROGRAM =
       finds("\\b(Installed\\.require|assumeInstalled|Etcd\\.start|Python\\.run)\\(");
 
+  private static final String SKIPS_TESTS = "<skipTests>${quick}<";
+
   /** Text of each class that Surefire runs. */
   private static Map<Path, String> unitTests;
 
   /** Text of each class that Failsafe runs. */
   private static Map<Path, String> integrationTests;
 
+  private static SourceTree tree;
+
+  /** The lines of {@code .ci/groups.txt}, each as the name of a group and its inputs. */
+  private static List<List<String>> groups;
+
   @BeforeAll
   static void readTheTests() throws IOException {
-    SourceTree tree = SourceTree.find();
-    unitTests = read(tree, "Test");
-    integrationTests = read(tree, "IT");
+    tree = SourceTree.find();
+    groups =
+        tree.read(Path.of(".ci/groups.txt"))
+            .lines()
+            .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+            .map(line -> List.of(line.split(" ", -1)))
+            .toList();
+    unitTests = read("Test");
+    integrationTests = read("IT");
   }
 
   @Test
@@ -62,13 +78,49 @@ class TestKindsTest {
         List.of(),
         matching(unitTests, finds("@Tag\\((?!\"long\"\\))")),
         "the only tag of a …Test is \"long\"");
+    String names = groups.stream().map(List::getFirst).distinct().collect(joining("|"));
     assertEquals(
         List.of(),
-        matching(integrationTests, finds("@Tag\\((?!\"quick\"\\))")),
-        "the only tag of an …IT is \"quick\"");
+        matching(integrationTests, finds("@Tag\\((?!\"(quick|" + names + ")\"\\))")),
+        "the tag of an …IT is \"quick\" or a group of .ci/groups.txt");
   }
 
-  private static Map<Path, String> read(SourceTree tree, String suffix) throws IOException {
+  @Test
+  void testsThatTheQuickBuildSkipsAreLong() throws IOException {
+    List<Path> lost = new ArrayList<>();
+    for (Path test : matching(unitTests, finds("(?m)^@Tag\\(\"long\"\\)").negate())) {
+      if (pomOf(test).contains(SKIPS_TESTS)) {
+        lost.add(test);
+      }
+    }
+    for (Path test : matching(integrationTests, finds("@Tag\\(\"quick\"\\)"))) {
+      if (pomOf(test).contains(SKIPS_TESTS) || pomOf(test).contains("<skipITs>true<")) {
+        lost.add(test);
+      }
+    }
+    assertEquals(List.of(), lost, "./mvnw verify skips these classes, so they must be long");
+  }
+
+  @Test
+  void everyInputOfTheSecondTierExists() {
+    List<String> missing =
+        groups.stream()
+            .flatMap(line -> line.stream().skip(1))
+            .filter(
+                input -> {
+                  String glob = "glob:" + input + "{,/**}";
+                  return tree.matching(FileSystems.getDefault().getPathMatcher(glob)::matches)
+                      .isEmpty();
+                })
+            .toList();
+    assertEquals(List.of(), missing, ".ci/groups.txt names files that do not exist");
+  }
+
+  private static String pomOf(Path test) throws IOException {
+    return tree.read(Path.of(test.toString().replaceFirst("src/test/.*", "pom.xml")));
+  }
+
+  private static Map<Path, String> read(String suffix) throws IOException {
     Map<Path, String> tests = new TreeMap<>();
     for (Path file :
         tree.matching(

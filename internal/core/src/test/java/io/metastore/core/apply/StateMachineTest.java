@@ -37,6 +37,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -306,6 +307,7 @@ final class StateMachineTest {
   }
 
   @Test
+  @Tag("long")
   void closeWhileReadersAcquireLeaksNoView() throws Exception {
     for (int round = 0; round < 200; round++) {
       StateMachine closing = StateMachine.open(engine, local);

@@ -29,6 +29,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,6 +99,7 @@ final class CountIndexTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"memory", "rocksdb"})
+  @Tag("long")
   void everyCountIsRightWhileTheIndexFollows(String engine) {
     long seed = Long.getLong("metastore.seed", System.nanoTime());
     try (StoreUnderTest store = StoreUnderTest.open(engine, directory)) {

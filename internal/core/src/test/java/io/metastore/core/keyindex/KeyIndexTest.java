@@ -44,6 +44,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -142,6 +143,7 @@ final class KeyIndexTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"memory", "rocksdb"})
+  @Tag("long")
   void everyScanIsRightWhileTheIndexFollows(String engine) {
     long seed = Long.getLong("metastore.seed", System.nanoTime());
     Random random = new Random(seed);

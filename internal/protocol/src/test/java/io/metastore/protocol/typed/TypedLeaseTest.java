@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -56,6 +57,7 @@ final class TypedLeaseTest {
   }
 
   @Test
+  @Tag("long")
   void slowRenewalIsJoinedByAnotherAndStillCounts() throws Exception {
     try (TypedMetastore store =
             new TypedMetastore(port, TTL, List.of(), new CompletableFuture<>(), () -> {});

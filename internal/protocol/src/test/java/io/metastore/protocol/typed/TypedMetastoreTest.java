@@ -29,6 +29,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests of the typed store with prepared responses. */
@@ -146,6 +147,7 @@ final class TypedMetastoreTest {
   }
 
   @Test
+  @Tag("long")
   void unexpectedFailureOfARenewalEndsNoLease() throws Exception {
     TypedMetastore store = store(() -> {});
     try (Lease one = store.lease(TIMEOUT);

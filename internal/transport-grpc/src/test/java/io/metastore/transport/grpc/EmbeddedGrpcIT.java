@@ -12,13 +12,11 @@ import io.metastore.testkit.network.FreePorts;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members in this JVM, with the transport that their options name. */
-@Tag("quick")
 @Timeout(120)
 final class EmbeddedGrpcIT {
   private final Map<String, URI> cluster = Map.of("a", url(), "b", url());

@@ -14,12 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
 /** Keys and documents as the properties of the application "shop" with the profile "prod". */
+@Tag("long")
 final class LayeredPropertiesTest {
   private static Map<String, String> read(String location, Object... keysAndValues) {
     StandardEnvironment environment = new StandardEnvironment();

@@ -21,7 +21,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -32,7 +31,6 @@ import org.springframework.context.event.EventListener;
 import org.springframework.validation.annotation.Validated;
 
 /** Imports from a remote store, and their changes. */
-@Tag("quick")
 @MetastoreTest
 final class RefreshIT {
   @Validated

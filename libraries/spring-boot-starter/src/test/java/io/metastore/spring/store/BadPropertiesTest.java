@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,6 +26,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.io.UrlResource;
 
 /** Properties as people type them. No case gets as far as a store. */
+@Tag("long")
 final class BadPropertiesTest {
   /** Reads {@code a=1;b=2}. C. is the cluster, which is then in memory; E. and R. the groups. */
   private static MetastoreProperties read(String text) {

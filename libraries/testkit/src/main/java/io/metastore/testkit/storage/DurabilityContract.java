@@ -9,6 +9,7 @@ import io.metastore.api.storage.StorageView;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Contract of durability: which commits a store has after a close or a crash. */
@@ -179,6 +180,7 @@ abstract class DurabilityContract extends EngineCase {
   }
 
   @Test
+  @Tag("long")
   void crashLosesOnlyWholeBatchesAfterTheLastFlush() throws Exception {
     Random random = Seed.random("crashLosesOnlyWholeBatchesAfterTheLastFlush");
     long before = 0;

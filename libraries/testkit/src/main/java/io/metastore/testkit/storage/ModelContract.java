@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Contract that random operations have the same result on an engine as on sorted maps. */
@@ -24,6 +25,7 @@ abstract class ModelContract extends EngineCase {
   private record Moment(StorageView view, ExpectedContent model) {}
 
   @Test
+  @Tag("long")
   void engineHasTheContentOfSortedMaps() {
     Random random = Seed.random("engineHasTheContentOfSortedMaps");
     StorageEngine engine = open();

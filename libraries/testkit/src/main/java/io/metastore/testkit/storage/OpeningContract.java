@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
 import java.util.ServiceLoader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Contract of {@code open} and of the provider. */
@@ -207,6 +208,7 @@ abstract class OpeningContract extends EngineCase {
   }
 
   @Test
+  @Tag("long")
   void changedByteIsFoundOrHarmless() throws IOException {
     Random random = Seed.random("changedByteIsFoundOrHarmless");
     StorageEngine engine = open();

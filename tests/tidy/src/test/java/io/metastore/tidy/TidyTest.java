@@ -93,6 +93,9 @@ class TidyTest {
     Map<Path, Path> named = new HashMap<>();
     List<String> breaches = new ArrayList<>();
     for (JavaSource source : sources) {
+      if (source.packageName().equals("org.apache.ratis.util")) {
+        continue; // a replacement must have the name that Ratis has chosen
+      }
       Path first = named.putIfAbsent(source.path().getFileName(), source.path());
       if (first != null && !first.toString().endsWith("-info.java")) {
         breaches.add(first + " and " + source.path());

@@ -89,7 +89,10 @@ final class Clients {
         burst(run, ONCE + call);
       } else if (dice.chance(0.35)) {
         create(run, ONCE + call);
-      } else if (dice.chance(0.45)) {
+        // At once, while the leader may not have applied what another member has acknowledged.
+        Run next = cluster.leader().filter(leader -> !leader.equals(run)).orElse(any);
+        read(client + " at " + next.name(), next, key);
+      } else if (dice.chance(0.55)) {
         write(caller, run, key, "v" + call);
       } else {
         read(caller, run, key);

@@ -31,6 +31,9 @@ final class Director implements Moment.Listener {
   /** Number of committed entries that show a working cluster, whose pipeline has begun. */
   private static final int COMMITS_MIN = 4;
 
+  /** Time for which clients call a cluster with learners, before a step can change its shape. */
+  private static final long LEARNERS_MILLIS = 1000;
+
   /** Longest time for which a stranded member waits for the others. */
   private static final long STRAND_MILLIS_MAX = 6000;
 
@@ -58,6 +61,9 @@ final class Director implements Moment.Listener {
   /** Takes all steps. */
   void run() throws InterruptedException {
     Dice pace = new Dice(stage.plan.seed(), "pace");
+    if (stage.plan.learners() > 0) {
+      stage.sleep(LEARNERS_MILLIS);
+    }
     for (int i = 0; i < STEPS && !stage.isOver(); i++) {
       stage.sleep(pace.between(30, 400));
       if (pace.chance(0.8)) {

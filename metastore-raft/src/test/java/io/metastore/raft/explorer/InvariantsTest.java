@@ -65,6 +65,18 @@ class InvariantsTest {
   }
 
   @Test
+  void anOnlyVoterNeedsNoVoteOfTheSecondOneThatItIsGetting() {
+    logs.elected("n1", 2, SECOND, new Voters(Set.of("n1", "n2"), Set.of("n1")), 1);
+    assertViolated();
+  }
+
+  @Test
+  void aSecondVoterNeedsTheVoteOfTheFirst() {
+    logs.elected("n2", 2, SECOND, new Voters(Set.of("n1", "n2"), Set.of("n1")), 1);
+    assertViolated(Invariant.ELECTION_QUORUM);
+  }
+
+  @Test
   void theCopyOfALearnerCommitsNothing() {
     lead();
     commitWith("n4");

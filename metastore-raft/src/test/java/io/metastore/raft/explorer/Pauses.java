@@ -16,6 +16,7 @@ final class Pauses {
 
   private static final double LOCK_RATE = 0.05;
   private static final double DISK_RATE = 0.02;
+  private static final long PAUSE_MILLIS_MAX = 300;
 
   private final Stage stage;
   private final String member;
@@ -72,7 +73,7 @@ final class Pauses {
   /** Called by a thread that has left a monitor or another lock at a place in the code. */
   void lockLeft(String place, boolean monitor) {
     if (shakenUntilNanos - System.nanoTime() > 0) {
-      pause(place, monitor ? MONITOR_RATE : LOCK_RATE, monitor ? 30 : 2);
+      pause(place, monitor ? MONITOR_RATE : LOCK_RATE, monitor ? 30 : 2, PAUSE_MILLIS_MAX);
     }
   }
 
@@ -83,28 +84,28 @@ final class Pauses {
    * @param changing true before a change of the log; false after a monitor
    */
   void overtaken(String place, boolean changing) {
-    pause(place, changing ? 0.9 : 0.15, 100);
+    pause(place, changing ? 0.9 : 0.15, 100, PAUSE_MILLIS_MAX);
   }
 
   /** Called before a file is synced. */
   void syncing() {
-    pause("disk", DISK_RATE, 2);
+    pause("disk", DISK_RATE, 2, PAUSE_MILLIS_MAX);
     while (stalledUntilNanos - System.nanoTime() > 0 && stage.choices.isOpen() && sleep(5)) {}
   }
 
   /** Called before the commit stage applies entries. */
   void applying() {
-    pause("apply", stage.plan.lagRate(), 2);
+    pause("apply", stage.plan.lagRate(), 2, 40);
     while (laggingUntilNanos - System.nanoTime() > 0 && stage.choices.isOpen() && sleep(10)) {}
   }
 
-  private void pause(String place, double rate, long millisMin) {
+  private void pause(String place, double rate, long millisMin, long millisMax) {
     Decision pause =
         stage.choices.at(
             member + " " + place,
             dice ->
                 dice.chance(rate)
-                    ? Decision.of("pause", dice.between(millisMin, 300))
+                    ? Decision.of("pause", dice.between(millisMin, millisMax))
                     : Decision.NONE);
     if (!pause.equals(Decision.NONE)) {
       boolean unused = sleep(pause.millis());

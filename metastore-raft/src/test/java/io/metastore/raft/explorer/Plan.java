@@ -78,7 +78,7 @@ record Plan(
         dice.oneOf(List.of(0.002, 0.01, 0.03)),
         dice.oneOf(List.of(0.0, 0.5, 1.0, 1.0)),
         dice.oneOf(List.of(0.1, 0.25, 0.5)),
-        dice.oneOf(hasLearners ? List.of(0.05, 0.2) : List.of(0.0, 0.02, 0.1)),
+        dice.oneOf(hasLearners ? List.of(0.3, 0.5) : List.of(0.0, 0.05, 0.3)),
         faults(dice, founders));
   }
 

@@ -56,9 +56,9 @@ public interface Watch extends Iterator<WatchEvent>, AutoCloseable {
   default void requestProgress() {}
 
   /**
-   * Returns how often the watch has continued after a lost connection. A watch cannot notice a
-   * restore that has kept the cluster's id, once the store has passed the watch's revision again.
-   * To rule that out, read the keys again when this number changes.
+   * Returns how often the watch has continued after a lost connection, or at another member. A
+   * watch cannot notice a restore that has kept the cluster's id, once the store has passed the
+   * watch's revision again. To rule that out, read the keys again when this number changes.
    */
   default long reconnections() {
     return 0;

@@ -18,8 +18,8 @@ public interface WatchListener {
   void changed(WatchEvent event);
 
   /**
-   * Learns that the watch has continued after a lost connection. No change is missed, unless the
-   * store was restored meanwhile; see {@link Watch#reconnections()}.
+   * Learns that the watch has continued after a lost connection, or at another member. No change is
+   * missed, unless the store was restored meanwhile; see {@link Watch#reconnections()}.
    */
   default void reconnected() {}
 

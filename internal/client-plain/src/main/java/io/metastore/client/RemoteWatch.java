@@ -64,7 +64,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
   private @Nullable OpenStream stream;
   private Duration retry = RETRY_FIRST;
   private WatchPosition position = new WatchPosition(0);
-  // True from the failure of a stream until the next stream is accepted.
+  // True from the failure or the move of a stream until the next stream is accepted.
   private boolean broken;
   // True while the receiver has only a part of a response, which another stream cannot continue.
   private boolean withinResponse;
@@ -120,6 +120,8 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
   @Override
   public void move() {
     dropStream();
+    // The old connection may have died silently, so a restore can hide behind a move too.
+    broken |= position.startRevision() > 0;
     open();
   }
 

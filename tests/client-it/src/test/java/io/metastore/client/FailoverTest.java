@@ -128,6 +128,8 @@ final class FailoverTest {
       Await.until("the watch begins", () -> watch.revision() == 10);
       own.state = State.FROZEN;
       Await.until("the watch moves", () -> other.count(WatchRequest.class) > 0);
+      // The silent member may be gone, and the other one restored from a copy.
+      Await.until("the move counts", () -> watch.reconnections() > 0);
     }
   }
 

@@ -20,6 +20,7 @@ import java.util.function.Function;
 final class Operator {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final int PRESENT_MAX = 5;
+  private static final int POLLS_MAX = 100;
 
   private final Stage stage;
   private final Cluster cluster;
@@ -79,8 +80,8 @@ final class Operator {
   private <T> void ask(
       String what, Member member, Function<ClusterStore, CompletableFuture<T>> call)
       throws InterruptedException {
-    // An operator waits for a leader, so that fewer steps are wasted.
-    while (stage.choices.isOpen() && leader().isEmpty()) {
+    // An operator waits a while for a leader, so that fewer steps are wasted.
+    for (int i = 0; i < POLLS_MAX && stage.choices.isOpen() && leader().isEmpty(); i++) {
       stage.links.delay(Plan.HEARTBEAT.toMillis());
     }
     Optional<Run> leader = leader();

@@ -21,6 +21,15 @@ sealed interface FormerOpenOptions permits OpenOptions {
    */
   @Deprecated
   default OpenOptions withUpkeep(OpenOptions.Upkeep other) {
-    return withMaintenance(other.current());
+    return withMaintenance(current(other));
+  }
+
+  /**
+   * @deprecated only the deprecated methods need this
+   */
+  @Deprecated
+  static OpenOptions.Maintenance current(OpenOptions.Upkeep former) {
+    return new OpenOptions.Maintenance(
+        former.history(), former.revisions(), former.quotaBytes(), former.recovers());
   }
 }

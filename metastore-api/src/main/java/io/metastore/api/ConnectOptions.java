@@ -63,14 +63,25 @@ public record ConnectOptions(
    * @param trusted certificates of the authorities that sign the servers' certificates; empty for
    *     the authorities that the JDK trusts
    * @param identity certificate of this client, for servers that ask for one
+   * @param source key and authorities in another form, instead of the two other components
    */
-  public record Tls(Optional<Path> trusted, Optional<Identity> identity) {
+  public record Tls(
+      Optional<Path> trusted, Optional<Identity> identity, Optional<TlsSource> source) {
     private static final Tls DEFAULT = new Tls(Optional.empty(), Optional.empty());
 
-    /** Checks that no component is null. */
+    /** Checks that no component is null, and that a source comes without files. */
     public Tls {
       Objects.requireNonNull(trusted, "trusted");
       Objects.requireNonNull(identity, "identity");
+      if (source.isPresent() && (trusted.isPresent() || identity.isPresent())) {
+        throw new IllegalArgumentException(
+            "withTls cannot be combined with trusting or identifiedBy");
+      }
+    }
+
+    /** Creates settings with files. */
+    public Tls(Optional<Path> trusted, Optional<Identity> identity) {
+      this(trusted, identity, Optional.empty());
     }
 
     /** Returns the default: the authorities that the JDK trusts, and no client certificate. */
@@ -133,17 +144,25 @@ public record ConnectOptions(
 
   /** Returns these options with a file of trusted authorities for the servers' certificates. */
   public ConnectOptions trusting(Path certificates) {
-    return new ConnectOptions(
-        endpoints, requestTimeout, new Tls(Optional.of(certificates), tls.identity()), user);
+    return with(new Tls(Optional.of(certificates), tls.identity(), tls.source()));
   }
 
   /** Returns these options with a client certificate and its private key. */
   public ConnectOptions identifiedBy(Path certificate, Path key) {
-    return new ConnectOptions(
-        endpoints,
-        requestTimeout,
-        new Tls(tls.trusted(), Optional.of(new Identity(certificate, key))),
-        user);
+    return with(new Tls(tls.trusted(), Optional.of(new Identity(certificate, key)), tls.source()));
+  }
+
+  /**
+   * Returns these options with a key store, an {@code SSLContext} or an encrypted key.
+   *
+   * @throws IllegalArgumentException if {@link #trusting} or {@link #identifiedBy} is used too
+   */
+  public ConnectOptions withTls(TlsSource source) {
+    return with(new Tls(tls.trusted(), tls.identity(), Optional.of(source)));
+  }
+
+  private ConnectOptions with(Tls other) {
+    return new ConnectOptions(endpoints, requestTimeout, other, user);
   }
 
   /** Returns these options with a user to log in as, whenever authentication is on. */

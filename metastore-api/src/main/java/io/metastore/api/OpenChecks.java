@@ -19,6 +19,12 @@ final class OpenChecks {
     }
   }
 
+  static void requireAuthorities(TlsSource source) {
+    if (source instanceof TlsSource.Pem files && files.authorities().isEmpty()) {
+      throw new IllegalArgumentException("a member needs a file of trusted CAs: " + source);
+    }
+  }
+
   static void requireOneLimit(Duration history, long revisions) {
     if (Objects.requireNonNull(history, "history").isNegative() || revisions < 0) {
       throw new IllegalArgumentException(

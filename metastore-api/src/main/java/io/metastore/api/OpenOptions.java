@@ -115,8 +115,7 @@ public record OpenOptions(
    * @param clusterToken text that distinguishes clusters with equal members
    * @param elections times that decide how soon a lost leader is replaced
    * @param tls certificate of this member, for the other members and for clients; empty for
-   *     connections in the clear. The peer URLs begin with {@code https} or {@code http}
-   *     accordingly
+   *     connections in the clear. With TLS, the peer URLs begin with {@code https}
    * @param peerTransport name of the transport between the members
    * @param bootstrap way in which the member gets into its cluster while its directory is empty
    */
@@ -131,8 +130,6 @@ public record OpenOptions(
       String peerTransport,
       Bootstrap bootstrap)
       implements FormerMember {
-    private static final Bootstrap FOUND = new Bootstrap.Found();
-
     /** Copies the map. */
     public Member {
       requireNonNull(name, "name");
@@ -149,14 +146,14 @@ public record OpenOptions(
     /** Creates a founder. */
     public Member(
         String name,
-        URI peerUrl,
-        InetSocketAddress peerListen,
-        Map<String, List<URI>> initialCluster,
+        URI url,
+        InetSocketAddress listen,
+        Map<String, List<URI>> cluster,
         String token,
         Elections elections,
         Optional<Tls> tls,
         String transport) {
-      this(name, peerUrl, peerListen, initialCluster, token, elections, tls, transport, FOUND);
+      this(name, url, listen, cluster, token, elections, tls, transport, new Bootstrap.Found());
     }
 
     /** Creates a founder with the built-in transport. */
@@ -216,12 +213,16 @@ public record OpenOptions(
     }
 
     /** Returns this member with other times for elections. */
-    public Member withElections(Duration heartbeatInterval, Duration electionTimeout) {
-      Elections times = new Elections(heartbeatInterval, electionTimeout);
-      return MemberDraft.edit(this, draft -> draft.elections = times);
+    public Member withElections(Duration heartbeat, Duration timeout) {
+      return MemberDraft.edit(this, draft -> draft.elections = new Elections(heartbeat, timeout));
     }
 
-    /** Returns this member with TLS. */
+    /** Returns this member with TLS from a key store, an SSLContext or an encrypted key. */
+    public Member withTls(TlsSource source) {
+      return withTls(new Tls(Path.of(""), Path.of(""), Path.of(""), Optional.of(source)));
+    }
+
+    /** Returns this member with TLS from PEM files. */
     public Member withTls(Tls certificates) {
       return MemberDraft.edit(this, draft -> draft.tls = requireNonNull(certificates, "tls"));
     }
@@ -264,13 +265,20 @@ public record OpenOptions(
    * @param certificate certificate of this member, for its host name or address
    * @param key key of the certificate, without a password
    * @param authorities certificates of the trusted authorities
+   * @param source key and authorities in another form; the three paths are then not used
    */
-  public record Tls(Path certificate, Path key, Path authorities) {
+  public record Tls(Path certificate, Path key, Path authorities, Optional<TlsSource> source) {
     /** Checks that no component is null. */
     public Tls {
       requireNonNull(certificate, "certificate");
       requireNonNull(key, "key");
       requireNonNull(authorities, "authorities");
+      source.ifPresent(OpenChecks::requireAuthorities);
+    }
+
+    /** Creates settings with files. */
+    public Tls(Path certificate, Path key, Path authorities) {
+      this(certificate, key, authorities, Optional.empty());
     }
   }
 
@@ -337,14 +345,12 @@ public record OpenOptions(
 
   /** Returns these options with a limited age of history: older history is discarded. */
   public OpenOptions keepingHistory(Duration time) {
-    return withMaintenance(
-        new Maintenance(time, 0, maintenance.quotaBytes(), maintenance.autoDisarm()));
+    return OptionsDraft.edit(this, draft -> draft.history(time, 0));
   }
 
   /** Returns these options with a limited number of revisions: older ones are discarded. */
   public OpenOptions keepingRevisions(long count) {
-    return withMaintenance(
-        new Maintenance(Duration.ZERO, count, maintenance.quotaBytes(), maintenance.autoDisarm()));
+    return OptionsDraft.edit(this, draft -> draft.history(Duration.ZERO, count));
   }
 
   /**
@@ -353,9 +359,7 @@ public record OpenOptions(
    * it disarms the alarm itself.
    */
   public OpenOptions withQuota(long bytes) {
-    return withMaintenance(
-        new Maintenance(
-            maintenance.history(), maintenance.revisions(), bytes, maintenance.autoDisarm()));
+    return OptionsDraft.edit(this, draft -> draft.quota(bytes));
   }
 
   /** Returns these options with other limits of the store's size. */
@@ -371,12 +375,12 @@ public record OpenOptions(
   public OpenOptions(
       Optional<Path> directory,
       String storage,
-      Map<String, String> storageSettings,
+      Map<String, String> settings,
       Member member,
       Optional<InetSocketAddress> clients,
-      Duration requestTimeout,
+      Duration timeout,
       Upkeep upkeep) {
-    this(directory, storage, storageSettings, member, clients, requestTimeout, upkeep.current());
+    this(directory, storage, settings, member, clients, timeout, FormerOpenOptions.current(upkeep));
   }
 
   /**
@@ -390,10 +394,6 @@ public record OpenOptions(
 
     public static Upkeep none() {
       return inMemory().upkeep();
-    }
-
-    Maintenance current() {
-      return new Maintenance(history, revisions, quotaBytes, recovers);
     }
   }
 }

@@ -49,6 +49,17 @@ final class OptionsDraft {
     storageSettings = settings;
   }
 
+  void history(Duration time, long revisions) {
+    maintenance =
+        new Maintenance(time, revisions, maintenance.quotaBytes(), maintenance.autoDisarm());
+  }
+
+  void quota(long bytes) {
+    maintenance =
+        new Maintenance(
+            maintenance.history(), maintenance.revisions(), bytes, maintenance.autoDisarm());
+  }
+
   /** Returns the options, which checks them. */
   OpenOptions options() {
     return new OpenOptions(

@@ -6,6 +6,7 @@ import io.metastore.core.tls.KeyFiles;
 import io.metastore.core.tls.TlsCredentials;
 import io.metastore.core.tls.TlsException;
 import io.metastore.core.tls.TlsOptions;
+import io.metastore.core.tls.TrustOptions;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
@@ -49,9 +50,12 @@ final class NewestSslContext extends SslContext implements AutoCloseable {
   static NewestSslContext open(ConnectOptions.Tls files) throws TlsException {
     Optional<KeyFiles> identity =
         files.identity().map(own -> new KeyFiles(own.certificate(), own.key()));
-    return new NewestSslContext(
-        TlsCredentials.open(
-            "servers", TlsOptions.ofClient(new ClientTls.Files(files.trusted(), identity))));
+    TlsOptions options =
+        files
+            .source()
+            .map(source -> TlsOptions.of(source, TrustOptions.Verified.SERVER))
+            .orElseGet(() -> TlsOptions.ofClient(new ClientTls.Files(files.trusted(), identity)));
+    return new NewestSslContext(TlsCredentials.open("servers", options));
   }
 
   private SslContext newest() {

@@ -34,7 +34,8 @@ public final class MetastoreAutoConfiguration {
     StoreDecorator decorator = decorators.getIfUnique(() -> store -> store);
     return decorator.decorate(
         EarlyStore.of(context)
-            .orElseGet(() -> StoreOpener.open(MetastoreProperties.of(context.getEnvironment()))));
+            .orElseGet(
+                () -> StoreOpener.open(MetastoreProperties.of(context.getEnvironment()), context)));
   }
 
   @Configuration(proxyBeanMethods = false)

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
 import io.metastore.spring.Applications.Small;
 import io.metastore.spring.store.SetupException;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringBootVersion;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -126,6 +129,49 @@ final class EmbeddedIT {
       assertTrue(Await.answer("a get", () -> a.getBean(Metastore.class).get("key")).isPresent());
       assertEquals(
           2, Await.answer("members", remote.getBean(Metastore.class).admin()::members).size());
+    }
+  }
+
+  /** Application that has Boot's SSL bundles too. */
+  @ImportAutoConfiguration({MetastoreAutoConfiguration.class, SslAutoConfiguration.class})
+  static class WithBundles {}
+
+  @Test
+  void memberAndClientFollowTheReloadsOfAnSslBundle(@TempDir Path folder) throws Exception {
+    Path certificate = folder.resolve("member.crt");
+    Path key = folder.resolve("member.key");
+    makeCertificate(certificate, key);
+    String bundle = "spring.ssl.bundle.pem.store.";
+    String[] tls = {
+      "metastore.tls.bundle=store",
+      bundle + "keystore.certificate=" + certificate,
+      bundle + "keystore.private-key=" + key,
+      bundle + "truststore.certificate=" + certificate,
+      bundle + "reload-on-update=true",
+      "spring.ssl.bundle.watch.file.quiet-period=200ms"
+    };
+    String clients = "127.0.0.1:" + FreePorts.next();
+    // The import opens the member before Boot has its bundles.
+    String[] member =
+        with(
+            tls,
+            "metastore.embedded.storage=memory",
+            "metastore.embedded.client-address=" + clients,
+            "spring.config.import=metastore:");
+    try (ConfigurableApplicationContext server = run(WithBundles.class, member);
+        ConfigurableApplicationContext remote =
+            run(WithBundles.class, with(tls, "metastore.remote.endpoints=https://" + clients))) {
+      makeCertificate(certificate, key);
+      ConnectOptions renewed =
+          ConnectOptions.to("https://" + clients)
+              .trusting(certificate)
+              .identifiedBy(certificate, key);
+      try (Metastore other = Metastore.connect(renewed)) {
+        Await.answer("a put with the new certificate", () -> other.put("key", "value"));
+      }
+      assertTrue(server.getBean(Metastore.class).get("key").isPresent());
+      assertTrue(
+          Await.answer("a get", () -> remote.getBean(Metastore.class).get("key")).isPresent());
     }
   }
 

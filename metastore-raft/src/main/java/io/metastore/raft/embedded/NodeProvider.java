@@ -240,6 +240,9 @@ public final class NodeProvider implements EmbeddedProvider {
 
   /** Returns the options of TLS in both directions. */
   static TlsOptions tls(OpenOptions.Tls files) {
+    if (files.source().isPresent()) {
+      return TlsOptions.of(files.source().get(), TrustOptions.Verified.BOTH);
+    }
     return TlsOptions.of(
         new KeyFiles(files.certificate(), files.key()),
         TrustOptions.of(TrustOptions.Verified.BOTH, files.authorities()));

@@ -68,6 +68,9 @@ public final class PeerTls implements AutoCloseable {
     secured.setSSLParameters(
         server == null ? credentials.serverParameters() : credentials.clientParameters());
     secured.startHandshake();
+    if (server == null) {
+      credentials.checkClient(secured.getSession(), socket.getInetAddress());
+    }
     credentials.endWhenRevoked(secured.getSession(), new OpenSocket(socket));
     return secured;
   }

@@ -60,6 +60,11 @@ final class Der {
     return parts;
   }
 
+  /** Returns a value without its tag and length. */
+  static byte[] content(byte[] value) throws IOException {
+    return Arrays.copyOfRange(value, start(value, 0), end(value, 0));
+  }
+
   /** Returns the position of the content of the value at a position. */
   private static int start(byte[] bytes, int at) throws IOException {
     int start = at + 2;

@@ -65,7 +65,11 @@ record OwnCertificate(Path file, List<X509Certificate> chain, PrivateKey key, In
     if (keys.isEmpty()) {
       throw new TlsException(file, "contains no private key in PEM format");
     }
-    return key(files, keys.getFirst(), algorithm, certificate);
+    PemBlock block = keys.getFirst();
+    if (block.encrypted() && files.password().isPresent()) {
+      block = EncryptedKey.decrypt(file, block, files.password().get());
+    }
+    return key(files, block, algorithm, certificate);
   }
 
   private static PrivateKey key(

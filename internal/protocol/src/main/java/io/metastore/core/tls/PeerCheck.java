@@ -55,7 +55,8 @@ final class PeerCheck extends X509ExtendedTrustManager {
     if (rules.verified() == TrustOptions.Verified.NONE) {
       return;
     }
-    if (jdk.getAcceptedIssuers().length == 0) {
+    // A program's own trust manager need not name its authorities.
+    if (rules.authorities().isPresent() && jdk.getAcceptedIssuers().length == 0) {
       throw new CertificateException(describe(chain[0]) + NOT_TRUSTED + ": all have expired");
     }
     try {
@@ -94,10 +95,22 @@ final class PeerCheck extends X509ExtendedTrustManager {
 
   private void checkClient(X509Certificate[] chain, JdkCheck check) throws CertificateException {
     check(chain, check);
+    checkUse(chain[0]);
+  }
+
+  private void checkUse(X509Certificate own) throws CertificateException {
     if (rules.serversOnly()
         && rules.verified() != TrustOptions.Verified.NONE
-        && !isForServers(chain[0])) {
-      throw new CertificateException(describe(chain[0]) + "is for clients only");
+        && !isForServers(own)) {
+      throw new CertificateException(describe(own) + "is for clients only");
+    }
+  }
+
+  /** Applies the rules for a client whose certificate another trust manager has accepted. */
+  void checkAccepted(X509Certificate own, InetAddress source) throws CertificateException {
+    checkUse(own);
+    if (rules.sourceChecked()) {
+      checkSource(own, source);
     }
   }
 

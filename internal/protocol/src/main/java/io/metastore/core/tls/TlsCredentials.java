@@ -2,22 +2,27 @@ package io.metastore.core.tls;
 
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
+import java.net.InetAddress;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Certificates, keys and trusted authorities for the TLS connections of one port or client. They
- * follow their files. Thread-safe; must be closed once.
+ * follow their files, or the source that a program gives. Thread-safe; must be closed once.
  */
 public final class TlsCredentials implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TlsCredentials.class);
@@ -38,6 +43,7 @@ public final class TlsCredentials implements AutoCloseable {
   private FileContents used;
   private FileContents judged;
   private FileContents last;
+  private @Nullable GivenKeys given;
   private Instant nextWarning = Instant.MIN;
 
   private TlsCredentials(
@@ -96,12 +102,40 @@ public final class TlsCredentials implements AutoCloseable {
   static TlsCredentials load(String purpose, TlsOptions options, InstantSource clock)
       throws TlsException {
     FileContents contents = FileContents.read(options.files());
-    TlsMaterial material = TlsMaterial.of(options, contents, clock.instant());
-    return new TlsCredentials(purpose, options, clock, contents, material);
+    GivenKeys given = options.source().map(GivenKeys::read).orElse(null);
+    TlsMaterial material =
+        given == null
+            ? TlsMaterial.of(options, contents, clock.instant())
+            : given.material(options.trust());
+    TlsCredentials loaded = new TlsCredentials(purpose, options, clock, contents, material);
+    loaded.given = given;
+    return loaded;
   }
 
   /** Reads the files, and uses them if they have changed since the last but one time. */
   void follow() {
+    options.source().map(GivenKeys::read).ifPresentOrElse(this::follow, this::followFiles);
+  }
+
+  private void follow(GivenKeys found) {
+    if (found.equals(given)) {
+      return;
+    }
+    given = found;
+    try {
+      material = found.material(options.trust());
+      LogLine.info(LOG)
+          .addKeyValue("for", purpose)
+          .log("keys for TLS have changed, new connections use them");
+    } catch (TlsException e) {
+      LogLine.error(LOG)
+          .addKeyValue("for", purpose)
+          .addKeyValue("because", e.getMessage())
+          .log("keys for TLS have changed and cannot be used, going on with the earlier ones");
+    }
+  }
+
+  private void followFiles() {
     FileContents found = FileContents.read(options.files());
     boolean settled = found.equals(last);
     last = found;
@@ -159,6 +193,22 @@ public final class TlsCredentials implements AutoCloseable {
           .addKeyValue("for", purpose)
           .addKeyValue("connections", ended)
           .log("connections ended because their certificates were revoked");
+    }
+  }
+
+  /**
+   * Applies the rules for a client after its handshake. A program's own {@code SSLContext} knows
+   * nothing of {@link TrustOptions#serversOnly} and {@link TrustOptions#sourceChecked}.
+   *
+   * @throws SSLException if the client is refused; the caller must then close the connection
+   */
+  public void checkClient(SSLSession session, InetAddress address) throws SSLException {
+    if (options.source().isPresent()) {
+      try {
+        material.check().checkAccepted((X509Certificate) session.getPeerCertificates()[0], address);
+      } catch (CertificateException e) {
+        throw new SSLHandshakeException(e.getMessage(), e);
+      }
     }
   }
 

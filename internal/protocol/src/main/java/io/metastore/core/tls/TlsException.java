@@ -2,7 +2,10 @@ package io.metastore.core.tls;
 
 import java.nio.file.Path;
 
-/** Refusal of a file for TLS. The message is one line that begins with the name of the file. */
+/**
+ * Refusal of a file or a source for TLS. The message is one line, and begins with the name of the
+ * file if there is one.
+ */
 public final class TlsException extends Exception {
   private static final long serialVersionUID = 1L;
 
@@ -13,5 +16,10 @@ public final class TlsException extends Exception {
    */
   TlsException(Path file, String reason) {
     super(file + ": " + reason);
+  }
+
+  /** Creates the refusal of a source that a program has given. */
+  TlsException(String reason) {
+    super("the source for TLS " + reason);
   }
 }

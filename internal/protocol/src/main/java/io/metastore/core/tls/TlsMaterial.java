@@ -82,11 +82,8 @@ record TlsMaterial(
     try {
       PeerCheck check =
           new PeerCheck(jdkCheck(usesOwnList ? authorities : null), revocations, trust);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(new KeyManager[] {keys}, new TrustManager[] {check}, null);
-      context.getServerSessionContext().setSessionTimeout(RESUMPTION_SECONDS_MAX);
       return new TlsMaterial(
-          new ConfinedContext(context),
+          new ConfinedContext(context(keys, check)),
           check,
           expiries,
           Certificates.earliestExpiry(authorities),
@@ -94,6 +91,13 @@ record TlsMaterial(
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalStateException("the JDK lacks a part of TLS", e);
     }
+  }
+
+  static SSLContext context(KeyManager keys, PeerCheck check) throws GeneralSecurityException {
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(new KeyManager[] {keys}, new TrustManager[] {check}, null);
+    context.getServerSessionContext().setSessionTimeout(RESUMPTION_SECONDS_MAX);
+    return context;
   }
 
   /** Returns the authorities in a file that have not expired. */
@@ -120,7 +124,7 @@ record TlsMaterial(
   }
 
   /** Returns the JDK's check, with the authorities that the JDK trusts if there is no list. */
-  private static X509ExtendedTrustManager jdkCheck(@Nullable List<X509Certificate> authorities)
+  static X509ExtendedTrustManager jdkCheck(@Nullable List<X509Certificate> authorities)
       throws GeneralSecurityException, IOException {
     TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
     if (authorities == null || authorities.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.metastore.core.tls;
 
+import io.metastore.api.TlsSource;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -13,12 +14,38 @@ import java.util.Set;
  * @param clientIdentity certificate that this process uses as a client; empty for {@code identity}
  * @param trust rules for the certificate of the other side
  * @param protocols versions and cipher suites
+ * @param source keys and authorities that a program gives, instead of those in files
  */
 public record TlsOptions(
     Optional<KeyFiles> identity,
     Optional<KeyFiles> clientIdentity,
     TrustOptions trust,
-    ProtocolOptions protocols) {
+    ProtocolOptions protocols,
+    Optional<TlsSource> source) {
+
+  /** Creates options with files. */
+  public TlsOptions(
+      Optional<KeyFiles> identity,
+      Optional<KeyFiles> clientIdentity,
+      TrustOptions trust,
+      ProtocolOptions protocols) {
+    this(identity, clientIdentity, trust, protocols, Optional.empty());
+  }
+
+  /** Returns options with a program's keys and authorities, and the usual protocols. */
+  public static TlsOptions of(TlsSource source, TrustOptions.Verified verified) {
+    if (source instanceof TlsSource.Pem pem) {
+      return of(
+          new KeyFiles(pem.certificate(), pem.key(), Optional.of(pem.password())),
+          new TrustOptions(verified, pem.authorities(), Optional.empty(), List.of(), List.of()));
+    }
+    return new TlsOptions(
+        Optional.empty(),
+        Optional.empty(),
+        TrustOptions.of(verified),
+        ProtocolOptions.DEFAULT,
+        Optional.of(source));
+  }
 
   /** Returns options with one certificate for both roles and the usual protocols. */
   public static TlsOptions of(KeyFiles identity, TrustOptions trust) {
@@ -39,7 +66,7 @@ public record TlsOptions(
 
   /** Returns the same options with other rules for the other side. */
   public TlsOptions withTrust(TrustOptions rules) {
-    return new TlsOptions(identity, clientIdentity, rules, protocols);
+    return new TlsOptions(identity, clientIdentity, rules, protocols, source);
   }
 
   /** Returns all files, each once. */

@@ -14,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import org.apache.ratis.thirdparty.io.grpc.Attributes;
 import org.apache.ratis.thirdparty.io.grpc.Grpc;
@@ -206,7 +207,13 @@ final class GrpcNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
         }
         caller = null;
       } else if (ApplicationProtocolNames.HTTP_2.equals(engine.getApplicationProtocol())) {
-        tls.endWhenRevoked(engine.getSession(), new OpenChannel(ctx.channel()));
+        try {
+          InetSocketAddress remote = (InetSocketAddress) ctx.channel().remoteAddress();
+          tls.checkClient(engine.getSession(), remote.getAddress());
+          tls.endWhenRevoked(engine.getSession(), new OpenChannel(ctx.channel()));
+        } catch (SSLException e) {
+          refuse(ctx, e, new byte[0]);
+        }
       } else {
         // With TLS, the built-in transport waits for this end to speak first.
         refuse(ctx, Misfits.builtIn(GrpcTransportProvider.NAME), HTTP_2_SETTINGS);

@@ -8,9 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.TlsSource;
 import io.metastore.core.tls.CertificateRequest;
 import io.metastore.core.tls.CertificateRequest.Usage;
 import io.metastore.core.tls.CertifiedKey;
+import io.metastore.core.tls.ClientTls;
 import io.metastore.core.tls.KeyFiles;
 import io.metastore.core.tls.TlsOptions;
 import io.metastore.core.tls.TrustOptions;
@@ -31,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -118,6 +121,24 @@ final class GrpcTlsTest {
     refusal(ends.grpc(CLIENT, member(ELSEWHERE)));
     assertEquals(0, served.get());
     assertServed(ends.connect(ends.grpc(CLIENT, member(HERE))));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void contextOfTheProgramServesOnlyAMemberAtItsOwnHost(boolean grpc) throws Exception {
+    TlsOptions rules = member(HERE);
+    // This context knows nothing of the rules for members.
+    SSLContext context =
+        ClientTls.read(new ClientTls.Files(rules.trust().authorities(), rules.identity()))
+            .context();
+    TlsOptions given = TlsOptions.of(TlsSource.of(context), TrustOptions.Verified.BOTH);
+    given = given.withTrust(given.trust().withSourceChecked().withServersOnly());
+    listen(grpc ? ends.grpc(SERVER, given) : ends.builtIn(SERVER, given));
+    for (TlsOptions other : List.of(issue(authority, HERE, Usage.CLIENT), member(ELSEWHERE))) {
+      refusal(grpc ? ends.grpc(CLIENT, other) : ends.builtIn(CLIENT, other));
+    }
+    assertEquals(0, served.get());
+    assertServed(ends.connect(grpc ? ends.grpc(CLIENT, given) : ends.builtIn(CLIENT, given)));
   }
 
   /** Returns the options of a member with a certificate, and further rules for the others. */

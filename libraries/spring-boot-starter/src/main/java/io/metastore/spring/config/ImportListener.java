@@ -60,7 +60,7 @@ final class ImportListener implements ApplicationListener<SpringApplicationEvent
   }
 
   private Metastore open(ConfigurableApplicationContext context, MetastoreProperties properties) {
-    Metastore store = StoreOpener.open(properties);
+    Metastore store = StoreOpener.open(properties, context);
     opened = store;
     new EarlyStore(store).register(context);
     // The first to be registered is the last to be destroyed.

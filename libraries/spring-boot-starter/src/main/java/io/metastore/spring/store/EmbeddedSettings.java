@@ -2,6 +2,7 @@ package io.metastore.spring.store;
 
 import io.metastore.api.OpenOptions;
 import io.metastore.api.OpenOptions.Member;
+import io.metastore.api.TlsSource;
 import io.metastore.spring.store.MetastoreProperties.Embedded;
 import io.metastore.spring.store.MetastoreProperties.Embedded.Cluster;
 import io.metastore.spring.store.MetastoreProperties.Tls;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Translation of {@code metastore.embedded.*} into the options of a store. */
 final class EmbeddedSettings {
@@ -23,7 +25,7 @@ final class EmbeddedSettings {
 
   private EmbeddedSettings() {}
 
-  static OpenOptions options(Embedded embedded, Tls tls) {
+  static OpenOptions options(Embedded embedded, Tls tls, @Nullable TlsSource bundle) {
     OpenOptions options =
         OpenOptions.inMemory().withStorage(embedded.storage(), embedded.storageSettings());
     if (embedded.directory() != null) {
@@ -50,17 +52,23 @@ final class EmbeddedSettings {
       options = options.asMember(member(embedded.cluster(), StoreOpener.isSet(tls)));
     }
     if (StoreOpener.isSet(tls)) {
-      options = options.asMember(options.member().withTls(files(embedded, tls)));
+      requirePort(embedded);
+      Member member = options.member();
+      options =
+          options.asMember(bundle != null ? member.withTls(bundle) : member.withTls(files(tls)));
     }
     return limited(options, embedded.maintenance());
   }
 
-  private static OpenOptions.Tls files(Embedded embedded, Tls tls) {
+  private static void requirePort(Embedded embedded) {
     if (embedded.cluster() == null && embedded.clientAddress() == null) {
       throw new SetupException(
           "metastore.tls.* is set, but the embedded store has no port.",
           "Remove it, or set " + EMBEDDED + "client-address or " + CLUSTER + "*.");
     }
+  }
+
+  private static OpenOptions.Tls files(Tls tls) {
     if (tls.certificate() == null || tls.key() == null || tls.authorities() == null) {
       throw StoreOpener.missing(
           "metastore.tls." + (tls.authorities() == null ? "authorities" : "certificate"),

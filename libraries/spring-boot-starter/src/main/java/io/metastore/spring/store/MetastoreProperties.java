@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.unit.DataSize;
@@ -17,7 +18,7 @@ import org.springframework.util.unit.DataSize;
  * @param requestTimeout Time that a call may take.
  * @param remote Servers to connect to.
  * @param embedded Store in this application.
- * @param tls Files for TLS.
+ * @param tls Files or SSL bundle for TLS.
  * @param config Imports of configuration.
  * @param locks Locks for Spring Integration.
  */
@@ -111,15 +112,28 @@ public record MetastoreProperties(
   }
 
   /**
-   * PEM files for TLS.
+   * PEM files or SSL bundle for TLS.
    *
    * @param certificate PEM file with the certificate of this application.
    * @param key PEM file with the private key of the certificate, without a password.
    * @param authorities PEM file with the certificates of the trusted authorities. For a remote
    *     store, by default those of the JDK.
+   * @param bundle Name of an SSL bundle of Spring Boot, instead of the files.
    */
   public record Tls(
-      @Nullable String certificate, @Nullable String key, @Nullable String authorities) {}
+      @Nullable String certificate,
+      @Nullable String key,
+      @Nullable String authorities,
+      @Nullable String bundle) {
+    /** Marks the constructor that Boot uses. */
+    @ConstructorBinding
+    public Tls {}
+
+    /** Creates the properties of PEM files. */
+    public Tls(@Nullable String certificate, @Nullable String key, @Nullable String authorities) {
+      this(certificate, key, authorities, null);
+    }
+  }
 
   /**
    * Imports of configuration.

@@ -2,6 +2,7 @@ package io.metastore.spring.store;
 
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
+import io.metastore.api.TlsSource;
 import io.metastore.api.error.RefusedException;
 import io.metastore.spring.store.MetastoreProperties.Remote;
 import io.metastore.spring.store.MetastoreProperties.Tls;
@@ -11,6 +12,8 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
 
 /** Opener of the store that the properties describe. */
 public final class StoreOpener {
@@ -18,13 +21,20 @@ public final class StoreOpener {
 
   private StoreOpener() {}
 
+  /** Like {@link #open(MetastoreProperties, ConfigurableApplicationContext)}, without bundles. */
+  public static Metastore open(MetastoreProperties properties) {
+    return open(properties, new GenericApplicationContext());
+  }
+
   /**
    * Opens or connects the store, which the caller must close. It does not wait for a quorum.
    *
+   * @param context application that has the SSL bundles
    * @throws SetupException if the properties are incomplete or contradictory, or if the store
    *     cannot be opened
    */
-  public static Metastore open(MetastoreProperties properties) {
+  public static Metastore open(
+      MetastoreProperties properties, ConfigurableApplicationContext context) {
     Remote remote = properties.remote();
     MetastoreProperties.Embedded embedded = properties.embedded();
     if (remote != null && embedded != null) {
@@ -37,12 +47,20 @@ public final class StoreOpener {
             "metastore.request-timeout", properties.requestTimeout(), Duration.ofMillis(100));
     Tls tls = properties.tls();
     requireBoth("metastore.tls.certificate", tls.certificate(), "metastore.tls.key", tls.key());
+    if (tls.bundle() != null && (tls.certificate() != null || tls.authorities() != null)) {
+      throw new SetupException(
+          "Both " + TlsBundle.PROPERTY + " and files in metastore.tls.* are set.",
+          "Keep only one of them.");
+    }
     try {
+      TlsSource bundle =
+          tls.bundle() == null ? null : TlsBundle.source(context, tls.bundle(), embedded != null);
       if (remote != null) {
-        return Metastore.connect(options(remote, tls).withRequestTimeout(timeout));
+        return Metastore.connect(options(remote, tls, bundle).withRequestTimeout(timeout));
       }
       if (embedded != null) {
-        return Metastore.open(EmbeddedSettings.options(embedded, tls).withRequestTimeout(timeout));
+        return Metastore.open(
+            EmbeddedSettings.options(embedded, tls, bundle).withRequestTimeout(timeout));
       }
     } catch (RefusedException | IllegalArgumentException e) {
       throw new SetupException(
@@ -68,7 +86,7 @@ public final class StoreOpener {
         "metastore.locks.ttl", properties.locks().ttl(), Duration.ofSeconds(1));
   }
 
-  private static ConnectOptions options(Remote remote, Tls tls) {
+  private static ConnectOptions options(Remote remote, Tls tls, @Nullable TlsSource bundle) {
     if (remote.endpoints().isEmpty()) {
       throw missing(ENDPOINTS, "metastore.remote.*");
     }
@@ -81,6 +99,9 @@ public final class StoreOpener {
     requireScheme(ENDPOINTS, endpoints, isSet(tls) ? "https" : endpoints.getFirst().getScheme());
     ConnectOptions options =
         ConnectOptions.to(endpoints.stream().map(URI::toString).toArray(String[]::new));
+    if (bundle != null) {
+      options = options.withTls(bundle);
+    }
     if (tls.authorities() != null) {
       options = options.trusting(file("authorities", tls.authorities()));
     }
@@ -94,7 +115,7 @@ public final class StoreOpener {
   }
 
   static boolean isSet(Tls tls) {
-    return tls.certificate() != null || tls.authorities() != null;
+    return tls.certificate() != null || tls.authorities() != null || tls.bundle() != null;
   }
 
   static Path file(String tlsProperty, String text) {

@@ -66,6 +66,8 @@ final class BadPropertiesTest {
           R.endpoints=https://127.0.0.1:1;tls.authorities=f | metastore.tls.authorities: 'f' is not a readable
           R.endpoints=http://127.0.0.1:1;R.password=SECRET | metastore.remote.username is not set
           R.username=root | metastore.remote.endpoints is not set
+          R.endpoints=https://127.0.0.1:1;tls.bundle=b | metastore.tls.bundle: 'b' is not an SSL bundle
+          R.endpoints=https://127.0.0.1:1;tls.bundle=b;tls.authorities=f | Both metastore.tls.bundle and files
           tls.key=f | metastore.tls.certificate is not set
           request-timeout=soon | is 'soon', which cannot be read. Set it to a whole number with a unit
           request-timeout=7 | metastore.request-timeout: '7ms' is too short
@@ -134,7 +136,7 @@ final class BadPropertiesTest {
                     Map.entry(cluster + "LISTENADDRESS", "127.0.0.1:5"),
                     Map.entry(cluster + "JOIN", "http://127.0.0.1:1"))));
     OpenOptions options =
-        EmbeddedSettings.options(Objects.requireNonNull(read.embedded()), read.tls());
+        EmbeddedSettings.options(Objects.requireNonNull(read.embedded()), read.tls(), null);
     assertEquals(
         new Bootstrap.Join(List.of(URI.create("http://127.0.0.1:1")), true),
         options.member().bootstrap());

@@ -17,9 +17,14 @@ import java.util.Optional;
  * @param requestTimeout time that a call may take, positive; 7 seconds by default
  * @param tls certificates for {@code https}
  * @param user the user to log in as, for clusters with authentication
+ * @param followsMembers true if the endpoints follow the cluster; see {@link #followingMembers()}
  */
 public record ConnectOptions(
-    List<URI> endpoints, Duration requestTimeout, Tls tls, Optional<User> user) {
+    List<URI> endpoints,
+    Duration requestTimeout,
+    Tls tls,
+    Optional<User> user,
+    boolean followsMembers) {
   /** Default time of a call, also for an embedded store. */
   static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
 
@@ -55,6 +60,12 @@ public record ConnectOptions(
       throw new IllegalArgumentException(
           "tls is set, but the endpoints are not https: " + endpoints);
     }
+  }
+
+  /** Creates options whose endpoints do not change. */
+  public ConnectOptions(
+      List<URI> endpoints, Duration requestTimeout, Tls tls, Optional<User> user) {
+    this(endpoints, requestTimeout, tls, user, false);
   }
 
   /**
@@ -139,7 +150,20 @@ public record ConnectOptions(
 
   /** Returns these options with another timeout for calls. */
   public ConnectOptions withRequestTimeout(Duration timeout) {
-    return new ConnectOptions(endpoints, timeout, tls, user);
+    return new ConnectOptions(endpoints, timeout, tls, user, followsMembers);
+  }
+
+  /**
+   * Returns these options with endpoints that follow the cluster's members. The client then reads
+   * the list of members every two seconds. It adds the client URLs that they advertise, and drops
+   * those of removed members. {@link Metastore#endpoints()} returns the present endpoints.
+   *
+   * <p>An advertised URL is used only if it has the scheme of the given endpoints, and once it has
+   * answered with the id of their cluster. A given endpoint that no member advertises, such as a
+   * load balancer, stays in use while no member can be reached.
+   */
+  public ConnectOptions followingMembers() {
+    return new ConnectOptions(endpoints, requestTimeout, tls, user, true);
   }
 
   /** Returns these options with a file of trusted authorities for the servers' certificates. */
@@ -162,12 +186,12 @@ public record ConnectOptions(
   }
 
   private ConnectOptions with(Tls other) {
-    return new ConnectOptions(endpoints, requestTimeout, other, user);
+    return new ConnectOptions(endpoints, requestTimeout, other, user, followsMembers);
   }
 
   /** Returns these options with a user to log in as, whenever authentication is on. */
   public ConnectOptions asUser(String name, String password) {
     return new ConnectOptions(
-        endpoints, requestTimeout, tls, Optional.of(new User(name, password)));
+        endpoints, requestTimeout, tls, Optional.of(new User(name, password)), followsMembers);
   }
 }

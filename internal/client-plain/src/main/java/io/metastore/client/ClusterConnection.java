@@ -17,10 +17,9 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.RejectedExecutionException;
@@ -46,7 +45,8 @@ final class ClusterConnection implements AutoCloseable {
   private final EventLoopGroup loop;
   private final CallOptions callOptions = CallOptions.DEFAULT.withExecutor(this::execute);
   private final boolean alternatives;
-  private final List<EndpointChannel> endpoints;
+  private final List<ManagedChannel> channels = new CopyOnWriteArrayList<>();
+  private final EndpointList endpoints;
   private final EndpointFailover failover;
   private final @Nullable Session session;
   private final @Nullable NewestSslContext tls;
@@ -64,34 +64,35 @@ final class ClusterConnection implements AutoCloseable {
             1, new DefaultThreadFactory("metastore-client", true), NioIoHandler.newFactory());
     Duration timeout = options.requestTimeout();
     session = options.user().map(user -> new Session(this, user, timeout)).orElse(null);
-    List<URI> urls = new ArrayList<>(options.endpoints());
-    alternatives = urls.size() > 1;
-    if (!alternatives) {
-      // A spare channel: the endpoint may be a load balancer, or a name of several members.
-      urls.add(urls.getFirst());
-    }
-    // Each client prefers another order, which spreads the clients over the members.
-    Collections.shuffle(urls);
-    endpoints = urls.stream().map(url -> new EndpointChannel(url, channelTo(url))).toList();
+    alternatives = options.endpoints().size() > 1 || options.followsMembers();
+    endpoints = new EndpointList(this, options);
     failover = new EndpointFailover(this, endpoints, timeout);
+    if (options.followsMembers()) {
+      // The given endpoints may be gone by the time of the first call.
+      execute(failover::search);
+    }
   }
 
-  /** Returns a channel that connects at its first call. */
-  private ManagedChannel channelTo(URI url) {
-    return NettyChannelBuilder.forTarget(
-            EndpointResolver.target(url),
-            tls == null
-                ? InsecureChannelCredentials.create()
-                : NettySslContextChannelCredentials.create(tls))
-        .channelType(NioSocketChannel.class)
-        .eventLoopGroup(loop)
-        .directExecutor()
-        .intercept(tls == null ? List.of(new MissingTls(this::execute)) : List.of())
-        // No general limit: a call that needs one sets its own.
-        .maxInboundMessageSize(Integer.MAX_VALUE)
-        .keepAliveTime(PING.toMillis(), TimeUnit.MILLISECONDS)
-        .keepAliveTimeout(PING_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .build();
+  /** Returns a channel that connects at its first call, and ends with the connection. */
+  ManagedChannel channelTo(URI url) {
+    ManagedChannel channel =
+        NettyChannelBuilder.forTarget(
+                EndpointResolver.target(url),
+                tls == null
+                    ? InsecureChannelCredentials.create()
+                    : NettySslContextChannelCredentials.create(tls))
+            .channelType(NioSocketChannel.class)
+            .eventLoopGroup(loop)
+            .directExecutor()
+            .intercept(tls == null ? List.of(new MissingTls(this::execute)) : List.of())
+            // No general limit: a call that needs one sets its own.
+            .maxInboundMessageSize(Integer.MAX_VALUE)
+            .keepAliveTime(PING.toMillis(), TimeUnit.MILLISECONDS)
+            .keepAliveTimeout(PING_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+            .build();
+    channels.removeIf(ManagedChannel::isTerminated);
+    channels.add(channel);
+    return channel;
   }
 
   private static NewestSslContext open(ConnectOptions.Tls files) {
@@ -112,7 +113,12 @@ final class ClusterConnection implements AutoCloseable {
     return session == null ? Session.NO_TOKEN : session.knownToken();
   }
 
-  /** Returns true if there are several endpoints. */
+  /** Returns the URLs of the present endpoints. */
+  List<URI> urls() {
+    return endpoints.urls();
+  }
+
+  /** Returns true if there are several endpoints, or if more may be found. */
   boolean hasAlternatives() {
     return alternatives;
   }
@@ -151,7 +157,7 @@ final class ClusterConnection implements AutoCloseable {
    * starts calls.
    */
   Channel channel() {
-    return endpoints.getFirst().channel();
+    return endpoints.first().channel();
   }
 
   boolean isClosed() {
@@ -186,13 +192,13 @@ final class ClusterConnection implements AutoCloseable {
     closed = true;
     try {
       awaitUsers();
-      endpoints.forEach(endpoint -> endpoint.channel().shutdownNow());
+      channels.forEach(ManagedChannel::shutdownNow);
       long deadline = System.nanoTime() + CLOSE_MAX.toNanos();
-      for (EndpointChannel endpoint : endpoints) {
-        endpoint.channel().awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+      for (ManagedChannel channel : channels) {
+        channel.awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
       }
     } catch (InterruptedException e) {
-      endpoints.forEach(endpoint -> endpoint.channel().shutdownNow());
+      channels.forEach(ManagedChannel::shutdownNow);
       Thread.currentThread().interrupt();
     }
     // Requests on the channels have failed by now; those that wait for a retry are failed here.

@@ -10,9 +10,11 @@ import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.core.message.AuthStatusRequest;
 import io.metastore.core.message.MemberListRequest;
+import io.metastore.core.message.MemberListResponse;
 import java.net.URI;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,13 +36,40 @@ final class EndpointChannel {
 
   private final URI url;
   private final ManagedChannel channel;
+  private final boolean given;
+  // Read by any thread.
+  private volatile boolean trusted;
   private boolean probing;
   private boolean answered;
   private long reconnectedNanos = System.nanoTime();
 
-  EndpointChannel(URI url, ManagedChannel channel) {
+  /**
+   * Creates an endpoint.
+   *
+   * @param given true if the program has named the URL, false if a member advertises it
+   */
+  EndpointChannel(URI url, ManagedChannel channel, boolean given) {
     this.url = url;
     this.channel = channel;
+    this.given = given;
+    trusted = given;
+  }
+
+  URI url() {
+    return url;
+  }
+
+  boolean isGiven() {
+    return given;
+  }
+
+  /** Returns true if the endpoint was given, or has answered with the id of the cluster. */
+  boolean isTrusted() {
+    return trusted;
+  }
+
+  void trust(boolean sameCluster) {
+    trusted = sameCluster;
   }
 
   ManagedChannel channel() {
@@ -57,7 +86,7 @@ final class EndpointChannel {
 
   /** Returns true if a server has answered the last probe, perhaps with a refusal. */
   boolean answers() {
-    return answered && !probing;
+    return answered && trusted && !probing;
   }
 
   /** Returns the reason of a failure at this endpoint, with the endpoint. */
@@ -66,21 +95,25 @@ final class EndpointChannel {
   }
 
   /**
-   * Sends a probe, and passes its status to a receiver.
+   * Sends a probe, and passes its status and its answer to a receiver. The answer may lack the
+   * members.
    *
    * @param token null if the client has none that the server would accept
    */
-  void probe(CallOptions options, @Nullable String token, Consumer<Status> receiver) {
+  void probe(
+      CallOptions options,
+      @Nullable String token,
+      BiConsumer<Status, Optional<MemberListResponse>> receiver) {
     probing = true;
     CallOptions limited = options.withDeadlineAfter(PROBE_TIMEOUT_NANOS, TimeUnit.NANOSECONDS);
-    Consumer<Status> end =
-        status -> {
+    BiConsumer<Status, Optional<MemberListResponse>> end =
+        (status, answer) -> {
           probing = false;
           answered =
               !StatusErrors.blamesMember(status)
                   || StatusErrors.isTurnedAway(status)
                   || StatusErrors.code(status) == ErrorCode.CORRUPT;
-          receiver.accept(status);
+          receiver.accept(status, answer);
         };
     if (token != null) {
       send(EtcdMethods.MEMBERS, PROBE, limited, token, end);
@@ -91,9 +124,12 @@ final class EndpointChannel {
         AuthStatusRequest.getDefaultInstance(),
         limited,
         Session.NO_TOKEN,
-        status -> {
+        (status, answer) -> {
           if (status.isOk() || StatusErrors.blamesMember(status)) {
-            end.accept(status);
+            end.accept(
+                status,
+                answer.map(
+                    auth -> MemberListResponse.newBuilder().setHeader(auth.getHeader()).build()));
           } else {
             // Older releases of etcd lack the method or want a token for it, but not for the list.
             send(EtcdMethods.MEMBERS, PROBE, limited, Session.NO_TOKEN, end);
@@ -106,13 +142,20 @@ final class EndpointChannel {
       Q request,
       CallOptions options,
       String token,
-      Consumer<Status> receiver) {
+      BiConsumer<Status, Optional<R>> receiver) {
     ClientCall<Q, R> call = channel.newCall(method, options);
     call.start(
         new ClientCall.Listener<>() {
+          private @Nullable R answer;
+
+          @Override
+          public void onMessage(R message) {
+            answer = message;
+          }
+
           @Override
           public void onClose(Status status, Metadata trailers) {
-            receiver.accept(status);
+            receiver.accept(status, Optional.ofNullable(answer));
           }
         },
         CallHeaders.of(token, true));

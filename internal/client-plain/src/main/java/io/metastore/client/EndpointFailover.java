@@ -1,6 +1,8 @@
 package io.metastore.client;
 
 import io.grpc.Status;
+import io.metastore.core.message.Member;
+import io.metastore.core.message.MemberListResponse;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,6 +35,9 @@ final class EndpointFailover {
   /** The same for a client without valid credentials, because a server logs each refusal. */
   private static final Duration INTERVAL_REFUSED = Duration.ofMinutes(10);
 
+  private static final Status FOREIGN =
+      Status.UNAVAILABLE.withDescription("this advertised URL leads to another cluster");
+
   /** Call or watch that is under way. */
   interface Traffic {
     /** Called when another endpoint has become the current one. */
@@ -47,19 +52,18 @@ final class EndpointFailover {
   private final Outage outage;
   // Ordered, so that calls and watches move in the order in which they began.
   private final Set<Traffic> traffic = new LinkedHashSet<>();
-  private List<EndpointChannel> endpoints;
+  private final EndpointList endpoints;
   private EndpointChannel current;
   private boolean searching;
   // Index of the endpoint that the search probes next.
   private int next;
 
-  EndpointFailover(
-      ClusterConnection connection, List<EndpointChannel> endpoints, Duration requestTimeout) {
+  EndpointFailover(ClusterConnection connection, EndpointList endpoints, Duration requestTimeout) {
     this.connection = connection;
     outage = new Outage(requestTimeout);
     this.endpoints = endpoints;
     timer = new LoopTimer(connection);
-    current = endpoints.getFirst();
+    current = endpoints.first();
   }
 
   /** Returns the endpoint for a request. The first request starts the searches. */
@@ -102,14 +106,15 @@ final class EndpointFailover {
     }
   }
 
-  private void search() {
+  /** Starts a search, unless one is under way. */
+  void search() {
     if (!searching) {
       searching = true;
       outage.begin();
       next = 0;
-      if (!connection.hasAlternatives() && !current.equals(endpoints.getFirst())) {
+      if (!connection.hasAlternatives() && !current.equals(endpoints.inOrder().getFirst())) {
         // The two channels of a sole endpoint are alike, so there is none to return to.
-        endpoints = endpoints.reversed();
+        endpoints.reverse();
       }
       // In a task of its own, so that the caller is not moved in the middle of its work.
       timer.set(Duration.ZERO, this::probeNext);
@@ -117,19 +122,18 @@ final class EndpointFailover {
   }
 
   private void probeNext() {
-    while (next < endpoints.size()) {
-      EndpointChannel endpoint = endpoints.get(next++);
+    List<EndpointChannel> order = endpoints.inOrder();
+    while (next < order.size()) {
+      EndpointChannel endpoint = order.get(next++);
       if (!endpoint.isProbing()) {
         timer.set(connection.hasAlternatives() ? HEAD_START : HEAD_START_SOLE, this::probeNext);
-        Session session = connection.session().orElse(null);
-        String token = session == null ? Session.NO_TOKEN : session.promisingToken().orElse(null);
-        endpoint.probe(connection.callOptions(), token, status -> probed(endpoint, token, status));
+        probe(endpoint);
         return;
       }
     }
     if (!current.answers()) {
       // Without a quorum, a member still answers serializable reads and requests for its status.
-      endpoints.stream().filter(EndpointChannel::answers).findFirst().ifPresent(this::choose);
+      order.stream().filter(EndpointChannel::answers).findFirst().ifPresent(this::choose);
     }
     next = 0;
     if (traffic.isEmpty()) {
@@ -140,34 +144,67 @@ final class EndpointFailover {
     }
   }
 
-  private void probed(EndpointChannel endpoint, @Nullable String token, Status status) {
-    if (connection.isClosed()) {
-      return;
+  private void probe(EndpointChannel endpoint) {
+    Session session = connection.session().orElse(null);
+    String token =
+        session == null
+            ? Session.NO_TOKEN
+            : session.promisingToken().filter(any -> endpoint.isTrusted()).orElse(null);
+    endpoint.probe(
+        connection.callOptions(),
+        token,
+        (status, answer) -> {
+          if (connection.isClosed()) {
+            return;
+          }
+          answer.ifPresent(list -> endpoints.answered(endpoint, list.getHeader().getClusterId()));
+          if (StatusErrors.blamesMember(status)) {
+            failed(endpoint, status);
+          } else if (!endpoint.isTrusted()) {
+            failed(endpoint, FOREIGN);
+          } else {
+            served(
+                endpoint,
+                token,
+                status,
+                answer.map(MemberListResponse::getMembersList).orElse(List.of()));
+          }
+        });
+  }
+
+  private void failed(EndpointChannel endpoint, Status status) {
+    outage.failed(endpoint.describe(status));
+    if (status.getCode() == Status.Code.DEADLINE_EXCEEDED
+        && endpoint.isTrusted()
+        && endpoint.isConnected()
+        && !current.isConnected()) {
+      // A member that is too slow for probes may still answer calls in time.
+      choose(endpoint);
     }
+    // A new connection to a sole endpoint may reach another member behind that endpoint.
+    boolean useless = !connection.hasAlternatives() || !endpoint.answers();
+    endpoint.reconnect(useless && !endpoint.equals(current));
+    if (searching && endpoints.inOrder().indexOf(endpoint) == next - 1) {
+      probeNext();
+    }
+  }
+
+  private void served(
+      EndpointChannel endpoint, @Nullable String token, Status status, List<Member> members) {
     // A refusal of the token shows that the member has a leader.
     boolean refused = Session.needsLogin(token == null ? Session.NO_TOKEN : token, status);
-    if (refused || (token == null && status.isOk())) {
+    if (refused || token == null) {
       connection.session().ifPresent(session -> session.renew(token));
     }
-    if (StatusErrors.blamesMember(status)) {
-      outage.failed(endpoint.describe(status));
-      if (status.getCode() == Status.Code.DEADLINE_EXCEEDED
-          && endpoint.isConnected()
-          && !current.isConnected()) {
-        // A member that is too slow for probes may still answer calls in time.
-        choose(endpoint);
-      }
-      // A new connection to a sole endpoint may reach another member behind that endpoint.
-      boolean useless = !connection.hasAlternatives() || !endpoint.answers();
-      endpoint.reconnect(useless && !endpoint.equals(current));
-      if (searching && endpoints.indexOf(endpoint) == next - 1) {
-        probeNext();
-      }
-    } else if (searching) {
+    if (searching && endpoints.inOrder().contains(endpoint)) {
       boolean hopeless = connection.session().map(Session::isPasswordRefused).orElse(refused);
       endSearch(hopeless ? INTERVAL_REFUSED : INTERVAL);
       outage.end(endpoint);
       choose(endpoint);
+      endpoints.follow(members, current);
+      endpoints.inOrder().stream()
+          .filter(added -> !added.isTrusted() && !added.isProbing())
+          .forEach(this::probe);
     }
   }
 

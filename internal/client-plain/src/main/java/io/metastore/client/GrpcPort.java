@@ -33,7 +33,9 @@ import io.metastore.protocol.typed.RangePieces;
 import io.metastore.protocol.typed.StorePort;
 import io.metastore.protocol.typed.WatchFeed;
 import io.metastore.protocol.typed.WatchSink;
+import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -45,6 +47,11 @@ final class GrpcPort implements StorePort, AutoCloseable {
   GrpcPort(ConnectOptions options) {
     connection = new ClusterConnection(options);
     admin = new GrpcAdminPort(connection, new MemberCalls(connection, options));
+  }
+
+  /** Returns the URLs of the present endpoints. */
+  List<URI> endpoints() {
+    return connection.urls();
   }
 
   private <Q, R> CompletableFuture<R> send(

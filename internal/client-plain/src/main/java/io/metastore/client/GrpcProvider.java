@@ -17,7 +17,7 @@ public final class GrpcProvider implements RemoteProvider {
     return new TypedMetastore(
         port,
         options.requestTimeout(),
-        options.endpoints(),
+        port::endpoints,
         // Never completes: a remote store has no final failure, as its servers may come back.
         new CompletableFuture<>(),
         port::close);

@@ -44,8 +44,7 @@ record MemberCalls(ClusterConnection store, ConnectOptions options) {
   Found find(Member member, Duration timeout) {
     String scheme = options.endpoints().getFirst().getScheme();
     List<URI> candidates =
-        Stream.concat(
-                member.getClientURLsList().stream().map(URI::create), options.endpoints().stream())
+        Stream.concat(member.getClientURLsList().stream().map(URI::create), store.urls().stream())
             .filter(url -> scheme.equals(url.getScheme()) && HostPort.in(url).isPresent())
             .distinct()
             .toList();
@@ -80,7 +79,7 @@ record MemberCalls(ClusterConnection store, ConnectOptions options) {
         if (store.session().isEmpty() || !Session.needsLogin(token, e.getStatus())) {
           throw e;
         }
-        if (options.endpoints().contains(endpoint)) {
+        if (store.urls().contains(endpoint)) {
           member.logIn();
         } else {
           member.useToken(tokenAfter(token, store.session().get()));
@@ -106,7 +105,7 @@ record MemberCalls(ClusterConnection store, ConnectOptions options) {
   /** Copies the snapshot of the first endpoint whose member has every acknowledged write. */
   void writeSnapshot(OutputStream out, Duration timeout) throws IOException {
     List<MetastoreException> failures = new ArrayList<>();
-    for (URI endpoint : options.endpoints()) {
+    for (URI endpoint : store.urls()) {
       try (RemoteMember sender = open(endpoint, timeout)) {
         sender.logIn();
         RemoteSnapshot.requireCurrent(sender, timeout);

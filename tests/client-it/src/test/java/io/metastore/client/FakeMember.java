@@ -12,6 +12,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.core.message.AuthStatusResponse;
 import io.metastore.core.message.AuthenticateResponse;
 import io.metastore.core.message.LeaseKeepAliveResponse;
+import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberListResponse;
 import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.RangeResponse;
@@ -24,6 +25,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
@@ -58,6 +60,11 @@ final class FakeMember implements AutoCloseable {
 
   volatile boolean loginsFrozen;
 
+  volatile long clusterId;
+
+  /** Client URLs in the list of members. */
+  volatile List<String> advertised = List.of();
+
   /** Methods of the requests that were refused for their token. */
   final Queue<String> denied = new ConcurrentLinkedQueue<>();
 
@@ -70,8 +77,19 @@ final class FakeMember implements AutoCloseable {
 
   FakeMember(long id) throws IOException {
     ResponseHeader header = ResponseHeader.newBuilder().setMemberId(id).setRevision(10).build();
-    add(EtcdMethods.MEMBERS, MemberListResponse::getDefaultInstance);
-    add(EtcdMethods.AUTH_STATUS, AuthStatusResponse::getDefaultInstance);
+    add(
+        EtcdMethods.MEMBERS,
+        () ->
+            MemberListResponse.newBuilder()
+                .setHeader(header.toBuilder().setClusterId(clusterId))
+                .addMembers(Member.newBuilder().addAllClientURLs(advertised))
+                .build());
+    add(
+        EtcdMethods.AUTH_STATUS,
+        () ->
+            AuthStatusResponse.newBuilder()
+                .setHeader(header.toBuilder().setClusterId(clusterId))
+                .build());
     add(EtcdMethods.AUTHENTICATE, () -> AuthenticateResponse.newBuilder().setToken(token).build());
     add(EtcdMethods.PUT, PutResponse::getDefaultInstance);
     add(EtcdMethods.TXN, TxnResponse::getDefaultInstance);

@@ -25,6 +25,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.KeyManagerFactory;
@@ -145,11 +146,12 @@ final class TlsSourceTest {
   void bothSidesTakeNewKeysAndKeepThemWhenTheSupplierFails() throws Exception {
     AtomicReference<TlsSource> ofMember = new AtomicReference<>(stores(authority));
     AtomicReference<TlsSource> ofClient = new AtomicReference<>(stores(authority()));
+    AtomicBoolean broken = new AtomicBoolean();
     AtomicInteger failures = new AtomicInteger();
     TlsSource failing =
         TlsSource.changing(
             () -> {
-              if (ofMember.get() == null) {
+              if (broken.get()) {
                 throw new IllegalStateException("failure " + failures.incrementAndGet());
               }
               return ofMember.get();
@@ -157,11 +159,12 @@ final class TlsSourceTest {
     try (Metastore server = serve(failing);
         Metastore client = connect(server, TlsSource.changing(ofClient::get))) {
       awaitRefusal(client, "certificate");
-      ofMember.set(null);
+      broken.set(true);
       Await.until("the supplier fails twice", () -> failures.get() > 1);
       assertServed(server, stores(authority));
       CertifiedKey next = authority();
       ofMember.set(stores(next));
+      broken.set(false);
       ofClient.set(stores(next));
       assertEquals(client.put("k", "v").revision(), server.get("k").orElseThrow().modRevision());
     }

@@ -40,13 +40,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Implementation of {@link Administration} over etcd's messages. Thread-safe.
  *
  * @param scope owner of the listeners' threads
  */
-record TypedAdministration(AdminCalls calls, List<URI> endpoints, TaskScope scope)
+record TypedAdministration(AdminCalls calls, Supplier<List<URI>> endpoints, TaskScope scope)
     implements Administration {
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(20);
   private static final int PORT_MAX = 65_535;
@@ -134,7 +135,7 @@ record TypedAdministration(AdminCalls calls, List<URI> endpoints, TaskScope scop
   @Override
   public SequencedMap<URI, StatusReport> endpointStatuses() {
     calls.requireOpen().run();
-    return ask(endpoints, endpoint -> calls.port().statusAt(endpoint, calls.timeout()));
+    return ask(endpoints.get(), endpoint -> calls.port().statusAt(endpoint, calls.timeout()));
   }
 
   /** Asks all at the same time, so that a silent one does not delay the others. */

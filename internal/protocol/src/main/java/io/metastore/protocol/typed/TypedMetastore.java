@@ -43,6 +43,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -53,7 +54,7 @@ public final class TypedMetastore implements Metastore {
   private final AsyncMetastore async = Metastore.super.async();
   private final StorePort port;
   private final Duration timeout;
-  private final List<URI> endpoints;
+  private final Supplier<List<URI>> endpoints;
   private final Runnable closer;
   private final TaskScope scope;
   private final Set<TypedWatch> watches;
@@ -79,9 +80,19 @@ public final class TypedMetastore implements Metastore {
       List<URI> endpoints,
       CompletableFuture<Void> stopped,
       Runnable closer) {
+    this(port, timeout, () -> endpoints, stopped, closer);
+  }
+
+  /** Creates a store whose endpoints may change. */
+  public TypedMetastore(
+      StorePort port,
+      Duration timeout,
+      Supplier<List<URI>> endpoints,
+      CompletableFuture<Void> stopped,
+      Runnable closer) {
     this.port = port;
     this.timeout = timeout;
-    this.endpoints = List.copyOf(endpoints);
+    this.endpoints = endpoints;
     this.closer = closer;
     scope = TaskScope.open("metastore");
     watches = ConcurrentHashMap.newKeySet();
@@ -288,7 +299,7 @@ public final class TypedMetastore implements Metastore {
 
   @Override
   public List<URI> endpoints() {
-    return endpoints;
+    return List.copyOf(endpoints.get());
   }
 
   @Override

@@ -49,9 +49,22 @@ public record MetastoreProperties(
    * @param endpoints Client URLs of the members of one cluster, such as http://db1:2379.
    * @param username User to log in as, if the cluster has authentication.
    * @param password Password of the user.
+   * @param followMembers Whether the endpoints follow the members of the cluster.
    */
   public record Remote(
-      @DefaultValue List<String> endpoints, @Nullable String username, @Nullable String password) {
+      @DefaultValue List<String> endpoints,
+      @Nullable String username,
+      @Nullable String password,
+      @DefaultValue("false") boolean followMembers) {
+    /** Marks the constructor that Boot uses. */
+    @ConstructorBinding
+    public Remote {}
+
+    /** Creates the properties of endpoints that do not change. */
+    public Remote(List<String> endpoints, @Nullable String username, @Nullable String password) {
+      this(endpoints, username, password, false);
+    }
+
     @Override
     public String toString() {
       // A mistyped endpoint may contain a password too.

@@ -99,6 +99,9 @@ public final class StoreOpener {
     requireScheme(ENDPOINTS, endpoints, isSet(tls) ? "https" : endpoints.getFirst().getScheme());
     ConnectOptions options =
         ConnectOptions.to(endpoints.stream().map(URI::toString).toArray(String[]::new));
+    if (remote.followMembers()) {
+      options = options.followingMembers();
+    }
     if (bundle != null) {
       options = options.withTls(bundle);
     }

@@ -1,0 +1,125 @@
+package io.metastore.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.metastore.api.ConnectOptions;
+import io.metastore.api.Keys;
+import io.metastore.api.Metastore;
+import io.metastore.api.Watch;
+import io.metastore.api.error.UnavailableException;
+import io.metastore.core.message.AuthStatusRequest;
+import io.metastore.core.message.MemberListRequest;
+import io.metastore.core.message.PutRequest;
+import io.metastore.core.message.WatchRequest;
+import io.metastore.testkit.Await;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Tests of a client whose endpoints follow the members of its cluster. */
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class FollowingMembersTest {
+  private final List<FakeMember> started = new ArrayList<>();
+
+  @AfterEach
+  void stop() {
+    started.forEach(FakeMember::close);
+  }
+
+  private FakeMember start(long clusterId) throws IOException {
+    FakeMember member = new FakeMember(started.size());
+    member.clusterId = clusterId;
+    started.add(member);
+    return member;
+  }
+
+  private void advertise(String... urls) {
+    started.forEach(member -> member.advertised = List.of(urls));
+  }
+
+  private static ConnectOptions following(FakeMember first) {
+    return Patient.to(first.url()).followingMembers();
+  }
+
+  private static void awaitEndpoints(Metastore store, FakeMember... members) {
+    Set<URI> urls =
+        Stream.of(members).map(one -> URI.create(one.url())).collect(Collectors.toSet());
+    Await.until("the endpoints are " + urls, () -> Set.copyOf(store.endpoints()).equals(urls));
+  }
+
+  @Test
+  @Tag("long")
+  void clientOutlivesTheMemberThatItWasGivenAndItsToken() throws IOException {
+    FakeMember old = start(1);
+    FakeMember next = start(1);
+    old.token = "old";
+    next.token = "new";
+    advertise(old.url());
+    try (Metastore store = Metastore.connect(following(old).asUser("root", "pw"));
+        Watch watch = store.watch(Keys.all())) {
+      advertise(old.url(), next.url());
+      awaitEndpoints(store, old, next);
+      advertise(next.url());
+      old.close();
+      awaitEndpoints(store, next);
+      store.put("k", "v");
+      assertEquals(1, next.count(PutRequest.class));
+      Await.until("the watch moves", () -> next.count(WatchRequest.class) > 0);
+      assertEquals(Optional.empty(), watch.outcome());
+    }
+  }
+
+  @Test
+  void idleClientLearnsTheMembersAndKeepsItsLoadBalancer() throws IOException {
+    FakeMember balancer = start(1);
+    FakeMember member = start(1);
+    advertise(member.url(), "unix:///socket", "https://127.0.0.1:1", "no URL");
+    try (Metastore store = Metastore.connect(following(balancer))) {
+      awaitEndpoints(store, balancer, member);
+      balancer.state = FakeMember.State.FROZEN;
+      assertEquals(1, store.status().member().id());
+      balancer.state = FakeMember.State.SERVING;
+      member.close();
+      assertEquals(0, store.status().member().id());
+    }
+  }
+
+  @Test
+  void advertisedUrlOfAnotherClusterGetsNeitherCallsNorThePassword() throws IOException {
+    FakeMember own = start(1);
+    FakeMember foreign = start(2);
+    advertise(own.url(), foreign.url());
+    try (Metastore store = Metastore.connect(following(own).asUser("root", "pw"))) {
+      Await.until("the URL is probed", () -> foreign.count(AuthStatusRequest.class) > 0);
+      URI given = URI.create(own.url());
+      own.close();
+      Metastore hasty = store.withTimeout(Duration.ofMillis(700));
+      assertThrows(UnavailableException.class, () -> hasty.get("k"));
+      assertEquals(foreign.accepted.size(), foreign.count(AuthStatusRequest.class));
+      assertEquals(List.of(given), store.endpoints());
+    }
+  }
+
+  @Test
+  void endpointsStayUnlessTheProgramAsks() throws IOException {
+    FakeMember given = start(1);
+    FakeMember other = start(1);
+    advertise(other.url());
+    try (Metastore store = Metastore.connect(given.url(), given.url())) {
+      Await.answer("a get", () -> store.get("k"));
+      Await.until("a second search", () -> given.count(MemberListRequest.class) > 1);
+      assertEquals(List.of(), List.copyOf(other.accepted));
+    }
+  }
+}

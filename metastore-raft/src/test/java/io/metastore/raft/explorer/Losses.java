@@ -44,7 +44,7 @@ final class Losses {
     return guarded.get(
         () -> {
           foundersHaveMet |=
-              stage.plan.origin() != Plan.Origin.TWO_BACKUPS
+              !hasOddFounder()
                   && cluster.founders().stream().allMatch(one -> isKnown(one, cluster.founders()));
           Set<Member> lost = lost();
           lost.add(member);
@@ -69,6 +69,7 @@ final class Losses {
               member.run().filter(run -> run.appliedIndex() >= 0).isPresent()
                   && !member.isRemovalAsked()
                   && (voters.size() >= 3 || !voters.contains(member))
+                  && !hasOddFounder()
                   && lost().isEmpty()
                   && !hasWrongStore();
           if (allowed) {
@@ -76,6 +77,11 @@ final class Losses {
           }
           return allowed;
         });
+  }
+
+  /** Returns true if a founder has the wrong backup. It is no help to the others' majority. */
+  private boolean hasOddFounder() {
+    return stage.plan.origin() == Plan.Origin.TWO_BACKUPS;
   }
 
   private boolean hasWrongStore() {
@@ -108,7 +114,10 @@ final class Losses {
         () -> {
           Set<Member> voters = voters();
           voters.remove(member);
-          boolean allowed = !hasWrongStore() && survives(lost().size(), voters.size());
+          boolean allowed =
+              !hasWrongStore()
+                  && (!hasOddFounder() || voters.size() >= 3)
+                  && survives(lost().size(), voters.size());
           if (allowed) {
             member.askRemoval();
           }

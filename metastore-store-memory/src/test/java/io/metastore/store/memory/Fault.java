@@ -15,6 +15,7 @@ enum Fault {
   UPPER_BOUND_IGNORED("Scans", "everyBoundIsExactOverManyKeys"),
   BACKWARD_IS_FORWARD("Scans", "cursorsOfOneViewAreIndependent"),
   WALKS_BEGIN_AGAIN("Scans", "cursorAtItsEndStaysThere"),
+  PREFIXES_TOO_SHORT("Scans", "aPrefixOfAValueHasAtLeastTheAskedLength"),
   NO_FLUSH("Durability", "flushedCommitsAreThereAfterReopening"),
   CHECKPOINT_OF_LAST_FLUSH("Checkpoints", "restoredStoreHoldsWhatWasCommittedBeforeTheCheckpoint"),
   CHECKPOINT_UNCHECKED("Checkpoints", "damageToAnyFileOfACheckpointIsFound"),

@@ -308,9 +308,12 @@ final class FaultyEngine extends ForwardingEngine {
           fault == Fault.BACKWARD_IS_FORWARD ? ScanDirection.FORWARD : direction;
       StorageView read = fault == Fault.LIVE_VIEWS ? FaultyEngine.super.view() : view;
       Cursor cursor = read.scan(at(keyspace), changed, scanDirection);
-      return fault == Fault.WALKS_BEGIN_AGAIN
-          ? new Repeating(() -> read.scan(at(keyspace), changed, scanDirection))
-          : cursor;
+      return switch (fault) {
+        case WALKS_BEGIN_AGAIN ->
+            new Repeating(() -> read.scan(at(keyspace), changed, scanDirection));
+        case PREFIXES_TOO_SHORT -> new ShortPrefixCursor(cursor);
+        default -> cursor;
+      };
     }
 
     @Override

@@ -50,16 +50,20 @@ abstract class ScanContract extends EngineCase {
     }
     engine.commit(batch);
     try (StorageView view = engine.view();
-        Cursor cursor = view.scan(Keyspace.CURRENT, KeyRange.all(), ScanDirection.FORWARD)) {
+        Cursor cursor = view.scan(Keyspace.CURRENT, KeyRange.all(), ScanDirection.FORWARD);
+        // A second cursor, because asking for the length may load the whole value.
+        Cursor lengths = view.scan(Keyspace.CURRENT, KeyRange.all(), ScanDirection.FORWARD)) {
       assertThrows(IllegalStateException.class, () -> cursor.valuePrefix(1));
       for (byte[] value : values) {
         assertTrue(cursor.next());
-        assertEquals(value.length, cursor.valueLength(), "the length of the value");
+        assertTrue(lengths.next());
+        assertEquals(value.length, lengths.valueLength(), "the length of the value");
         for (int length : new int[] {1, 7, 8, 9, 1000, 0, 2}) {
           assertPrefix(value, length, cursor.valuePrefix(length));
           assertPrefix(
               value, length, view.getPrefix(Keyspace.CURRENT, cursor.key(), length).orElseThrow());
         }
+        assertEquals(value.length, cursor.valueLength(), "the length after the prefixes");
         assertArrayEquals(value, cursor.value(), "the value after its prefixes");
       }
       assertTrue(view.getPrefix(Keyspace.CURRENT, bytes(9), 1).isEmpty(), "an absent key");

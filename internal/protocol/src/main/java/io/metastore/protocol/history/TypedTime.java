@@ -175,7 +175,7 @@ public record TypedTime(ZonedDateTime time, boolean zoneAssumed) {
     LocalDate today = LocalDate.ofInstant(now, zone);
     if (!today.equals(LocalDate.ofInstant(now, reader))) {
       throw new IllegalArgumentException(
-          "the day is ambiguous, because %s has another date than %s now; begin with a date"
+          "the day is ambiguous, because %s and %s are on different days now; begin with a date"
               .formatted(zone.equals(ZoneOffset.UTC) ? "UTC" : zone, reader));
     }
     return today;

@@ -88,7 +88,7 @@ final class TypedTimeTest {
       2026-12-22 14:05-15:00 | between -12:00 and +14:00
       2026-12-22 14:05+01 EST | EST' is not understood
       2026-12-22 14:05+01[Asia/Tokyo] | not a zone with the offset +01:00
-      14:05 Pacific/Auckland | another date
+      14:05 Pacific/Auckland | different days
       2026/12/22T14:05       | T14:05' is not understood
       T14:05                 | T14:05' is not understood
       1m2d ago               | largest unit

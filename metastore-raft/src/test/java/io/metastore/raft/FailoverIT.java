@@ -10,6 +10,11 @@ import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.LeaseKeepAliveRequest;
 import io.metastore.raft.ratis.Callers;
 import io.metastore.raft.ratis.RatisServer;
+import io.metastore.raft.ratis.peer.RatisIds;
+import io.metastore.raft.ratis.rpc.PeerServer;
+import io.metastore.raft.transport.Lane;
+import io.metastore.raft.transport.RequestKind;
+import io.metastore.raft.transport.SharedConnection;
 import io.metastore.testkit.network.Link;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,6 +28,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.Candidacy;
 import org.junit.jupiter.api.AfterEach;
@@ -79,6 +87,10 @@ class FailoverIT {
 
   private RaftServer.Division division(String name) {
     return node(name).parts().ratis.division();
+  }
+
+  private PeerServer peers(String name) {
+    return (PeerServer) division(name).getRaftServer().getServerRpc();
   }
 
   private boolean isAdmitted(String name) {
@@ -149,6 +161,34 @@ class FailoverIT {
       long ttl = get(follower.store().leaseGrant(grant, TIMEOUT)).getTTL();
       assertEquals(ttl, get(follower.store().leaseKeepAlive(renewal, TIMEOUT)).getTTL());
     }
+  }
+
+  @Test
+  void aLeaderIntroducesItselfAgainToAFollowerOfAnotherLeaderOfItsTerm() throws Exception {
+    String follower = names.get(1);
+    String impostor = names.get(2);
+    TestCluster.until("all lanes are open", () -> names.stream().allMatch(this::hasAllLanes));
+    var followerId = RatisIds.peer(id(follower));
+    SharedConnection control = peers(leader()).connection(followerId, Lane.CONTROL);
+    var group = division(follower).getMemberId().getGroupId();
+    byte[] heartbeat =
+        AppendEntriesRequestProto.newBuilder()
+            .setLeaderTerm(1)
+            .setServerRequest(
+                RaftRpcRequestProto.newBuilder()
+                    .setRequestorId(RatisIds.peer(id(impostor)).toByteString())
+                    .setReplyId(followerId.toByteString())
+                    .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(group.toByteString())))
+            .build()
+            .toByteArray();
+    // A late request of the real leader may win the follower back.
+    while (node(follower).consensus().leaderId() != id(impostor)) {
+      Candidacy.follow(division(follower), 1);
+      var greeting = peers(impostor).settings().own().greeting();
+      get(peers(follower).requests().handle(greeting, RequestKind.HEARTBEAT, heartbeat));
+    }
+    peers(leader()).senders().to(followerId).orElseThrow().triggerHeartbeat();
+    TestCluster.until("the connection ends", () -> !control.isOpen());
   }
 
   @Test

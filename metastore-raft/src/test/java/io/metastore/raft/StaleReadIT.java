@@ -8,7 +8,11 @@ import com.google.protobuf.ByteString;
 import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
+import io.metastore.raft.log.ReadLeases;
 import io.metastore.raft.ratis.ReadIndexes;
+import io.metastore.raft.ratis.read.Confirmation;
+import io.metastore.raft.ratis.read.LeaderReads;
+import io.metastore.raft.ratis.replication.EntrySenders;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -48,6 +52,27 @@ class StaleReadIT {
         cluster.awaitReady();
       }
     }
+  }
+
+  @Test
+  void aLeaderWithoutSendersToAQuorumRefusesAReadAtOnce() throws Exception {
+    var noLeases = new ReadLeases(false, () -> 0, () -> 0);
+    var reads = new LeaderReads(new EntrySenders(), id -> new CompletableFuture<>(), noLeases);
+    try (TestCluster cluster = TestCluster.start(temp, "memory", 2)) {
+      // Either may lead. The other one refuses for another reason.
+      TestCluster.until(
+          "the leader refuses",
+          () ->
+              cluster.nodes().stream().anyMatch(node -> refusal(reads, node).endsWith("changing")));
+    }
+  }
+
+  private static String refusal(LeaderReads reads, Node node) {
+    var own = new Confirmation(node.consensus().memberId(), node.consensus().term(), false);
+    return reads
+        .next(((RaftNode) node).parts().ratis.division(), own, () -> false)
+        .handle((index, failure) -> String.valueOf(failure))
+        .getNow("");
   }
 
   @Test

@@ -166,6 +166,7 @@ final class Director implements Moment.Listener {
       case SEVER ->
           named(step.word(2))
               .forEach(other -> stage.tasks.fork(() -> sever(member, other, step.millis())));
+      case BLOCK -> cluster.network().block(member, step.millis());
       case SHIFT -> stage.tasks.fork(() -> shift(member, Fault.of(step.word(2)), step.millis()));
       case STRAND -> stage.tasks.fork(() -> strandAlone(member, step));
       case THROTTLE -> stage.links.cut(Links.ENTRIES, member.name(), step.millis());

@@ -1,5 +1,6 @@
 package io.metastore.raft.explorer;
 
+import io.metastore.raft.paths.SpecialPaths;
 import java.util.List;
 
 /**
@@ -21,7 +22,7 @@ public final class Explorer {
 
   /** Explores, and prints the report on the first violation. */
   public static void main(String[] arguments) throws Exception {
-    List<String> reports = new ProbedClasses().explore(System.getProperties());
+    List<String> reports = new ProbedClasses(SpecialPaths.NONE).explore(System.getProperties());
     reports.stream().findFirst().ifPresent(System.out::println);
     System.exit(reports.isEmpty() ? 0 : 1);
   }

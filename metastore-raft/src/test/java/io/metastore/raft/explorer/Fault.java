@@ -59,7 +59,9 @@ enum Fault {
   /** The leader is asked to transfer its leadership. */
   TRANSFER,
   /** All members flush their stores and purge their logs, so that slow ones need snapshots. */
-  PURGE;
+  PURGE,
+  /** Nobody can connect to a member, whose own connections work. */
+  BLOCK;
 
   String verb() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -123,6 +123,13 @@ final class Network implements AutoCloseable {
     disconnect(this::isSevered);
   }
 
+  /** Ends the connections to a member, and closes new ones at once for a time. */
+  void block(Member addressee, long millis) {
+    long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis * stage.tempo);
+    names().forEach(name -> severedUntilNanos.put(new Ends(name, addressee.name()), until));
+    disconnect(addressee);
+  }
+
   private boolean isSevered(Ends ends) {
     Long until = severedUntilNanos.get(ends);
     return until != null && stage.choices.isOpen() && until - System.nanoTime() > 0;

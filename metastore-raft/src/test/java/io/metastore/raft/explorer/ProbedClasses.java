@@ -1,5 +1,6 @@
 package io.metastore.raft.explorer;
 
+import io.metastore.raft.paths.SpecialPaths;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
@@ -26,10 +27,12 @@ final class ProbedClasses extends ClassLoader {
 
   private final ClassLoader source = ProbedClasses.class.getClassLoader();
   private final Set<String> found = ConcurrentHashMap.newKeySet();
+  private final SpecialPaths paths;
 
-  ProbedClasses() {
+  ProbedClasses(SpecialPaths paths) {
     // Not the platform's loader, which would find the originals in their modules.
     super("explorer", null);
+    this.paths = paths;
   }
 
   /** Runs an {@link Exploration} with settings on this thread, and returns its reports. */
@@ -63,7 +66,7 @@ final class ProbedClasses extends ClassLoader {
       if (in == null) {
         throw new ClassNotFoundException(name);
       }
-      byte[] bytes = in.readAllBytes();
+      byte[] bytes = paths.marked(name, in.readAllBytes());
       if (!name.startsWith(HERE) && PROBED.stream().anyMatch(name::startsWith)) {
         bytes = Probing.rewrite(bytes, found);
       }

@@ -1,5 +1,7 @@
 package io.metastore.raft.explorer;
 
+import io.metastore.raft.apply.Flusher;
+import io.metastore.raft.ratis.replication.UnappliedEntries;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -60,6 +62,11 @@ final class Probing extends ClassVisitor {
   private static final Long DRAIN = 1500L;
 
   private static final Long SHORT_DRAIN = 150L;
+
+  /** Size of the unapplied entries at which a follower delays its answers, likewise. */
+  private static final Long UNAPPLIED = UnappliedEntries.BYTES_MAX;
+
+  private static final Long FEW_UNAPPLIED = 16 * Flusher.ENTRY_BYTES;
 
   private final Set<String> found;
   private String type = "";
@@ -176,11 +183,17 @@ final class Probing extends ClassVisitor {
       }
     }
 
-    /** A crashed member must be closed before its next start, which should follow soon. */
     @Override
     public void visitLdcInsn(Object value) {
-      super.visitLdcInsn(
-          name.equals("NodeParts.<clinit>") && value.equals(DRAIN) ? SHORT_DRAIN : value);
+      if (name.equals("NodeParts.<clinit>") && value.equals(DRAIN)) {
+        // A crashed member must be closed before its next start, which should follow soon.
+        super.visitLdcInsn(SHORT_DRAIN);
+      } else if (name.equals("RatisServer.start") && value.equals(UNAPPLIED)) {
+        // No schedule writes as much as the product's limit.
+        super.visitLdcInsn(FEW_UNAPPLIED);
+      } else {
+        super.visitLdcInsn(value);
+      }
     }
 
     @Override

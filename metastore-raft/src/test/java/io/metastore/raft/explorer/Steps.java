@@ -83,6 +83,7 @@ final class Steps {
               stage.logs.latestLeader().orElse(member),
               dice.chance(0.8) ? ALL : other,
               (millis + Plan.ELECTION.toMillis()) / 2);
+      case BLOCK -> Decision.of(verb, member, millis + 4 * Plan.ELECTION.toMillis());
       case SHAKE -> Decision.of(verb, member, millis / 3);
       case STALL, LAG, THROTTLE, STOP, DIVERGE -> Decision.of(verb, member, millis);
       case CRASH, KILL, LOSE, ROLL_BACK ->

@@ -1,5 +1,6 @@
 package io.metastore.raft.simulation;
 
+import io.metastore.raft.paths.SpecialPaths;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -14,11 +15,18 @@ final class SimulatedClasses extends ClassLoader {
   private static final String SIMULATION = "io.metastore.raft.simulation.";
   private static final String MESSAGES = "io.metastore.core.message.";
 
+  private final SpecialPaths paths;
   private final List<Planted> planted;
 
   /** Creates a loader that plants faults into the product's classes. */
   SimulatedClasses(Planted... planted) {
+    this(SpecialPaths.NONE, planted);
+  }
+
+  /** Creates a loader whose classes also record which special paths they enter. */
+  SimulatedClasses(SpecialPaths paths, Planted... planted) {
     super("simulation", SimulatedClasses.class.getClassLoader());
+    this.paths = paths;
     this.planted = List.of(planted);
   }
 
@@ -50,7 +58,7 @@ final class SimulatedClasses extends ClassLoader {
       if (in == null) {
         throw new ClassNotFoundException(name);
       }
-      byte[] original = in.readAllBytes();
+      byte[] original = paths.marked(name, in.readAllBytes());
       boolean isProduct = !name.startsWith(SIMULATION) && !name.startsWith(MESSAGES);
       byte[] bytes = isProduct ? Rewriting.rewrite(original, planted) : original;
       return defineClass(name, bytes, 0, bytes.length);

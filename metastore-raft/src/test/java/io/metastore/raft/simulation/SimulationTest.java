@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.metastore.raft.paths.SpecialPaths;
 import io.metastore.testkit.storage.Seed;
+import java.util.List;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -32,17 +34,26 @@ class SimulationTest {
 
   @Test
   void everyInvariantHoldsOnAFewSchedules() {
-    simulate(COUNT_QUICK);
+    simulate(new SimulatedClasses(), COUNT_QUICK);
   }
 
   @Test
   @Tag("long")
-  void everyInvariantHoldsOnEverySchedule() {
-    simulate(Long.getLong(COUNT, COUNT_DEFAULT));
+  void everyInvariantHoldsOnEverySchedule() throws ReflectiveOperationException {
+    SpecialPaths paths = SpecialPaths.read();
+    SimulatedClasses classes = new SimulatedClasses(paths);
+    long count = Long.getLong(COUNT, COUNT_DEFAULT);
+    simulate(classes, count);
+    if (count >= COUNT_DEFAULT) {
+      assertEquals(
+          List.of(),
+          paths.missed(classes, SpecialPaths.SIMULATION),
+          "special paths that no schedule has entered");
+    }
   }
 
-  private static void simulate(long count) {
-    LongFunction<String> simulation = new SimulatedClasses().simulation();
+  private static void simulate(SimulatedClasses classes, long count) {
+    LongFunction<String> simulation = classes.simulation();
     long first = Seed.of("SimulationTest");
     System.out.printf("SimulationTest: %d schedules from -Dmetastore.seed=%d%n", count, first);
     for (long seed = first; seed < first + count; seed++) {

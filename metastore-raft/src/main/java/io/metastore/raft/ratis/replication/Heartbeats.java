@@ -119,8 +119,12 @@ public final class Heartbeats {
    * the leader falls silent, and the others elect a new one.
    */
   private boolean isStuck() {
-    return !peers.settings().electable().getAsBoolean()
-        && !sender.getServer().getInfo().isLeaderReady();
+    if (peers.settings().electable().getAsBoolean()
+        || sender.getServer().getInfo().isLeaderReady()) {
+      return false;
+    }
+    LOG.debug("no heartbeat of {}, because this member cannot apply the log", sender);
+    return true;
   }
 
   /** Completes a confirmation on another thread, because it may go on with a read. */
@@ -218,7 +222,10 @@ public final class Heartbeats {
             && quietBeats > 1
             && quietBeats % LISTS_EVERY != 0
             && !sender.hasPendingDataRequests();
-    return (plain ? requests.commit(match + 1) : requests.heartbeat()).toByteArray();
+    if (plain) {
+      return requests.commit(match + 1).toByteArray();
+    }
+    return requests.heartbeat().toByteArray();
   }
 
   /**

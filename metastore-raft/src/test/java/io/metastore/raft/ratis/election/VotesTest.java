@@ -6,13 +6,17 @@ import static io.metastore.raft.ratis.LoneFollower.entry;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.raft.Nodes;
 import io.metastore.raft.ratis.LoneFollower;
 import io.metastore.raft.ratis.peer.RatisIds;
+import io.metastore.raft.ratis.rpc.PeerServer;
 import io.metastore.testkit.Await;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -83,6 +87,26 @@ class VotesTest {
       member.electionGoesOn.complete(null);
       assertTrue(vote.get().getServerReply().getSuccess());
       assertEquals(2, info.getCurrentTerm());
+    }
+  }
+
+  @Test
+  void aVoterThatKnowsOfTheRemovalEndsTheCandidate() throws Exception {
+    try (LoneFollower member = new LoneFollower(temp, false, true)) {
+      PeerServer peers = (PeerServer) member.division().getRaftServer().getServerRpc();
+      Votes votes =
+          new Votes(
+              peers.settings().member(),
+              new TermLock(Nodes.TIMEOUT),
+              new LeaderFailureDetector(peers));
+      RequestVoteRequestProto request = candidacy(2, 1).build();
+      RequestVoteReplyProto.Builder reply = member.vote(request.toBuilder()).toBuilder();
+      assertTrue(votes.count(request, reply.build().toByteArray()).getServerReply().getSuccess());
+      assertEquals(Set.of(), member.removed);
+
+      byte[] refusal = reply.setShouldShutdown(true).build().toByteArray();
+      assertThrows(IOException.class, () -> votes.count(request, refusal));
+      assertEquals(Set.of(LoneFollower.SELF), member.removed);
     }
   }
 

@@ -47,7 +47,7 @@ final class EmbeddedIT {
       first.getBean(Metastore.class).put("/config/application/greeting", "hello");
     }
     assertFalse(log.getAll().contains("raft.server."), log::getAll);
-    assertFalse(log.getAll().contains("took-ms"), "the steps of the close are in the log");
+    assertFalse(log.getAll().contains("step=engine"), "the steps of the close are in the log");
     try (ConfigurableApplicationContext second =
         run(Small.class, with(properties, "spring.config.import=metastore:", RATIS + "=info"))) {
       assertEquals("hello", second.getEnvironment().getProperty("greeting"));

@@ -24,7 +24,7 @@ public record DescriptorShares(long limit) {
   /** Smallest limit with which a member starts. It leaves 48 connections for clients. */
   static final int LIMIT_MIN = 256;
 
-  /** Maximum number of connections from peers. Each keeps three open, and may add a probe. */
+  /** Maximum number of connections from peers, in a cluster of up to seven members. */
   public static final int PEERS = 36;
 
   /**

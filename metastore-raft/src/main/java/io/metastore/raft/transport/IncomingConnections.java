@@ -27,6 +27,9 @@ import org.slf4j.LoggerFactory;
 public final class IncomingConnections {
   private static final Logger LOG = LoggerFactory.getLogger(IncomingConnections.class);
 
+  /** Room for a member: its lanes, a probe, and a connection that it replaces. */
+  private static final int EACH_MEMBER = Lane.values().length + 2;
+
   private final LocalPeer own;
   private final RequestHandler handler;
   // Nearly always empty, and read for every request.
@@ -55,7 +58,7 @@ public final class IncomingConnections {
       SocketAddress local, SocketAddress remote, Runnable end) {
     lock.lock();
     try {
-      if (open.size() >= DescriptorShares.PEERS && !makeRoom(local)) {
+      if (open.size() >= limit() && !makeRoom(local)) {
         end.run();
         return Optional.empty();
       }
@@ -68,12 +71,17 @@ public final class IncomingConnections {
     }
   }
 
+  /** Returns the limit, which always leaves room for one more member. */
+  private int limit() {
+    return Math.max(DescriptorShares.PEERS, EACH_MEMBER * (connectedSince().size() + 1));
+  }
+
   private boolean makeRoom(SocketAddress local) {
     if (!crowded) {
       crowded = true;
       LogLine.warn(LOG)
           .addKeyValue("address", local)
-          .addKeyValue("connections-max", DescriptorShares.PEERS)
+          .addKeyValue("connections-max", limit())
           .log("peer port has too many connections, refusing more; is it used by clients?");
     }
     Optional<IncomingConnection> stranger = open.stream().filter(c -> !c.isGreeted()).findFirst();

@@ -221,7 +221,7 @@ final class RaftNode implements Node, TestHooks {
     while (!lifecycle.isClosing() && System.nanoTime() < deadline) {
       try {
         long began = System.nanoTime();
-        parts.barrier.await().get(Math.max(0, deadline - began), TimeUnit.NANOSECONDS);
+        parts.barrier.await(timeout).get(Math.max(0, deadline - began), TimeUnit.NANOSECONDS);
         parts.catchUp.passed(began);
         return true;
       } catch (ExecutionException e) {

@@ -7,8 +7,6 @@ import io.metastore.raft.membership.Membership;
 import io.metastore.raft.ratis.RatisServer;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,8 +39,8 @@ public final class LeaderHandover {
     ConsensusStatus after = log.status();
     if (after.hasLeader() && !after.isLeader()) {
       try {
-        barrier.await().get(SUCCESSOR_MAX.toNanos(), TimeUnit.NANOSECONDS);
-      } catch (ExecutionException | TimeoutException e) {
+        barrier.await(SUCCESSOR_MAX).get();
+      } catch (ExecutionException e) {
         LOG.debug("the new leader does not serve yet, stopping all the same", e);
       }
     }

@@ -249,7 +249,7 @@ final class MemberFacade implements ClusterStore, AutoCloseable {
     }
     long term = consensus.status().term();
     return until(hasTable, deadline)
-        .thenCompose(written -> confirmLeadership())
+        .thenCompose(written -> confirmLeadership(timeout))
         .thenCompose(passed -> check(change, term, deadline))
         .thenCompose(
             accepted ->
@@ -315,10 +315,10 @@ final class MemberFacade implements ClusterStore, AutoCloseable {
    * Confirms that this member still leads. If not, fails with {@code NO_LEADER}, and the next
    * leader gets the change, which has had no effect yet.
    */
-  private CompletableFuture<Void> confirmLeadership() {
+  private CompletableFuture<Void> confirmLeadership(Duration timeout) {
     return consensus
         .readBarrier()
-        .await()
+        .await(timeout)
         .exceptionallyCompose(
             failure ->
                 failure instanceof MetastoreException refused && refused.code() == ErrorCode.TIMEOUT

@@ -275,7 +275,7 @@ public final class LeaseExpirer implements LeaseListener {
 
   private boolean confirmLeadership() throws InterruptedException {
     try {
-      consensus.readBarrier().await().get();
+      consensus.readBarrier().await(PROPOSE_TIMEOUT).get();
       // If the confirmation took long, the clock has stood still. Now clients can renew again.
       clock.beat();
       return true;

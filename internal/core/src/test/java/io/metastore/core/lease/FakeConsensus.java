@@ -39,6 +39,7 @@ final class FakeConsensus implements LocalProposals {
   private volatile long leader = SELF;
   private final AtomicLong term = new AtomicLong(1);
   private boolean holding;
+  private boolean impatient;
   private Runnable duringBarrier = () -> {};
   private Optional<ErrorCode> barrierFailure = Optional.empty();
   private Optional<ErrorCode> proposalFailure = Optional.empty();
@@ -78,6 +79,11 @@ final class FakeConsensus implements LocalProposals {
     duringBarrier = action;
   }
 
+  /** Makes the member's request timeout shorter than a read barrier takes. */
+  void shortenRequestTimeout() {
+    impatient = true;
+  }
+
   void failProposals(boolean fail) {
     proposalFailure = fail ? Optional.of(ErrorCode.REQUEST_TOO_MANY_REQUESTS) : Optional.empty();
   }
@@ -101,7 +107,21 @@ final class FakeConsensus implements LocalProposals {
   }
 
   Consensus ports() {
-    return new Consensus(this::propose, this::readBarrier, this::status);
+    Consensus.Barrier barrier =
+        new Consensus.Barrier() {
+          @Override
+          public CompletableFuture<Void> await() {
+            return impatient
+                ? CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.TIMEOUT))
+                : readBarrier();
+          }
+
+          @Override
+          public CompletableFuture<Void> await(Duration timeout) {
+            return readBarrier();
+          }
+        };
+    return new Consensus(this::propose, barrier, this::status);
   }
 
   CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {

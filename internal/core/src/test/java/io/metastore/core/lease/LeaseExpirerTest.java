@@ -205,6 +205,14 @@ final class LeaseExpirerTest {
   }
 
   @Test
+  void leasesExpireHoweverShortTheTimeoutOfTheLeadersClientsIs() throws Exception {
+    rig.grant(1, 5);
+    rig.consensus.shortenRequestTimeout();
+    rig.pass(Duration.ofSeconds(5));
+    assertFalse(rig.exists(1));
+  }
+
+  @Test
   @DisplayName("63: a leader that cannot confirm its leadership revokes nothing")
   void noRevokeWithoutProofOfLeadership() throws Exception {
     rig.grant(1, 5);

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,8 +20,9 @@ import org.slf4j.LoggerFactory;
  * stays open whoever leads, because a new one may take longer than an election. It is made by
  * {@link #connect} or by its first request, and again after a failure.
  *
- * <p>The end of the control lane also ends the member's other connections. Those may be idle or
- * wait for a disk, so they would be slow to notice a broken network.
+ * <p>The end of the control lane also ends the lane for entries. That one waits for a disk, so it
+ * would be slow to notice a broken network. Questions have their own timeouts, so that the fetch of
+ * a snapshot outlasts a short outage.
  *
  * <p>Thread-safe; only {@link #awaitChange} blocks. Closing twice is harmless.
  */
@@ -153,7 +155,7 @@ public final class PeerLink implements AutoCloseable {
 
   private void ended(Target target, boolean wasOpen) {
     if (wasOpen && target.lane() == Lane.CONTROL) {
-      disconnect(target.address().member());
+      disconnect(target.address().member(), Lane.ENTRIES::equals);
     }
     changes.release();
   }
@@ -172,9 +174,13 @@ public final class PeerLink implements AutoCloseable {
 
   /** Closes the connections to one member. The next request opens a new one. */
   public void disconnect(long member) {
+    disconnect(member, lane -> true);
+  }
+
+  private void disconnect(long member, Predicate<Lane> lanes) {
     connections.forEach(
         (target, connection) -> {
-          if (target.address().member() == member) {
+          if (target.address().member() == member && lanes.test(target.lane())) {
             connection.close();
           }
         });

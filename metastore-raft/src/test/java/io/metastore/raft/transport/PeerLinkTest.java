@@ -167,7 +167,15 @@ class PeerLinkTest {
   }
 
   @Test
-  void aSilentControlLaneEndsAllLanes() throws IOException {
+  void questionsOutlastTheControlLane() throws IOException {
+    awaitLanes(link, address);
+    SharedConnection questions = link.connection(address, Lane.QUESTIONS);
+    link.connection(address, Lane.CONTROL).close();
+    assertTrue(questions.isOpen(), "the fetch of a snapshot would have to begin again");
+  }
+
+  @Test
+  void aSilentControlLaneEndsTheLaneForEntries() throws IOException {
     try (PeerLink impatient =
         new PeerLink("test", end(CLIENT), TestTimer.SHARED, Duration.ofMillis(100))) {
       awaitLanes(impatient, address);

@@ -212,7 +212,8 @@ public final class Txns {
       case REQUEST_DELETE_RANGE ->
           to.setResponseDeleteRange(deleteRange(writer, op.getRequestDeleteRange(), ranges));
       case REQUEST_TXN, REQUEST_NOT_SET ->
-          throw new IllegalStateException("an operation of a checked transaction is " + op.getRequestCase());
+          throw new IllegalStateException(
+              "an operation of a checked transaction is " + op.getRequestCase());
     }
   }
 

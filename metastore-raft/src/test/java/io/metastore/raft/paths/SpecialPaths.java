@@ -20,6 +20,9 @@ public final class SpecialPaths {
   /** Entered by the schedules of each run of {@code SimulationTest}. */
   public static final String SIMULATION = "simulation";
 
+  /** Entered by a few of some thousand schedules of the simulation. */
+  public static final String LONG_SIMULATION = "long simulation";
+
   /** Entered by nearly every schedule of the explorer. */
   public static final String EXPLORER = "explorer";
 

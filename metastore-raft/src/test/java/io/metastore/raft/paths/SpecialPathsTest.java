@@ -30,6 +30,7 @@ class SpecialPathsTest {
         new HashSet<>(
             Set.of(
                 SpecialPaths.SIMULATION,
+                SpecialPaths.LONG_SIMULATION,
                 SpecialPaths.EXPLORER,
                 SpecialPaths.LONG_EXPLORER,
                 "nothing"));

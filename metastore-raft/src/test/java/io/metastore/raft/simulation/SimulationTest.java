@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 class SimulationTest {
   private static final String COUNT = "metastore.simulation.schedules";
   private static final int COUNT_DEFAULT = 500;
+  private static final int COUNT_LONG = 5000;
   private static final int COUNT_QUICK = 100;
 
   /** Far more schedules than it takes to find a planted fault. */
@@ -44,11 +45,12 @@ class SimulationTest {
     SimulatedClasses classes = new SimulatedClasses(paths);
     long count = Long.getLong(COUNT, COUNT_DEFAULT);
     simulate(classes, count);
+    String claim = "special paths that no schedule has entered";
     if (count >= COUNT_DEFAULT) {
-      assertEquals(
-          List.of(),
-          paths.missed(classes, SpecialPaths.SIMULATION),
-          "special paths that no schedule has entered");
+      assertEquals(List.of(), paths.missed(classes, SpecialPaths.SIMULATION), claim);
+    }
+    if (count >= COUNT_LONG) {
+      assertEquals(List.of(), paths.missed(classes, SpecialPaths.LONG_SIMULATION), claim);
     }
   }
 

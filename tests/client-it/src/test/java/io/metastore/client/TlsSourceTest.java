@@ -152,7 +152,10 @@ final class TlsSourceTest {
         TlsSource.changing(
             () -> {
               if (broken.get()) {
-                throw new IllegalStateException("failure " + failures.incrementAndGet());
+                if (failures.incrementAndGet() == 1) {
+                  throw new NoClassDefFoundError("the first failure");
+                }
+                throw new IllegalStateException("a later failure");
               }
               return ofMember.get();
             });

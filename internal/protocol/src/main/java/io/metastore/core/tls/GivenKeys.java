@@ -29,7 +29,8 @@ record GivenKeys(@Nullable TlsSource source, String problem) {
               ? Objects.requireNonNull(changing.newest().get(), "the supplier has returned null")
               : source,
           "");
-    } catch (RuntimeException e) {
+    } catch (Exception | Error e) {
+      // Checked exceptions too: suppliers in other languages throw them.
       return new GivenKeys(null, e.toString());
     }
   }

@@ -122,7 +122,10 @@ final class EndpointList {
   }
 
   private void insert(URI url, List<EndpointChannel> members) {
-    EndpointChannel added = new EndpointChannel(url, connection.channelTo(url), false);
+    // A given URL returns when its member is replaced at the same address.
+    boolean given =
+        options.endpoints().stream().map(HostPort::of).anyMatch(HostPort.of(url)::equals);
+    EndpointChannel added = new EndpointChannel(url, connection.channelTo(url), given);
     advertised.add(added);
     members.add(ThreadLocalRandom.current().nextInt(members.size() + 1), added);
     LogLine.info(LOG).addKeyValue("url", url).log("endpoint of a member added");

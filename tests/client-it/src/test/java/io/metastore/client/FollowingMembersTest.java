@@ -81,6 +81,27 @@ final class FollowingMembersTest {
   }
 
   @Test
+  @Tag("long")
+  void givenUrlThatHasReturnedTellsTheIdOfARestoredCluster() throws IOException {
+    FakeMember given = start(1);
+    FakeMember other = start(1);
+    advertise(given.url(), other.url());
+    try (Metastore store = Metastore.connect(following(given))) {
+      awaitEndpoints(store, given, other);
+      advertise(other.url());
+      awaitEndpoints(store, other);
+      advertise(given.url(), other.url());
+      awaitEndpoints(store, given, other);
+
+      given.clusterId = 2;
+      other.clusterId = 2;
+      FakeMember added = start(2);
+      advertise(given.url(), other.url(), added.url());
+      awaitEndpoints(store, given, other, added);
+    }
+  }
+
+  @Test
   void idleClientLearnsTheMembersAndKeepsItsLoadBalancer() throws IOException {
     FakeMember balancer = start(1);
     FakeMember member = start(1);

@@ -55,8 +55,10 @@ final class Session {
   static boolean needsLogin(String token, Status refusal) {
     return switch (StatusErrors.code(refusal)) {
       case INVALID_AUTH_TOKEN, AUTH_OLD_REVISION -> true;
-      // Authentication was turned on. Without a token, a client's certificate names the user.
-      case USER_EMPTY, PERMISSION_DENIED -> token.equals(NO_TOKEN);
+      // Authentication was turned on. Until then, the server has ignored any token.
+      case USER_EMPTY -> true;
+      // The same, if a client's certificate names the user.
+      case PERMISSION_DENIED -> token.equals(NO_TOKEN);
       default -> false;
     };
   }

@@ -149,6 +149,15 @@ final class TokenTest {
       WatchOutcome.Failed failed =
           assertInstanceOf(WatchOutcome.Failed.class, forbidden.outcome().orElseThrow());
       assertEquals(ErrorCode.PERMISSION_DENIED, failed.cause().code());
+
+      // The client has a token now, which the server ignores while authentication is off.
+      access.disable();
+      try (Watch later = store.watch(Keys.all())) {
+        access.enable();
+        long next = server.put("k", "w").revision();
+        assertTrue(later.hasNext(), () -> later.outcome().toString());
+        assertEquals(next, later.next().revision());
+      }
     }
   }
 }

@@ -223,22 +223,21 @@ public record ServerConfig(
   }
 
   private static TuningOptions tuning(Resolution found, Duration election) throws ConfigException {
-    TuningOptions tuning =
-        new TuningOptions(
-            found.get(Settings.HEARTBEAT_INTERVAL),
-            election,
-            found.get(Settings.WATCH_PROGRESS_NOTIFY_INTERVAL),
-            found.get(Settings.LEASE_CHECKPOINT)
-                || found.get(FeatureGates.FEATURE_GATES).leaseCheckpoints(),
-            Duration.ofSeconds(found.get(AuthSettings.AUTH_TOKEN_TTL)),
-            new TuningOptions.Limits(
-                found.get(Settings.PROPOSAL_QUEUE_MAX),
-                found.get(Settings.MAX_REQUEST_BYTES),
-                found.get(Settings.MAX_TXN_OPS),
-                found.get(Settings.MAX_KEY_BYTES)));
-    return found.present(Settings.REQUEST_TIMEOUT)
-        ? tuning.withRequestTimeout(found.get(Settings.REQUEST_TIMEOUT))
-        : tuning;
+    return new TuningOptions(
+        found.get(Settings.HEARTBEAT_INTERVAL),
+        election,
+        found.get(Settings.WATCH_PROGRESS_NOTIFY_INTERVAL),
+        found.get(Settings.LEASE_CHECKPOINT)
+            || found.get(FeatureGates.FEATURE_GATES).leaseCheckpoints(),
+        Duration.ofSeconds(found.get(AuthSettings.AUTH_TOKEN_TTL)),
+        new TuningOptions.Limits(
+            found.get(Settings.PROPOSAL_QUEUE_MAX),
+            found.get(Settings.MAX_REQUEST_BYTES),
+            found.get(Settings.MAX_TXN_OPS),
+            found.get(Settings.MAX_KEY_BYTES),
+            found.present(Settings.REQUEST_TIMEOUT)
+                ? found.get(Settings.REQUEST_TIMEOUT)
+                : Duration.ZERO));
   }
 
   private static ServiceSettings service(

@@ -209,8 +209,7 @@ public final class NodeProvider implements EmbeddedProvider {
             .withElections(
                 member.elections().heartbeatInterval(), member.elections().electionTimeout())
             .withMemory(options.memoryBytes())
-            .withKeyLimit(options.keyBytesMax())
-            .withRequestTimeout(options.requestTimeout()),
+            .withLimits(options.keyBytesMax(), options.requestTimeout()),
         new MaintenanceOptions(
             options.maintenance().history(),
             options.maintenance().revisions(),

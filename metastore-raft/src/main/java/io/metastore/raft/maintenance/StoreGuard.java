@@ -144,7 +144,7 @@ public final class StoreGuard {
       }
       replacement.keepPresentStore();
       StoreRebuild rebuild = StoreRebuild.begin(parts.ratis().division());
-      while (!rebuild.step(source())) {
+      while (!rebuild.step(source().orElse(null))) {
         TaskScope.pause(STEP_INTERVAL.toNanos());
       }
       hashes.forget();

@@ -3,7 +3,6 @@ package io.metastore.raft.options;
 import io.metastore.api.OpenOptions.Elections;
 import io.metastore.api.memory.MemoryBudget;
 import java.time.Duration;
-import java.util.Optional;
 
 /**
  * Intervals and limits of a node.
@@ -17,7 +16,6 @@ import java.util.Optional;
  * @param tokenTtl time for which a random token is valid after its last use
  * @param memoryBytes memory budget of the node and its front end: the limits of queues, watches,
  *     replies and caches are shares of it. At least 16 MiB, at most the size of the heap
- * @param chosenRequestTimeout replaces the default of {@link #requestTimeout}
  */
 public record TuningOptions(
     Duration heartbeatInterval,
@@ -26,8 +24,7 @@ public record TuningOptions(
     boolean leaseCheckpoints,
     Duration tokenTtl,
     Limits limits,
-    long memoryBytes,
-    Optional<Duration> chosenRequestTimeout) {
+    long memoryBytes) {
   /** The defaults, which are those of etcd as far as etcd has the option. */
   public static final TuningOptions DEFAULTS =
       new TuningOptions(
@@ -37,26 +34,6 @@ public record TuningOptions(
           false,
           Duration.ofMinutes(5),
           new Limits(5000, 1536 * 1024, 128));
-
-  /** Creates options with the default request timeout. */
-  public TuningOptions(
-      Duration heartbeatInterval,
-      Duration electionTimeout,
-      Duration watchProgressInterval,
-      boolean leaseCheckpoints,
-      Duration tokenTtl,
-      Limits limits,
-      long memoryBytes) {
-    this(
-        heartbeatInterval,
-        electionTimeout,
-        watchProgressInterval,
-        leaseCheckpoints,
-        tokenTtl,
-        limits,
-        memoryBytes,
-        Optional.empty());
-  }
 
   /** Creates options whose memory budget is the whole heap. */
   public TuningOptions(
@@ -77,31 +54,41 @@ public record TuningOptions(
   }
 
   /**
-   * Limits of clients' writes.
+   * Limits of clients' requests.
    *
    * @param proposalQueueMax maximum number of proposals that wait for the log, at least 1
    * @param requestBytesMax size of the largest proposal, in bytes
    * @param txnOpsMax maximum number of conditions, or of operations in a branch, of a transaction
    * @param keyBytesMax length of the longest key that a put may have; 0 for no limit
+   * @param requestTimeout see {@link TuningOptions#requestTimeout}; zero for its default
    */
-  public record Limits(int proposalQueueMax, int requestBytesMax, int txnOpsMax, int keyBytesMax) {
-    /** Creates limits that allow keys of any length. */
+  public record Limits(
+      int proposalQueueMax,
+      int requestBytesMax,
+      int txnOpsMax,
+      int keyBytesMax,
+      Duration requestTimeout) {
+    /** Creates limits that allow keys of any length, with the default request timeout. */
     public Limits(int proposalQueueMax, int requestBytesMax, int txnOpsMax) {
-      this(proposalQueueMax, requestBytesMax, txnOpsMax, 0);
+      this(proposalQueueMax, requestBytesMax, txnOpsMax, 0, Duration.ZERO);
     }
   }
 
-  /** Returns the same options with another limit for the keys of puts; 0 for none. */
-  public TuningOptions withKeyLimit(int bytes) {
+  /** Returns the same options with other limits for the keys of puts and the time of requests. */
+  public TuningOptions withLimits(int keyBytesMax, Duration requestTimeout) {
     return new TuningOptions(
         heartbeatInterval,
         electionTimeout,
         watchProgressInterval,
         leaseCheckpoints,
         tokenTtl,
-        new Limits(limits.proposalQueueMax(), limits.requestBytesMax(), limits.txnOpsMax(), bytes),
-        memoryBytes,
-        chosenRequestTimeout);
+        new Limits(
+            limits.proposalQueueMax(),
+            limits.requestBytesMax(),
+            limits.txnOpsMax(),
+            keyBytesMax,
+            requestTimeout),
+        memoryBytes);
   }
 
   /** Returns the same options with another heartbeat interval and election timeout. */
@@ -113,8 +100,7 @@ public record TuningOptions(
         leaseCheckpoints,
         tokenTtl,
         limits,
-        memoryBytes,
-        chosenRequestTimeout);
+        memoryBytes);
   }
 
   /** Returns the same options with another memory budget. */
@@ -126,26 +112,15 @@ public record TuningOptions(
         leaseCheckpoints,
         tokenTtl,
         limits,
-        bytes,
-        chosenRequestTimeout);
+        bytes);
   }
 
-  /** Returns the same options with another request timeout. */
-  public TuningOptions withRequestTimeout(Duration timeout) {
-    return new TuningOptions(
-        heartbeatInterval,
-        electionTimeout,
-        watchProgressInterval,
-        leaseCheckpoints,
-        tokenTtl,
-        limits,
-        memoryBytes,
-        Optional.of(timeout));
-  }
-
-  /** Returns the time for which a call may wait for the cluster, unless the call names a time. */
+  /**
+   * Returns the time for which a call may wait for the cluster, unless the call names a time. The
+   * default is the {@link #peerTimeout}.
+   */
   public Duration requestTimeout() {
-    return chosenRequestTimeout.orElseGet(this::peerTimeout);
+    return limits.requestTimeout().isZero() ? peerTimeout() : limits.requestTimeout();
   }
 
   /**

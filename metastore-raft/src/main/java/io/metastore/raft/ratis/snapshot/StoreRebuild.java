@@ -3,10 +3,10 @@ package io.metastore.raft.ratis.snapshot;
 import io.metastore.raft.ratis.peer.RatisIds;
 import io.metastore.raft.transport.PeerAddress;
 import java.io.IOException;
-import java.util.Optional;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.PrivateAccess;
 import org.apache.ratis.server.impl.SnapshotInstallationHandler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Replacement of a wrong store by a snapshot of the leader's. The log installs the snapshot, as it
@@ -30,11 +30,11 @@ public final class StoreRebuild {
   /**
    * Takes the next step, if one is due.
    *
-   * @param leader empty if no other member is known to lead
+   * @param leader null if no other member is known to lead
    * @return true if readers see the new store
    */
-  public boolean step(Optional<PeerAddress> leader) throws IOException {
+  public boolean step(@Nullable PeerAddress leader) throws IOException {
     return installations.rebuild(
-        leader.map(at -> RatisIds.raftPeer(at.member(), at.address(), false)).orElse(null));
+        leader == null ? null : RatisIds.raftPeer(leader.member(), leader.address(), false));
   }
 }

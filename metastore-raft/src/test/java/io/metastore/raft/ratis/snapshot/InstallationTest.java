@@ -17,7 +17,6 @@ import io.metastore.raft.transport.RequestKind;
 import io.metastore.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -34,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Installations of snapshots on a follower. Member 2 leads in term 1. */
 final class InstallationTest {
-  private static final Optional<PeerAddress> LEADER = Optional.of(new PeerAddress(2, "leader:1"));
+  private static final PeerAddress LEADER = new PeerAddress(2, "leader:1");
 
   private LoneFollower follower;
 

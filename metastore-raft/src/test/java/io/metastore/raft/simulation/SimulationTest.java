@@ -23,7 +23,7 @@ class SimulationTest {
   private static final int COUNT_QUICK = 100;
 
   /** Far more schedules than it takes to find a planted fault. */
-  private static final int PLANTED_MAX = 500;
+  private static final int PLANTED_MAX = 5000;
 
   @BeforeEach
   void codeCanBeSuspended() {

@@ -14,6 +14,7 @@ import io.metastore.raft.ratis.read.Confirmation;
 import io.metastore.raft.ratis.read.LeaderReads;
 import io.metastore.raft.ratis.replication.EntrySenders;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -43,7 +44,8 @@ class StaleReadIT {
         cluster.isolate(replaced);
         Nodes.put(cluster.node(cluster.other(leader)), "key", "new");
         try {
-          assertEquals("new", value(Nodes.get(read(replaced))), "round " + round);
+          assertEquals(
+              "new", value(Nodes.get(read(replaced, Duration.ofSeconds(2)))), "round " + round);
         } catch (ExecutionException refused) {
           // It has no majority to confirm that it leads.
         }
@@ -166,8 +168,12 @@ class StaleReadIT {
   }
 
   private static CompletableFuture<RangeResponse> read(Node node) {
+    return read(node, Nodes.TIMEOUT);
+  }
+
+  private static CompletableFuture<RangeResponse> read(Node node, Duration timeout) {
     RangeRequest key = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build();
-    return node.store().range(key, Nodes.TIMEOUT);
+    return node.store().range(key, timeout);
   }
 
   private static String value(RangeResponse response) {

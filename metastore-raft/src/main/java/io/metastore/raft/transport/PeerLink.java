@@ -117,7 +117,8 @@ public final class PeerLink implements AutoCloseable {
     if (last != null && !last.isEnded()) {
       return last;
     }
-    if (isFailedSince(address, lane, System.nanoTime() - PAUSE.toNanos())) {
+    boolean failed = last == null || !last.isClosedHere();
+    if (failed && isFailedSince(address, lane, System.nanoTime() - PAUSE.toNanos())) {
       throw new IOException(address + " did not answer a moment ago");
     }
     try {

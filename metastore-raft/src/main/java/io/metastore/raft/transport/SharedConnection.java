@@ -58,6 +58,7 @@ public final class SharedConnection implements AutoCloseable {
   private final AtomicReference<@Nullable IOException> ended = new AtomicReference<>();
   private final CompletableFuture<Void> whenEnded = new CompletableFuture<>();
   private volatile @Nullable PeerChannel channel;
+  private volatile boolean closedHere;
   private volatile long heardNanos = System.nanoTime();
   // If later than heardNanos: when the first request was sent that has timed out since.
   private final AtomicLong unansweredNanos = new AtomicLong(heardNanos);
@@ -256,6 +257,11 @@ public final class SharedConnection implements AutoCloseable {
     return ended.get() != null;
   }
 
+  /** Returns true if this member has ended the connection, and not a failure. */
+  boolean isClosedHere() {
+    return closedHere;
+  }
+
   private void end(IOException cause) {
     if (!ended.compareAndSet(null, cause)) {
       return;
@@ -272,6 +278,9 @@ public final class SharedConnection implements AutoCloseable {
 
   @Override
   public void close() {
+    if (!isEnded()) {
+      closedHere = true;
+    }
     end(new IOException("connection to " + address + " closed"));
   }
 }

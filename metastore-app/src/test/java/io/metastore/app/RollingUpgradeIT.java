@@ -148,8 +148,7 @@ final class RollingUpgradeIT {
       check("a new member has the snapshot of an old leader");
       cluster.lead(0);
       check("a new member leads two old ones");
-      boolean hadTimes = previousVersion >= ClusterVersion.V4.number();
-      assertEquals(List.of(hadTimes, hadTimes, hadTimes), whoHasTimes());
+      assertTimesAsBefore();
     }
 
     private void oldMemberJoinsNewOnes() throws Exception {
@@ -176,7 +175,7 @@ final class RollingUpgradeIT {
 
     private void finalizeUpgrade() throws Exception {
       assertEquals(previousVersion, cluster.metric(0, VERSION));
-      assertEquals(List.of(false, false, false), whoHasTimes());
+      assertTimesAsBefore();
       Command finalized = finalizeByScript();
       assertEquals(0, finalized.exitCode(), finalized::toString);
       check("the upgrade is finalized");
@@ -184,6 +183,11 @@ final class RollingUpgradeIT {
       for (int i = 0; i < MixedCluster.MEMBERS; i++) {
         assertEquals(ClusterVersion.NEWEST.number(), cluster.metric(i, VERSION));
       }
+    }
+
+    private void assertTimesAsBefore() {
+      boolean hadTimes = previousVersion >= ClusterVersion.V4.number();
+      assertEquals(List.of(hadTimes, hadTimes, hadTimes), whoHasTimes());
     }
 
     private List<Boolean> whoHasTimes() {

@@ -18,17 +18,23 @@ import org.junit.jupiter.api.io.TempDir;
 final class AuditedMembersIT {
   @TempDir private Path folder;
 
-  /** Starts a member. Both append to one file, so it does not matter which one leads. */
+  /**
+   * Starts a member, and waits until it serves, so that the next one finds a running cluster. Both
+   * append to one file, so it does not matter which one leads.
+   */
   private RestServer start(String name, String url, String cluster) throws Exception {
-    return new RestServer(
-        folder.resolve(name),
-        Map.of(
-            "name", List.of(name),
-            "audit-log", List.of(folder.resolve("audit.log").toString()),
-            "initial-cluster-state", List.of("auto"),
-            "listen-peer-urls", List.of(url),
-            "initial-advertise-peer-urls", List.of(url),
-            "initial-cluster", List.of(cluster)));
+    RestServer server =
+        new RestServer(
+            folder.resolve(name),
+            Map.of(
+                "name", List.of(name),
+                "audit-log", List.of(folder.resolve("audit.log").toString()),
+                "initial-cluster-state", List.of("auto"),
+                "listen-peer-urls", List.of(url),
+                "initial-advertise-peer-urls", List.of(url),
+                "initial-cluster", List.of(cluster)));
+    server.awaitText("/health", "\"true\"");
+    return server;
   }
 
   private List<String> lines(String action) {

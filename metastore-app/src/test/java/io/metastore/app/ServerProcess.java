@@ -250,6 +250,10 @@ public final class ServerProcess implements AutoCloseable {
   @Override
   public void close() {
     process.destroyForcibly();
-    process.onExit().join();
+    // The id of a process that has ended may be in use again, and onExit would wait for its new
+    // owner.
+    if (process.isAlive()) {
+      process.onExit().join();
+    }
   }
 }

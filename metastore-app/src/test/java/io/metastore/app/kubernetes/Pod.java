@@ -172,6 +172,10 @@ final class Pod implements AutoCloseable {
 
   @Override
   public void close() {
-    process.destroyForcibly().onExit().join();
+    // The id of a process that has ended may be in use again, and onExit would wait for its new
+    // owner.
+    if (process.isAlive()) {
+      process.destroyForcibly().onExit().join();
+    }
   }
 }

@@ -2,21 +2,27 @@ package io.metastore.raft;
 
 import static io.metastore.raft.Nodes.TIMEOUT;
 import static io.metastore.raft.Nodes.put;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.message.MemberPromoteRequest;
+import io.metastore.core.message.MemberRemoveRequest;
 import io.metastore.raft.directory.StoreFolders;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
@@ -196,5 +202,30 @@ class NewVoterIT {
     assertTrue(cluster.node(NEW).awaitReady(TIMEOUT), "no leader");
     put(cluster.node(NEW), "after", "v");
     RaftClusterIT.assertEqualHashes(cluster);
+  }
+
+  @Test
+  void anOnlyVoterRemovesNoMemberWhoseAdditionIsUnderWay() throws Exception {
+    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 1)) {
+      Node first = cluster.node("n1");
+      cluster.awaitPublished();
+      var add = MemberAddRequest.newBuilder().addPeerURLs(cluster.reserve("n2").toString());
+      long id =
+          Nodes.get(first.cluster().memberAdd(add.build(), Nodes.TIMEOUT)).getMember().getID();
+      MemberRemoveRequest remove = MemberRemoveRequest.newBuilder().setID(id).build();
+      try (HeldMember held = HeldMember.at(HeldMember.ENTRIES_RECEIVED, id, () -> true)) {
+        cluster.join("n2");
+        TestCluster.until("the addition has begun", () -> held.times() > 0);
+        // If this succeeded, the member could be stopped, and would still get the second vote.
+        var early = first.cluster().memberRemove(remove, Duration.ofMillis(500));
+        assertThrows(ExecutionException.class, () -> Nodes.get(early));
+        assertEquals(2, Nodes.members(first).size());
+      }
+
+      Nodes.get(first.cluster().memberRemove(remove, Nodes.TIMEOUT));
+      cluster.stop("n2");
+      Nodes.put(first, "alone", "again");
+      assertEquals(1, Nodes.voters(first));
+    }
   }
 }

@@ -282,7 +282,8 @@ final class MemberFacade implements ClusterStore, AutoCloseable {
           if (!now.isLeader() || now.term() != term) {
             throw MetastoreException.of(ErrorCode.NO_LEADER);
           }
-          return checks.accepts(known(), change, health);
+          return checks.accepts(known(), change, health)
+              && (!change.hasRemove() || reconfigurer.prepareRemoval(change.getRemove()));
         },
         deadline);
   }

@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +53,9 @@ final class Reconfigurer {
   /** Time for which the announcement of a new member is valid. */
   private static final Duration ANNOUNCEMENT_MAX = Duration.ofSeconds(5);
 
+  /** Time for a removal to reach the table. If it fails, the member is added after this time. */
+  private static final Duration REMOVAL_MAX = Duration.ofSeconds(10);
+
   private final ClusterLog log;
   private final long self;
   private final Supplier<List<Member>> table;
@@ -61,6 +65,10 @@ final class Reconfigurer {
   // Voters that did not take the leadership when it was offered to them, for example because their
   // disks stall.
   private final Set<Long> unwilling = ConcurrentHashMap.newKeySet();
+  // Times at which removals were last prepared, by member.
+  private final Map<Long, Long> leavingNanos = new ConcurrentHashMap<>();
+  // Members of the configuration that the task is asking for. Written before it reads those times.
+  private volatile List<Member> requested = List.of();
   private final Semaphore wake = new Semaphore(0);
 
   /**
@@ -136,6 +144,24 @@ final class Reconfigurer {
     return now.settled() && now.find(member).isEmpty();
   }
 
+  /**
+   * Returns false while the removal of a member must wait. Ratis cannot give up an addition that
+   * has begun: it changes the configuration when the new member has caught up. If that member were
+   * removed and stopped meanwhile, an only voter would need its vote for ever.
+   */
+  boolean prepareRemoval(long member) {
+    ClusterLog.Configuration before = log.configuration();
+    if (before.members().stream().filter(other -> !other.getIsLearner()).count() > 1
+        || table.get().stream().noneMatch(m -> m.getID() == member && !m.getIsLearner())) {
+      return true;
+    }
+    leavingNanos.put(member, System.nanoTime());
+    boolean beingAdded =
+        requested.stream().anyMatch(other -> other.getID() == member)
+            || log.followers().silentMillis().containsKey(member);
+    return !beingAdded || log.configuration().find(member).isPresent();
+  }
+
   private void step() throws InterruptedException {
     ClusterLog.Configuration now = log.configuration();
     List<Member> members = table.get();
@@ -154,11 +180,17 @@ final class Reconfigurer {
     }
     List<Member> step = firstStep(now, wanted);
     if (!step.stream().allMatch(Member::getIsLearner)) {
-      change(now, step);
+      requested = step;
+      if (wanted(now, step).equals(step)) {
+        change(now, step);
+      }
+      requested = List.of();
     }
   }
 
-  /** Returns the members in the table, without new ones that have not announced themselves. */
+  /**
+   * Returns the members in the table, without new ones that leave or have not announced themselves.
+   */
   private List<Member> wanted(ClusterLog.Configuration now, List<Member> members) {
     return members.stream()
         .filter(member -> now.find(member.getID()).isPresent() || hasJoined(member.getID()))
@@ -166,8 +198,12 @@ final class Reconfigurer {
   }
 
   private boolean hasJoined(long member) {
-    Long announced = announcedNanos.get(member);
-    return announced != null && System.nanoTime() - announced < ANNOUNCEMENT_MAX.toNanos();
+    return isWithin(announcedNanos.get(member), ANNOUNCEMENT_MAX)
+        && !isWithin(leavingNanos.get(member), REMOVAL_MAX);
+  }
+
+  private static boolean isWithin(@Nullable Long nanos, Duration time) {
+    return nanos != null && System.nanoTime() - nanos < time.toNanos();
   }
 
   /**

@@ -78,7 +78,7 @@ final class EtcdFlagsTest {
       flags.merge(treatment(row), names(row), (earlier, later) -> earlier + ", " + later);
     }
     flags.forEach((treatment, names) -> expected.add("| " + names + " | " + treatment + " |"));
-    List<String> lines = Files.readAllLines(Path.of("../docs/compatibility.md"));
+    List<String> lines = Files.readAllLines(Path.of("../docs/reference/compatibility.md"));
     int from = lines.indexOf(HEADER);
     assertTrue(from >= 0, "no table begins with: " + HEADER);
     int to = from;

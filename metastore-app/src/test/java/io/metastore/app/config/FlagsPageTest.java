@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Generates the manual's tables of flags from the settings, and fails if the page differs. */
 final class FlagsPageTest {
-  private static final Path PAGE = Path.of("../docs/flags.md");
+  private static final Path PAGE = Path.of("../docs/reference/flags.md");
   private static final String UPDATE = "metastore.docs.update";
   private static final String MARKER =
       "<!-- FlagsPageTest generates the rest of this page from the settings in the code. -->\n";

@@ -42,7 +42,7 @@ final class SettingsDifferentialIT {
   private static final int SET_UPS = Sizes.of("metastore.setups", 40, 80);
 
   /**
-   * Difference that is meant. {@code docs/compatibility.md} has them too.
+   * Difference that is meant. {@code docs/reference/compatibility.md} has them too.
    *
    * @param release beginning of the versions of etcd that differ
    * @param typed pattern of {@code name=value} without quotes, for one setting of the set-up

@@ -13,8 +13,8 @@ import java.util.TreeMap;
  * Table of etcd's flags (3.4 to 3.7) that are not {@link Settings}, because existing start scripts
  * contain them. A value is accepted if the operator does not depend on its effect. Any other value
  * prevents the start: if it were ignored, the server might be less secure than the operator
- * expects, or use other files and ports. {@code docs/reference/compatibility.md} contains this table, and a
- * test compares them.
+ * expects, or use other files and ports. {@code docs/reference/compatibility.md} contains this
+ * table, and a test compares them.
  */
 public final class EtcdFlags {
   /** Stands for all values in {@link Row#accepted}. */

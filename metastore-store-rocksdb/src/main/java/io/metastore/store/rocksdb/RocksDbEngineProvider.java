@@ -6,8 +6,8 @@ import io.metastore.api.storage.StorageOptions;
 import java.nio.file.Path;
 
 /**
- * Provider of the RocksDB engine, whose settings are described in docs/memory.md. The first open
- * loads the native library. Thread-safe.
+ * Provider of the RocksDB engine, whose settings are described in docs/reference/memory.md. The
+ * first open loads the native library. Thread-safe.
  */
 public final class RocksDbEngineProvider implements StorageEngineProvider {
   /** Creates the provider; {@link java.util.ServiceLoader} calls this. */

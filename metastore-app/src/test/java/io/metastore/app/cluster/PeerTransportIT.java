@@ -46,7 +46,7 @@ final class PeerTransportIT {
     }
   }
 
-  /** Follows docs/cluster.md#the-transport-between-members, there and back. */
+  /** Follows docs/reference/cluster.md#the-transport-between-members, there and back. */
   @Test
   void aClusterChangesOverAndKeepsItsWrites() throws Exception {
     try (ProcessCluster cluster = ProcessCluster.start(folder, "--storage=memory")) {

@@ -1,5 +1,6 @@
 package io.metastore.raft;
 
+import io.metastore.raft.ratis.peer.RatisIds;
 import static io.metastore.raft.Nodes.TIMEOUT;
 import static io.metastore.raft.Nodes.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -8,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.message.MemberPromoteRequest;
 import io.metastore.core.message.MemberRemoveRequest;
 import io.metastore.raft.directory.StoreFolders;
@@ -204,28 +204,68 @@ class NewVoterIT {
     RaftClusterIT.assertEqualHashes(cluster);
   }
 
-  @Test
-  void anOnlyVoterRemovesNoMemberWhoseAdditionIsUnderWay() throws Exception {
-    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 1)) {
+  @ParameterizedTest(name = "voters: {0}")
+  @ValueSource(ints = {1, 3})
+  @Execution(ExecutionMode.SAME_THREAD) // one held member at a time
+  void aVoterIsNotRemovedWhileItsAdditionIsUnderWay(int voters) throws Exception {
+    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", voters)) {
       Node first = cluster.node("n1");
-      cluster.awaitPublished();
-      var add = MemberAddRequest.newBuilder().addPeerURLs(cluster.reserve("n2").toString());
-      long id =
-          Nodes.get(first.cluster().memberAdd(add.build(), Nodes.TIMEOUT)).getMember().getID();
-      MemberRemoveRequest remove = MemberRemoveRequest.newBuilder().setID(id).build();
+      long id = add(cluster, false);
       try (HeldMember held = HeldMember.at(HeldMember.ENTRIES_RECEIVED, id, () -> true)) {
-        cluster.join("n2");
+        cluster.join(NEW);
         TestCluster.until("the addition has begun", () -> held.times() > 0);
-        // If this succeeded, the member could be stopped, and would still get the second vote.
-        var early = first.cluster().memberRemove(remove, Duration.ofMillis(500));
-        assertThrows(ExecutionException.class, () -> Nodes.get(early));
-        assertEquals(2, Nodes.members(first).size());
+        // If this succeeded, the member could be stopped, and would still get its vote.
+        assertRemovalWaits(first, id);
+        assertEquals(voters + 1, Nodes.members(first).size());
       }
 
-      Nodes.get(first.cluster().memberRemove(remove, Nodes.TIMEOUT));
-      cluster.stop("n2");
-      Nodes.put(first, "alone", "again");
-      assertEquals(1, Nodes.voters(first));
+      Nodes.get(first.cluster().memberRemove(removal(id), TIMEOUT));
+      cluster.stop(NEW);
+      put(first, "as", "before");
+      TestCluster.until("it has no vote", () -> Nodes.voters(first) == voters);
     }
+  }
+
+  @Test
+  @Execution(ExecutionMode.SAME_THREAD) // one held member at a time
+  void aRemovalDoesNotOvertakeThatOfAStoppedVoter() throws Exception {
+    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 3)) {
+      long learner = add(cluster, true);
+      Node leader = cluster.node(cluster.leader());
+      List<Long> followers =
+          division(leader).getRaftConf().getCurrentPeers().stream()
+              .map(peer -> RatisIds.member(peer.getId()))
+              .filter(id -> id != leader.consensus().memberId())
+              .toList();
+      long stopped = followers.getLast();
+      // The configuration cannot change while the learner catches up.
+      try (HeldMember held = HeldMember.at(HeldMember.ENTRIES_RECEIVED, learner, () -> true)) {
+        cluster.join(NEW);
+        TestCluster.until("the addition has begun", () -> held.times() > 0);
+        FOUNDERS.stream()
+            .filter(founder -> cluster.node(founder).consensus().memberId() == stopped)
+            .toList()
+            .forEach(cluster::stop);
+        while (Nodes.members(leader).size() == 4) {
+          assertRemovalWaits(leader, stopped);
+        }
+        // If this took effect first, the leader would need the vote of the stopped member.
+        assertRemovalWaits(leader, followers.getFirst());
+        assertEquals(3, Nodes.members(leader).size());
+      }
+
+      Nodes.get(leader.cluster().memberRemove(removal(followers.getFirst()), TIMEOUT));
+      put(leader, "alone", "now");
+      assertEquals(1, Nodes.voters(leader));
+    }
+  }
+
+  private static MemberRemoveRequest removal(long id) {
+    return MemberRemoveRequest.newBuilder().setID(id).build();
+  }
+
+  private static void assertRemovalWaits(Node node, long id) {
+    var early = node.cluster().memberRemove(removal(id), Duration.ofMillis(500));
+    assertThrows(ExecutionException.class, () -> Nodes.get(early));
   }
 }

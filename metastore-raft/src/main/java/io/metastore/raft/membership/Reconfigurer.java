@@ -145,21 +145,32 @@ final class Reconfigurer {
   }
 
   /**
-   * Returns false while the removal of a member must wait. Ratis cannot give up an addition that
-   * has begun: it changes the configuration when the new member has caught up. If that member were
-   * removed and stopped meanwhile, an only voter would need its vote for ever.
+   * Returns false while the removal of a voter must wait. The cluster could otherwise need the vote
+   * of a removed member for ever, in two ways.
+   *
+   * <p>Ratis cannot give up an addition that has begun. It changes the configuration when the new
+   * member has caught up, even if that member was removed and stopped meanwhile.
+   *
+   * <p>The checks of a removal count the voters of the table. After a timeout or an election, the
+   * configuration may still lack an earlier removal or promotion, which this one could overtake.
    */
   boolean prepareRemoval(long member) {
-    ClusterLog.Configuration before = log.configuration();
-    if (before.members().stream().filter(other -> !other.getIsLearner()).count() > 1
-        || table.get().stream().noneMatch(m -> m.getID() == member && !m.getIsLearner())) {
+    List<Long> voters =
+        table.get().stream().filter(m -> !m.getIsLearner()).map(Member::getID).toList();
+    if (!voters.contains(member)) {
       return true;
     }
     leavingNanos.put(member, System.nanoTime());
     boolean beingAdded =
         requested.stream().anyMatch(other -> other.getID() == member)
             || log.followers().silentMillis().containsKey(member);
-    return !beingAdded || log.configuration().find(member).isPresent();
+    ClusterLog.Configuration now = log.configuration();
+    if (now.find(member).isEmpty()) {
+      return !beingAdded;
+    }
+    return now.members().stream()
+        .map(Member::getID)
+        .allMatch(id -> id == member || now.isVoter(id) == voters.contains(id));
   }
 
   private void step() throws InterruptedException {

@@ -135,11 +135,14 @@ final class EndpointFailover {
       // Without a quorum, a member still answers serializable reads and requests for its status.
       order.stream().filter(EndpointChannel::answers).findFirst().ifPresent(this::choose);
     }
+    if (!current.isTrusted()) {
+      endpoints.returnToGiven(current).ifPresent(this::choose);
+    }
     next = 0;
     if (traffic.isEmpty()) {
       endSearch(INTERVAL);
     } else {
-      outage.warnIfLong();
+      outage.warnIfLong(traffic.stream().anyMatch(RemoteWatch.class::isInstance));
       timer.set(PAUSE, this::probeNext);
     }
   }

@@ -121,6 +121,29 @@ final class EndpointList {
     order = List.copyOf(next);
   }
 
+  /**
+   * Takes the given URLs back, because only they can tell whether another id is that of a restored
+   * cluster. Returns one of them; empty if the connection is closing.
+   *
+   * @param changed endpoint that had the calls, and now answers with another id
+   */
+  Optional<EndpointChannel> returnToGiven(EndpointChannel changed) {
+    LogLine.warn(LOG)
+        .addKeyValue("url", changed)
+        .addKeyValue("given", options.endpoints())
+        .log(
+            "endpoint now leads to another cluster, as after a restore; calls return to the given"
+                + " URLs. If these are out of use, connect again with the present URLs");
+    List<EndpointChannel> next = new ArrayList<>(order);
+    for (URI url : options.endpoints()) {
+      if (next.stream().map(EndpointChannel::url).map(HostPort::of).noneMatch(HostPort.of(url)::equals)) {
+        boolean unused = connection.use(open -> insert(url, next));
+      }
+    }
+    order = List.copyOf(next);
+    return next.stream().filter(EndpointChannel::isGiven).findFirst();
+  }
+
   private void insert(URI url, List<EndpointChannel> members) {
     // A given URL returns when its member is replaced at the same address.
     boolean given =
@@ -128,7 +151,7 @@ final class EndpointList {
     EndpointChannel added = new EndpointChannel(url, connection.channelTo(url), given);
     advertised.add(added);
     members.add(ThreadLocalRandom.current().nextInt(members.size() + 1), added);
-    LogLine.info(LOG).addKeyValue("url", url).log("endpoint of a member added");
+    LogLine.info(LOG).addKeyValue("url", url).log("endpoint added");
   }
 
   /** Returns the URLs with the connection's scheme, so that TLS is never dropped. */

@@ -42,12 +42,12 @@ final class Outage {
     return Optional.ofNullable(reason);
   }
 
-  void warnIfLong() {
+  void warnIfLong(boolean watching) {
     if (!warned && reason != null && System.nanoTime() - beginNanos > patience.toNanos()) {
       warned = true;
       LogLine.warn(LOG)
           .addKeyValue("because", reason)
-          .log("no server is available, watches get no events; trying again");
+          .log("no server is available" + (watching ? ", watches get no events" : "") + "; trying again");
     }
   }
 

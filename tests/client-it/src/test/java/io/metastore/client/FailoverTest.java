@@ -1,5 +1,7 @@
 package io.metastore.client;
 
+import io.metastore.api.WatchOptions;
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -192,5 +194,25 @@ final class FailoverTest {
     other.state = State.TOO_SLOW_FOR_PROBES;
     own.close();
     assertEquals(other, current());
+  }
+
+  @ParameterizedTest(name = "with a watch: {0}")
+  @ValueSource(booleans = {false, true})
+  void warningOfAnOutageNamesWatchesOnlyIfThereAreSome(boolean watching) throws IOException {
+    try (FakeMember lonely = new FakeMember(0);
+        Warnings warnings = new Warnings();
+        Metastore client =
+            Metastore.connect(
+                ConnectOptions.to(lonely.url())
+                    .followingMembers()
+                    .withRequestTimeout(Duration.ofMillis(1)))) {
+      lonely.state = FakeMember.State.WITHOUT_LEADER;
+      if (watching) {
+        var unused = client.watch(WatchOptions.of(Keys.all()).from(1));
+      } else {
+        var unused = client.withTimeout(Duration.ofMinutes(5)).async().get("k");
+      }
+      assertEquals(watching, warnings.await(lonely.url() + ":").contains("watches"));
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.metastore.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.Keys;
@@ -98,6 +99,34 @@ final class FollowingMembersTest {
       FakeMember added = start(2);
       advertise(given.url(), other.url(), added.url());
       awaitEndpoints(store, given, other, added);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void clientReturnsToItsGivenUrlIfItsLastMemberHasAnotherId() throws IOException {
+    FakeMember given = start(1);
+    FakeMember other = start(1);
+    advertise(given.url(), other.url());
+    try (Warnings warnings = new Warnings();
+        Metastore store = Metastore.connect(following(given))) {
+      awaitEndpoints(store, given, other);
+      advertise(other.url());
+      awaitEndpoints(store, other);
+
+      given.state = FakeMember.State.WITHOUT_LEADER;
+      given.clusterId = 2;
+      other.clusterId = 2;
+      awaitEndpoints(store, given);
+      assertTrue(warnings.await(other.url()).contains("another cluster"));
+      Metastore hasty = store.withTimeout(Duration.ofMillis(300));
+      assertThrows(UnavailableException.class, () -> hasty.put("k", "v"));
+      assertEquals(0, other.count(PutRequest.class));
+
+      given.state = FakeMember.State.SERVING;
+      awaitEndpoints(store, other);
+      store.put("k", "v");
+      assertEquals(1, other.count(PutRequest.class));
     }
   }
 

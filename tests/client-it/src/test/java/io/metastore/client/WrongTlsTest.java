@@ -3,9 +3,6 @@ package io.metastore.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
@@ -25,13 +22,11 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /** Tests of what a client says if its TLS does not fit that of the server. */
 final class WrongTlsTest {
@@ -103,23 +98,12 @@ final class WrongTlsTest {
 
   @Test
   void watchSaysThatItDoesNotTrustTheServer() {
-    Logger log = (Logger) LoggerFactory.getLogger("io.metastore.client.Outage");
-    ListAppender<ILoggingEvent> lines = new ListAppender<>();
-    // The client adds lines while the test reads them.
-    lines.list = new CopyOnWriteArrayList<>();
-    lines.start();
-    log.addAppender(lines);
-    try (Metastore store = connect("https");
+    try (Warnings warnings = new Warnings();
+        Metastore store = connect("https");
         Watch watch = store.watch(WatchOptions.of(Keys.all()).from(1))) {
-      Await.until(
-          "the reason is in the log",
-          () ->
-              lines.list.stream()
-                  .anyMatch(line -> line.getKeyValuePairs().toString().contains(UNTRUSTED)));
+      var unused = warnings.await(UNTRUSTED);
       awaitReason(UNTRUSTED, () -> store.watch(Keys.all()));
       assertEquals(Optional.empty(), watch.outcome());
-    } finally {
-      log.detachAppender(lines);
     }
   }
 }

@@ -4,10 +4,13 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** Checks of the recipes' arguments. Each error names the argument. */
+/** Checks of arguments. Each error names the argument. */
 final class Arguments {
   /** Longest TTL that a store grants. */
   private static final long TTL_SECONDS_MAX = 9_000_000_000L;
+
+  /** Longest time that is used. Sums of such times still fit a long in nanoseconds. */
+  private static final Duration TIME_MAX = Duration.ofDays(36_500);
 
   private Arguments() {}
 
@@ -27,6 +30,12 @@ final class Arguments {
       throw new IllegalArgumentException(name + " must be positive: " + argument);
     }
     return argument;
+  }
+
+  /** Returns a positive time, shortened to 100 years if it is longer. */
+  static Duration limited(Duration time, String name) {
+    Objects.requireNonNull(time, name);
+    return positive(time, name).compareTo(TIME_MAX) > 0 ? TIME_MAX : time;
   }
 
   /** Returns a TTL rounded up to whole seconds, the unit of leases. */

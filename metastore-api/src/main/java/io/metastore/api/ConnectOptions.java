@@ -38,12 +38,9 @@ public record ConnectOptions(
    */
   public ConnectOptions {
     endpoints = List.copyOf(Objects.requireNonNull(endpoints, "endpoints"));
-    Objects.requireNonNull(requestTimeout, "requestTimeout");
     Objects.requireNonNull(tls, "tls");
     Objects.requireNonNull(user, "user");
-    if (!requestTimeout.isPositive()) {
-      throw new IllegalArgumentException("requestTimeout must be positive: " + requestTimeout);
-    }
+    requestTimeout = Arguments.limited(requestTimeout, "requestTimeout");
     if (endpoints.isEmpty()) {
       throw new IllegalArgumentException("at least one endpoint is needed");
     }

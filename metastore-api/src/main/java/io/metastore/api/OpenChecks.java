@@ -5,11 +5,16 @@ import java.util.Objects;
 
 /** Checks of the values in {@link OpenOptions}. Each failure names the option. Stateless. */
 final class OpenChecks {
+  /** Sockets take a multiple of the election timeout, as an int of milliseconds. */
+  private static final int ELECTION_DAYS_MAX = 7;
+
   private OpenChecks() {}
 
-  static void requirePositive(Duration time, String name) {
-    if (!Objects.requireNonNull(time, name).isPositive()) {
-      throw new IllegalArgumentException(name + " must be positive: " + time);
+  static void requireElectionTime(Duration time, String name) {
+    Objects.requireNonNull(time, name);
+    if (Arguments.positive(time, name).compareTo(Duration.ofDays(ELECTION_DAYS_MAX)) > 0) {
+      throw new IllegalArgumentException(
+          name + " must be at most " + ELECTION_DAYS_MAX + " days: " + time);
     }
   }
 

@@ -46,7 +46,7 @@ public record OpenOptions(
     storageSettings = Map.copyOf(requireNonNull(storageSettings, "storageSettings"));
     requireNonNull(member, "member");
     requireNonNull(clients, "clients");
-    OpenChecks.requirePositive(requestTimeout, "requestTimeout");
+    requestTimeout = Arguments.limited(requestTimeout, "requestTimeout");
     requireNonNull(maintenance, "maintenance");
     MemoryBudget unused = new MemoryBudget(memoryBytes); // checks it
     OpenChecks.requireNotNegative(keyBytesMax, "keyBytesMax");
@@ -251,10 +251,10 @@ public record OpenOptions(
     public static final Elections DEFAULT =
         new Elections(Duration.ofMillis(100), Duration.ofSeconds(1));
 
-    /** Checks that the times are positive. */
+    /** Checks that the times are positive, and at most 7 days. */
     public Elections {
-      OpenChecks.requirePositive(heartbeatInterval, "heartbeatInterval");
-      OpenChecks.requirePositive(electionTimeout, "electionTimeout");
+      OpenChecks.requireElectionTime(heartbeatInterval, "heartbeatInterval");
+      OpenChecks.requireElectionTime(electionTimeout, "electionTimeout");
     }
   }
 

@@ -99,7 +99,8 @@ public final class PrefixCache implements AutoCloseable {
     }
     this.store = store;
     this.keys = Arguments.present(keys, "keys");
-    feed = new CacheFeed(store, keys, Arguments.timeoutNanos(staleness), contents, listeners);
+    long stalenessNanos = Arguments.limited(staleness, "staleness").toNanos();
+    feed = new CacheFeed(store, keys, stalenessNanos, contents, listeners);
     feed.begin();
     thread = Background.start("cache", feed::run);
   }

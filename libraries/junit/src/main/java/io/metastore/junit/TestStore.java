@@ -34,6 +34,9 @@ public final class TestStore implements AutoCloseable {
   /** Longest wait for the first leader. Only a store that cannot start reaches it. */
   private static final Duration LEADER_WITHIN = Duration.ofMinutes(2);
 
+  /** The clock of the leases is a long in nanoseconds. */
+  private static final Duration SKIP_MAX = Duration.ofDays(36_500);
+
   private final List<TestMember> members;
   private final @Nullable TestCertificates certificates;
   private final Partitions partitions;
@@ -192,10 +195,11 @@ public final class TestStore implements AutoCloseable {
 
   /**
    * Advances the time of all leases. Leases whose TTL has passed then end within half a second,
-   * unless a client renews them before.
+   * unless a client renews them before. One call skips at most 100 years.
    */
   public void skipLeaseTime(Duration time) {
-    members.forEach(member -> member.skipLeaseTime(time));
+    Duration skipped = time.compareTo(SKIP_MAX) > 0 ? SKIP_MAX : time;
+    members.forEach(member -> member.skipLeaseTime(skipped));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.metastore.junit;
 
+import java.time.temporal.ChronoUnit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -50,6 +51,16 @@ class OneMemberTest {
         assertEquals("/leased", watch.next().key().utf8());
       }
       assertEquals(Optional.empty(), client.leaseStatus(lease.id()));
+    }
+  }
+
+  @Test
+  void endlessTimeCanBeSkipped(TestStore store, Metastore client) {
+    long lease = client.grantLease(0, Duration.ofDays(365));
+    long revision = client.put(Put.of("/yearly", "1").withLease(lease)).revision();
+    store.skipLeaseTime(ChronoUnit.FOREVER.getDuration());
+    try (Watch watch = client.watch(WatchOptions.of(Keys.one("/yearly")).from(revision + 1))) {
+      assertEquals("/yearly", watch.next().key().utf8());
     }
   }
 }

@@ -1,5 +1,9 @@
 package io.metastore.client;
 
+import io.metastore.api.Lease;
+import io.metastore.api.Metastore;
+import java.time.temporal.ChronoUnit;
+import java.time.Duration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -35,5 +39,21 @@ abstract class LimitsContract extends MetastoreContract {
     try (Watch watch = store.watch(Keys.between("/limits/b", "/limits/a"))) {
       assertInstanceOf(WatchOutcome.Failed.class, watch.outcome().orElseThrow());
     }
+  }
+
+  @Test
+  void endlessTimeoutIsAccepted() {
+    Duration forever = ChronoUnit.FOREVER.getDuration();
+    Metastore patient = store.withTimeout(forever);
+    try (Watch watch = patient.watch(Keys.prefix("/limits/"));
+        Lease lease = patient.lease(Duration.ofMinutes(1))) {
+      long revision = patient.put("/limits/a", "1").revision();
+      assertEquals("1", patient.get("/limits/a").orElseThrow().valueText());
+      assertEquals(revision, watch.poll(forever).orElseThrow().revision());
+      assertTrue(watch.poll(forever.negated()).isEmpty());
+      assertTrue(patient.renewLease(lease.id()).isPresent());
+      patient.lock("/limits/lock").tryAcquire(forever).orElseThrow().close();
+    }
+    assertThrows(RefusedException.class, () -> store.lease(forever));
   }
 }

@@ -1,6 +1,7 @@
 package io.metastore.core.compact;
 
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.OptionalLong;
@@ -39,8 +40,9 @@ public final class PeriodicCompaction implements AutoCompaction {
     Duration tenth = compactInterval.dividedBy(NOTES_PER_INTERVAL);
     // A tenth of less than ten nanoseconds would be zero, and the interval must be positive.
     noteInterval = tenth.isZero() ? Duration.ofNanos(1) : tenth;
-    notesMax = Math.toIntExact(period.dividedBy(noteInterval) + 1);
-    wait = period;
+    // A period of centuries does not fit a long in nanoseconds.
+    wait = Duration.ofNanos(TimeUnit.NANOSECONDS.convert(period));
+    notesMax = Math.toIntExact(wait.dividedBy(noteInterval) + 1);
     lastSuccessNanos = nowNanos;
     notes.addLast(revision);
   }

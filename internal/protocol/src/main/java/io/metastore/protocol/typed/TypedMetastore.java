@@ -51,6 +51,9 @@ import java.util.stream.Stream;
  * Thread-safe.
  */
 public final class TypedMetastore implements Metastore {
+  /** Longest timeout that is used. Sums of such times still fit a long in nanoseconds. */
+  private static final Duration TIMEOUT_MAX = Duration.ofDays(36_500);
+
   private final AsyncMetastore async = Metastore.super.async();
   private final StorePort port;
   private final Duration timeout;
@@ -125,7 +128,7 @@ public final class TypedMetastore implements Metastore {
     if (!other.isPositive()) {
       throw new IllegalArgumentException("a timeout must be positive: " + other);
     }
-    return new TypedMetastore(this, other);
+    return new TypedMetastore(this, other.compareTo(TIMEOUT_MAX) > 0 ? TIMEOUT_MAX : other);
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.metastore.core.message.WatchProgressRequest;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.ArrayDeque;
 import java.util.NoSuchElementException;
 import java.util.Optional;
@@ -115,7 +116,7 @@ final class TypedWatch implements Watch {
 
   @Override
   public Optional<WatchEvent> poll(Duration timeout) {
-    return awaitEvent(timeout.toNanos()) ? take() : Optional.empty();
+    return awaitEvent(TimeUnit.NANOSECONDS.convert(timeout)) ? take() : Optional.empty();
   }
 
   /**

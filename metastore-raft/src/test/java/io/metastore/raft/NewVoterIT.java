@@ -1,6 +1,5 @@
 package io.metastore.raft;
 
-import io.metastore.raft.ratis.peer.RatisIds;
 import static io.metastore.raft.Nodes.TIMEOUT;
 import static io.metastore.raft.Nodes.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -12,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.core.message.MemberPromoteRequest;
 import io.metastore.core.message.MemberRemoveRequest;
 import io.metastore.raft.directory.StoreFolders;
+import io.metastore.raft.ratis.peer.RatisIds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -136,7 +136,10 @@ final class EndpointList {
                 + " URLs. If these are out of use, connect again with the present URLs");
     List<EndpointChannel> next = new ArrayList<>(order);
     for (URI url : options.endpoints()) {
-      if (next.stream().map(EndpointChannel::url).map(HostPort::of).noneMatch(HostPort.of(url)::equals)) {
+      if (next.stream()
+          .map(EndpointChannel::url)
+          .map(HostPort::of)
+          .noneMatch(HostPort.of(url)::equals)) {
         boolean unused = connection.use(open -> insert(url, next));
       }
     }

@@ -47,7 +47,10 @@ final class Outage {
       warned = true;
       LogLine.warn(LOG)
           .addKeyValue("because", reason)
-          .log("no server is available" + (watching ? ", watches get no events" : "") + "; trying again");
+          .log(
+              "no server is available"
+                  + (watching ? ", watches get no events" : "")
+                  + "; trying again");
     }
   }
 

@@ -1,7 +1,5 @@
 package io.metastore.client;
 
-import io.metastore.api.WatchOptions;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -13,6 +11,7 @@ import io.metastore.api.Metastore;
 import io.metastore.api.Range;
 import io.metastore.api.Txn;
 import io.metastore.api.Watch;
+import io.metastore.api.WatchOptions;
 import io.metastore.api.error.UnknownOutcomeException;
 import io.metastore.client.FakeMember.State;
 import io.metastore.core.message.MemberListRequest;
@@ -36,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests of a client with two endpoints, whose own member goes bad. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)

@@ -1,15 +1,13 @@
 package io.metastore.client;
 
-import io.metastore.api.Lease;
-import io.metastore.api.Metastore;
-import java.time.temporal.ChronoUnit;
-import java.time.Duration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Keys;
+import io.metastore.api.Lease;
+import io.metastore.api.Metastore;
 import io.metastore.api.Put;
 import io.metastore.api.Range;
 import io.metastore.api.Txn;
@@ -17,6 +15,8 @@ import io.metastore.api.Watch;
 import io.metastore.api.WatchOutcome;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import org.junit.jupiter.api.Test;
 
 /** Part of the contract for requests at the limits, where a network could make a difference. */

@@ -1,10 +1,10 @@
 package io.metastore.core.compact;
 
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Automatic compaction that keeps the history of a period.

@@ -6,6 +6,7 @@ import io.metastore.core.message.BackupLease;
 import io.metastore.core.message.BackupVersion;
 import io.metastore.core.message.OriginRecord;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
@@ -63,11 +64,16 @@ public final class ContentHash implements BackupSink {
 
   /** Returns 64 bits of hash: two checksums with different polynomials. */
   public static long of(byte[] bytes) {
+    return of(ByteBuffer.wrap(bytes));
+  }
+
+  /** Returns the hash of the remaining bytes of a buffer, and leaves its position. */
+  public static long of(ByteBuffer bytes) {
     return checksum(new CRC32C(), bytes) << Integer.SIZE | checksum(new CRC32(), bytes);
   }
 
-  private static long checksum(Checksum checksum, byte[] bytes) {
-    checksum.update(bytes);
+  private static long checksum(Checksum checksum, ByteBuffer bytes) {
+    checksum.update(bytes.duplicate());
     return checksum.getValue();
   }
 

@@ -133,7 +133,7 @@ public final class SeriesWriter implements Closeable {
 
   /** Returns the hash by which a member recognises an entry of its own log. */
   public static long hash(ByteString group) {
-    return ContentHash.of(group.toByteArray());
+    return ContentHash.of(group.asReadOnlyByteBuffer());
   }
 
   /** Writes the manifest of a member: a part of the log without entries. */

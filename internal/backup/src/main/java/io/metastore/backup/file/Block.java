@@ -1,6 +1,7 @@
 package io.metastore.backup.file;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
@@ -18,9 +19,10 @@ record Block(byte kind, int size, int packedSize, int checksum) {
    * Returns the fields of a block.
    *
    * @param number number of the block in its file
-   * @param packed begins with the deflated records
+   * @param packed the deflated records
    */
-  static Block of(long number, byte kind, int size, byte[] packed, int packedSize) {
+  static Block of(long number, byte kind, int size, List<ByteBuffer> packed) {
+    int packedSize = packed.stream().mapToInt(ByteBuffer::remaining).sum();
     CRC32C checksum = new CRC32C();
     checksum.update(
         ByteBuffer.allocate(Long.BYTES + 1 + 2 * Integer.BYTES)
@@ -29,7 +31,7 @@ record Block(byte kind, int size, int packedSize, int checksum) {
             .putInt(size)
             .putInt(packedSize)
             .flip());
-    checksum.update(packed, 0, packedSize);
+    packed.forEach(piece -> checksum.update(piece.duplicate()));
     return new Block(kind, size, packedSize, (int) checksum.getValue());
   }
 

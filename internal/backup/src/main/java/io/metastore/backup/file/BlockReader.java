@@ -4,7 +4,9 @@ import com.google.protobuf.CodedInputStream;
 import io.metastore.backup.BackupException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 
@@ -46,7 +48,8 @@ final class BlockReader implements AutoCloseable {
       throw damaged();
     }
     byte[] packed = read(fields.packedSize());
-    if (!fields.equals(Block.of(number, fields.kind(), fields.size(), packed, packed.length))) {
+    if (!fields.equals(
+        Block.of(number, fields.kind(), fields.size(), List.of(ByteBuffer.wrap(packed))))) {
       throw damaged();
     }
     kind =

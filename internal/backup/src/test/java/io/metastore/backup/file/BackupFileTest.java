@@ -14,12 +14,15 @@ import io.metastore.core.message.BackupLease;
 import io.metastore.core.message.BackupVersion;
 import io.metastore.core.message.KeyValue;
 import java.io.ByteArrayOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -103,6 +106,21 @@ final class BackupFileTest {
     assertReadsTheSame(Backup.of(1, 3, 2 * BlockWriter.BLOCK_BYTES), file);
     // So many that memory would end if it grew with each change of the packing.
     assertReadsTheSame(Backup.of(0, 120, BlockWriter.BLOCK_BYTES), file);
+  }
+
+  /** A member writes its archive and its backups beside its other work, in a small heap. */
+  @Test
+  void aLargeRecordIsWrittenWithoutALargeBuffer() throws Exception {
+    List<Integer> buffers = new ArrayList<>();
+    BackupFile.write(
+        Backup.of(0, 1, 8 * BlockWriter.BLOCK_BYTES),
+        new FilterOutputStream(OutputStream.nullOutputStream()) {
+          @Override
+          public void write(byte[] bytes, int offset, int length) {
+            buffers.add(bytes.length);
+          }
+        });
+    assertTrue(Collections.max(buffers) <= BlockWriter.BLOCK_BYTES, buffers.toString());
   }
 
   private BackupException refusal(byte[] content) throws IOException {

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Test of addresses that serve clients over HTTP/1.1 only. */
+/** Test of addresses that serve clients over HTTP only. */
 final class ClientHttpUrlsTest {
   private static String version(int port) {
     ManagedChannel channel =
@@ -43,14 +43,17 @@ final class ClientHttpUrlsTest {
     int http = config.service().http().urls().getFirst().getPort();
     try (Server server = TestServer.start(config)) {
       assertEquals(grpc, server.addresses().getFirst().getPort());
-      for (String path : List.of("/version", "/health", "/metrics", "/members")) {
-        assertEquals(200, TestServer.http(http, "GET", path).status(), path);
+      for (boolean http2 : List.of(false, true)) {
+        for (String path : List.of("/version", "/health", "/metrics", "/members")) {
+          assertEquals(200, TestServer.http(http, http2, "GET", path).status(), path);
+        }
+        TestServer.Answer refusal = TestServer.http(grpc, http2, "GET", "/version");
+        assertEquals(421, refusal.status());
+        assertTrue(refusal.body().contains("--listen-client-http-urls="), refusal.body());
       }
-      TestServer.Answer refusal = TestServer.http(grpc, "GET", "/version");
-      assertEquals(421, refusal.status());
-      assertTrue(refusal.body().contains("--listen-client-http-urls="), refusal.body());
       assertTrue(version(grpc).startsWith("3."));
-      assertThrows(StatusRuntimeException.class, () -> version(http));
+      String refused = assertThrows(StatusRuntimeException.class, () -> version(http)).toString();
+      assertTrue(refused.contains("This address serves HTTP only"), refused);
     }
   }
 }

@@ -4,6 +4,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.app.config.ServerConfig;
+import io.metastore.app.port.Http2Client;
 import io.metastore.app.server.Server;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
@@ -77,12 +78,28 @@ public final class TestServer implements AutoCloseable {
     return channel;
   }
 
-  /** Response over HTTP/1.1. */
+  /** Response over HTTP. */
   public record Answer(int status, String body) {}
 
   /** Sends a request over HTTP/1.1 on a new connection. */
   public Answer http(String method, String path) throws IOException {
     return http(port, method, path);
+  }
+
+  /** Sends a request in either version of HTTP on a new connection. */
+  public Answer http(boolean http2, String method, String path) throws IOException {
+    return http(port, http2, method, path);
+  }
+
+  /** Sends a request in either version of HTTP to any server on this machine. */
+  public static Answer http(int port, boolean http2, String method, String path)
+      throws IOException {
+    if (!http2) {
+      return http(port, method, path);
+    }
+    try (Http2Client.Call call = Http2Client.connect(port).send(method, path, new byte[0])) {
+      return new Answer(call.status(), call.text().substring("200 ".length()));
+    }
   }
 
   /** Sends a request to any server on this machine. */

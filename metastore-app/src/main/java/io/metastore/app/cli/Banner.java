@@ -22,14 +22,14 @@ final class Banner {
     String endpoint = url.getScheme().equals("http") ? url.getAuthority() : url.toString();
     String clients = list(config.member().clientUrls()) + "  (etcd v3 API over gRPC";
     List<URI> http = config.service().http().urls();
-    // With addresses of its own, HTTP/1.1 is not served on the others.
+    // With addresses of its own, HTTP is not served on the others.
     String separate = http.isEmpty() ? "; " : ")\n  http     " + list(http) + "  (";
     out.println(
         """
 
         MetaStore %s is serving as %s, in a cluster of %d
 
-          clients  %sHTTP/1.1: /health, /metrics, ...)
+          clients  %sHTTP: /health, /metrics, ...)
           peers    %s
           data     %s  (%s engine)
 

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Settings of HTTP/1.1 for clients.
+ * Settings of HTTP for clients.
  *
- * @param urls URLs that serve only HTTP/1.1. If there are any, the client URLs serve only gRPC
+ * @param urls URLs that serve only HTTP. If there are any, the client URLs serve only gRPC
  * @param data true if the JSON gateway and the plain HTTP API are served
  * @param console true if the web console is served, which needs the data
  * @param hosts names and addresses by which clients may call the server without TLS; empty or

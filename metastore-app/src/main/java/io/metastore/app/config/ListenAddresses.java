@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * URLs that a server listens on. No two of them use the same port of the same host.
  *
- * @param http URLs for clients that serve only HTTP/1.1; may be empty
+ * @param http URLs for clients that serve only HTTP; may be empty
  * @param metrics additional URLs for health and metrics; may be empty
  */
 record ListenAddresses(List<URI> clients, List<URI> http, List<URI> peers, List<URI> metrics) {

@@ -79,7 +79,7 @@ public record ServerConfig(
    * @param auth authentication of clients
    * @param connections limits of each client's connection
    * @param tls TLS of all ports
-   * @param http HTTP/1.1 for clients
+   * @param http HTTP for clients
    * @param metrics what {@code /metrics} shows
    */
   public record ServiceSettings(

@@ -1,5 +1,5 @@
 /**
- * etcd's JSON gateway: its gRPC methods for clients that speak HTTP/1.1 and JSON.
+ * etcd's JSON gateway: its gRPC methods for clients that speak HTTP and JSON.
  *
  * <p>{@link io.metastore.app.gateway.JsonGateway} finds the method of a path and starts a {@code
  * GatewayCall}. For the gRPC service this is one more call, with the same checks, limits, errors

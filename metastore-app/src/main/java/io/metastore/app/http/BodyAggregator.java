@@ -89,10 +89,7 @@ final class BodyAggregator extends HttpObjectAggregator {
 
   @Override
   protected void handleOversizedMessage(ChannelHandlerContext ctx, HttpMessage oversized) {
-    refuse(
-        ctx,
-        (HttpRequest) oversized,
-        new TooLongHttpContentException("body is longer than " + maxContentLength() + " bytes"));
+    refuse(ctx, (HttpRequest) oversized, new TooLongHttpContentException());
   }
 
   private void refuse(ChannelHandlerContext ctx, @Nullable HttpRequest request, Exception reason) {

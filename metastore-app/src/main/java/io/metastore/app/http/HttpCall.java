@@ -1,7 +1,9 @@
 package io.metastore.app.http;
 
+import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.QueryStringDecoder;
+import io.netty.handler.ssl.SslHandler;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +31,14 @@ public final class HttpCall {
    * @param address address of the client, or of a proxy in front of it
    * @param tls session of a connection with TLS, which has the client's certificates
    */
-  public record Client(SocketAddress address, Optional<SSLSession> tls) {}
+  public record Client(SocketAddress address, Optional<SSLSession> tls) {
+    static Client of(Channel connection) {
+      SslHandler tls = connection.pipeline().get(SslHandler.class);
+      return new Client(
+          connection.remoteAddress(),
+          Optional.ofNullable(tls).map(handler -> handler.engine().getSession()));
+    }
+  }
 
   HttpCall(String method, String target, HttpHeaders headers, byte[] body, Client client) {
     this.method = method;

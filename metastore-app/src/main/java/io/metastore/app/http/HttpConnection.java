@@ -1,6 +1,5 @@
 package io.metastore.app.http;
 
-import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.protocol.logging.LogLine;
 import io.netty.buffer.ByteBufUtil;
@@ -12,11 +11,8 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.TooLongHttpContentException;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +35,6 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
   private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
   private final HttpConnections owner;
-  private final Endpoint root;
-  private final Duration arrivalMax;
   private final InputMemory.Share earlyMemory;
   private @Nullable Future<?> arrivalTimer;
   private @Nullable HttpExchange exchange;
@@ -48,10 +42,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
   private boolean reading;
   private boolean keepAlive;
 
-  HttpConnection(HttpConnections owner, Endpoint root, Duration arrivalMax) {
+  HttpConnection(HttpConnections owner) {
     this.owner = owner;
-    this.root = root;
-    this.arrivalMax = arrivalMax;
     this.earlyMemory = owner.input().share();
   }
 
@@ -91,7 +83,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
       return;
     }
     arrivalTimer =
-        ctx.executor().schedule(() -> close(ctx), arrivalMax.toMillis(), TimeUnit.MILLISECONDS);
+        ctx.executor()
+            .schedule(() -> close(ctx), owner.arrivalMax().toMillis(), TimeUnit.MILLISECONDS);
     read(ctx);
   }
 
@@ -137,47 +130,31 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     stopTimer();
     DecoderResult decoded = request.decoderResult();
     keepAlive = decoded.isSuccess() && HttpUtil.isKeepAlive(request);
-    SslHandler tls = ctx.pipeline().get(SslHandler.class);
     HttpExchange next =
         new HttpExchange(
-            this,
-            ctx,
+            new Http1Responder(this, ctx, request.protocolVersion()),
             new HttpCall(
                 request.method().name(),
                 request.uri(),
                 request.headers(),
                 ByteBufUtil.getBytes(request.content()),
-                new HttpCall.Client(
-                    ctx.channel().remoteAddress(),
-                    Optional.ofNullable(tls).map(handler -> handler.engine().getSession()))),
-            request.protocolVersion());
+                HttpCall.Client.of(ctx.channel())));
     exchange = next;
     if (decoded.isFailure()) {
-      next.reply(malformed(decoded));
-      return;
-    }
-    try {
-      root.serve(next);
-    } catch (RuntimeException e) {
-      next.fail(e);
+      next.reply(refusal(decoded));
+    } else {
+      next.passTo(owner.root());
     }
   }
 
-  private static HttpReply malformed(DecoderResult result) {
+  private HttpReply refusal(DecoderResult result) {
     return switch (result.cause()) {
-      case TooLongHttpLineException tooLong -> problem(414, "request line is too long");
-      case TooLongHttpHeaderException tooLong -> problem(431, "headers are too long");
-      case TooLongHttpContentException tooLong ->
-          problem(413, String.valueOf(tooLong.getMessage()));
-      case MetastoreException overload -> problem(429, overload.code().text());
-      default ->
-          HttpReply.problem(
-              400, ErrorCode.Status.INVALID_ARGUMENT.value(), "malformed HTTP request");
+      case TooLongHttpLineException tooLong -> Refusals.LONG_LINE;
+      case TooLongHttpHeaderException tooLong -> Refusals.LONG_HEADERS;
+      case TooLongHttpContentException tooLong -> Refusals.longBody(owner.bodyBytesMax());
+      case MetastoreException overload -> Refusals.NO_MEMORY;
+      default -> Refusals.MALFORMED;
     };
-  }
-
-  private static HttpReply problem(int status, String detail) {
-    return HttpReply.problem(status, ErrorCode.Status.RESOURCE_EXHAUSTED.value(), detail);
   }
 
   /** Returns true if no further request will be read. */

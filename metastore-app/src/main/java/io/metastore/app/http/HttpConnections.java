@@ -8,19 +8,24 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.flow.FlowControlHandler;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import jdk.net.ExtendedSocketOptions;
 
-/** HTTP/1.1 connections of a port. Thread-safe. */
+/** HTTP of a port in both versions: its endpoint, limits and connections. Thread-safe. */
 public final class HttpConnections {
   /** Length of the longest body that is read for endpoints that ignore it. */
   private static final int IGNORED_BODY_BYTES_MAX = 64 * 1024;
 
-  private static final int LINE_BYTES_MAX = 8 * 1024;
-  private static final int HEADER_BYTES_MAX = 16 * 1024;
+  /** Memory for the requests to such endpoints. */
+  private static final int IGNORING_MEMORY_BYTES = 4 << 20;
+
+  static final int LINE_BYTES_MAX = 8 * 1024;
+  static final int HEADER_BYTES_MAX = 16 * 1024;
 
   /** Maximum number of parts of a response that are sent together. */
   private static final int FLUSHES_JOINED_MAX = 64;
@@ -34,17 +39,19 @@ public final class HttpConnections {
   /** Time in which the next complete request must arrive, on an idle connection too. */
   private static final Duration REQUEST_ARRIVAL_MAX = Duration.ofSeconds(60);
 
-  private final ChannelGroup channels =
-      new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
+  /** Connections with HTTP/1.1. gRPC owns those with HTTP/2. */
+  private final ChannelGroup channels;
+
   private final Endpoint root;
   private final int bodyBytesMax;
   private final InputMemory input;
+  private final InputMemory openRequests;
   private final Duration arrivalMax;
-  private volatile boolean draining; // never reset
+  private final AtomicBoolean draining; // never reset
 
   /** Creates a group of connections for endpoints that ignore the bodies of requests. */
   public HttpConnections(Endpoint root) {
-    this(root, IGNORED_BODY_BYTES_MAX, Long.MAX_VALUE); // none of the bodies is large
+    this(root, IGNORED_BODY_BYTES_MAX, IGNORING_MEMORY_BYTES);
   }
 
   /**
@@ -52,24 +59,52 @@ public final class HttpConnections {
    *
    * @param root answers all requests
    * @param bodyBytesMax length of the longest body of a request
-   * @param arrivingBytesMax size of all large bodies and messages that no endpoint has yet
+   * @param arrivingBytesMax size of all large bodies and messages that no endpoint has yet. The
+   *     open requests over HTTP/2 with their unsent responses may take as much again
    */
   public HttpConnections(Endpoint root, int bodyBytesMax, long arrivingBytesMax) {
     this(root, bodyBytesMax, arrivingBytesMax, REQUEST_ARRIVAL_MAX);
   }
 
   HttpConnections(Endpoint root, int bodyBytesMax, long arrivingBytesMax, Duration arrivalMax) {
+    this.channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
     this.root = root;
     this.bodyBytesMax = bodyBytesMax;
     this.input = new InputMemory(arrivingBytesMax);
+    this.openRequests = new InputMemory(arrivingBytesMax);
     this.arrivalMax = arrivalMax;
+    this.draining = new AtomicBoolean();
+  }
+
+  private HttpConnections(HttpConnections group, Endpoint root) {
+    this.channels = group.channels;
+    this.root = root;
+    this.bodyBytesMax = group.bodyBytesMax;
+    this.input = group.input;
+    this.openRequests = group.openRequests;
+    this.arrivalMax = group.arrivalMax;
+    this.draining = group.draining;
+  }
+
+  /** Returns a way into the same group, on which all requests get the same response. */
+  public HttpConnections answering(HttpReply always) {
+    return new HttpConnections(this, exchange -> exchange.reply(always));
+  }
+
+  /**
+   * Serves the requests of a connection with HTTP/2 that are not gRPC calls. Called on its event
+   * loop, before the handler reads.
+   *
+   * @param http2 gRPC's handler of the connection
+   * @param servesGrpc false if the connection is for HTTP only, so that no call keeps it open
+   */
+  public void configure(Channel channel, Http2ConnectionHandler http2, boolean servesGrpc) {
+    new Http2Requests(this, channel, http2, servesGrpc).install();
   }
 
   /** Adds a connection and configures it for HTTP/1.1. Called on its event loop. */
   public void configure(ChannelPipeline pipeline) {
-    // A watch may send nothing for hours, so only this finds a client that vanished.
-    pipeline.channel().config().setOption(ChannelOption.SO_KEEPALIVE, true);
-    pipeline.channel().config().setOption(SILENCE, SILENCE_SECONDS_MAX);
+    probeWhenSilent(pipeline.channel());
     pipeline.addLast(new FlushConsolidationHandler(FLUSHES_JOINED_MAX, true));
     pipeline.addLast(
         new HttpServerCodec(
@@ -79,8 +114,30 @@ public final class HttpConnections {
     pipeline.addLast(new BodyAggregator(bodyBytesMax, input.share()));
     // Keeps decoded requests back while an earlier request is processed.
     pipeline.addLast(new FlowControlHandler());
-    pipeline.addLast(new HttpConnection(this, root, arrivalMax));
+    pipeline.addLast(new HttpConnection(this));
     channels.add(pipeline.channel());
+  }
+
+  /** A watch may send nothing for hours, so only this finds a client that vanished. */
+  static void probeWhenSilent(Channel channel) {
+    channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
+    channel.config().setOption(SILENCE, SILENCE_SECONDS_MAX);
+  }
+
+  Endpoint root() {
+    return root;
+  }
+
+  int bodyBytesMax() {
+    return bodyBytesMax;
+  }
+
+  Duration arrivalMax() {
+    return arrivalMax;
+  }
+
+  InputMemory openRequests() {
+    return openRequests;
   }
 
   InputMemory input() {
@@ -88,16 +145,16 @@ public final class HttpConnections {
   }
 
   boolean draining() {
-    return draining;
+    return draining.get();
   }
 
   /**
-   * Closes idle connections at once and the others after their response.
+   * Closes the idle connections with HTTP/1.1 at once, and the others after their response.
    *
    * @param max longest time to wait; after it, the remaining connections are closed
    */
   public void drain(Duration max) throws InterruptedException {
-    draining = true;
+    draining.set(true);
     for (Channel channel : channels) {
       channel.pipeline().fireUserEventTriggered(HttpConnection.Drain.NOW);
     }

@@ -5,7 +5,7 @@ import io.metastore.protocol.logging.LogLine;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
@@ -14,7 +14,6 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
@@ -46,13 +45,12 @@ public final class HttpExchange {
           .withZone(ZoneOffset.UTC);
 
   private static final Logger LOG = LoggerFactory.getLogger(HttpExchange.class);
+  private static final int NO_CONTENT = 204;
   private static final int NOT_MODIFIED = 304;
   private static final HttpListener NONE = new HttpListener() {};
 
-  private final HttpConnection connection;
-  private final ChannelHandlerContext ctx;
+  private final Responder responder;
   private final HttpCall call;
-  private final HttpVersion version;
   // The event loop owns all fields below.
   private final HttpHeaders headers = new DefaultHttpHeaders();
   private HttpListener listener = NONE;
@@ -60,17 +58,18 @@ public final class HttpExchange {
   private boolean begun;
   private boolean ended;
 
-  /**
-   * Creates an exchange.
-   *
-   * @param version version of HTTP that the client uses
-   */
-  HttpExchange(
-      HttpConnection connection, ChannelHandlerContext ctx, HttpCall call, HttpVersion version) {
-    this.connection = connection;
-    this.ctx = ctx;
+  HttpExchange(Responder responder, HttpCall call) {
+    this.responder = responder;
     this.call = call;
-    this.version = version;
+  }
+
+  /** Lets an endpoint serve the request. If it throws an exception, the client gets status 500. */
+  void passTo(Endpoint endpoint) {
+    try {
+      endpoint.serve(this);
+    } catch (RuntimeException e) {
+      reply(failed(e));
+    }
   }
 
   /** Returns the request. */
@@ -80,7 +79,7 @@ public final class HttpExchange {
 
   /** Returns the event loop of the connection, which runs tasks one after the other. */
   public ScheduledExecutorService executor() {
-    return ctx.executor();
+    return responder.executor();
   }
 
   /**
@@ -89,7 +88,7 @@ public final class HttpExchange {
    */
   public void listen(HttpListener receiver) {
     listener = receiver;
-    connection.read(ctx);
+    responder.watchClient();
   }
 
   /** Adds a header to the response, whichever response it will be. */
@@ -99,10 +98,10 @@ public final class HttpExchange {
 
   /** Sends a whole response. */
   public void reply(HttpReply reply) {
-    if (ctx.executor().inEventLoop()) {
+    if (responder.executor().inEventLoop()) {
       send(reply);
     } else {
-      ctx.executor().execute(() -> send(reply));
+      responder.executor().execute(() -> send(reply));
     }
   }
 
@@ -110,11 +109,6 @@ public final class HttpExchange {
   public void reply(CompletionStage<HttpReply> pending) {
     var unused =
         pending.whenComplete((reply, failure) -> reply(reply == null ? failed(failure) : reply));
-  }
-
-  /** Sends status 500 because of an exception, which is logged. */
-  void fail(Throwable failure) {
-    reply(failed(failure));
   }
 
   private HttpReply failed(@Nullable Throwable failure) {
@@ -136,12 +130,13 @@ public final class HttpExchange {
             HttpVersion.HTTP_1_1,
             HttpResponseStatus.valueOf(reply.status()),
             Unpooled.wrappedBuffer(body));
-    if (reply.status() != NOT_MODIFIED) { // the length would be that of the unsent body
+    // These two have no body. The length of a 304 would be that of the unsent body.
+    if (reply.status() != NO_CONTENT && reply.status() != NOT_MODIFIED) {
       response.headers().set(HttpHeaderNames.CONTENT_LENGTH, body.length);
     }
     complete(response, reply.contentType());
     reply.headers().forEach((name, value) -> response.headers().set(name, value));
-    endAfter(ctx.writeAndFlush(response));
+    endAfter(responder.send(response));
   }
 
   /** Begins a response in parts. */
@@ -151,33 +146,28 @@ public final class HttpExchange {
 
   /** Begins a response in parts, with further headers. */
   public HttpStream stream(int status, String contentType, Map<String, String> more) {
-    ctx.executor()
+    responder
+        .executor()
         .execute(
             () -> {
               if (begin()) {
                 HttpResponse response =
                     new DefaultHttpResponse(
                         HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status));
-                if (version.isKeepAliveDefault()) {
-                  HttpUtil.setTransferEncodingChunked(response, true);
-                } else {
-                  connection.closeAfterResponse(); // HTTP/1.0 marks the end in no other way
-                }
                 complete(response, contentType);
                 more.forEach((name, value) -> response.headers().set(name, value));
-                var unused = ctx.writeAndFlush(response);
+                var unused = responder.send(response);
               }
             });
     return new HttpStream(
         this,
-        ctx,
-        (part, first, last) -> new DefaultHttpContent(Unpooled.wrappedBuffer(part)),
-        () -> LastHttpContent.EMPTY_LAST_CONTENT);
+        (part, first, last) -> responder.send(new DefaultHttpContent(Unpooled.wrappedBuffer(part))),
+        () -> responder.send(LastHttpContent.EMPTY_LAST_CONTENT));
   }
 
-  /** Returns true if the client asks for a WebSocket. */
+  /** Returns true if the client asks for a WebSocket. Clients open one with HTTP/1.1. */
   public boolean asksForWebSocket() {
-    return WebSocketConnection.isRequestedBy(call);
+    return responder instanceof Http1Responder && WebSocketConnection.isRequestedBy(call);
   }
 
   /**
@@ -187,20 +177,25 @@ public final class HttpExchange {
    * @param messageBytesMax size of the longest message of the client
    */
   public HttpStream webSocket(String protocol, int messageBytesMax) {
+    if (!(responder instanceof Http1Responder http1)) {
+      throw new IllegalStateException("a WebSocket over HTTP/2 for " + call.target());
+    }
     begin();
-    connection.closeAfterResponse();
+    http1.connection().closeAfterResponse();
+    ChannelPipeline pipeline = http1.ctx().pipeline();
     WebSocketConnection opened =
         WebSocketConnection.open(
-            this, ctx.pipeline(), connection.input(), protocol, messageBytesMax, headers);
+            this, pipeline, http1.connection().input(), protocol, messageBytesMax, headers);
     webSocket = opened;
+    ChannelHandlerContext frames = pipeline.context(opened);
     return new HttpStream(
         this,
-        ctx.pipeline().context(opened),
         (part, first, last) ->
-            first
-                ? new TextWebSocketFrame(last, 0, Unpooled.wrappedBuffer(part))
-                : new ContinuationWebSocketFrame(last, 0, Unpooled.wrappedBuffer(part)),
-        () -> new CloseWebSocketFrame(WebSocketCloseStatus.NORMAL_CLOSURE));
+            frames.writeAndFlush(
+                first
+                    ? new TextWebSocketFrame(last, 0, Unpooled.wrappedBuffer(part))
+                    : new ContinuationWebSocketFrame(last, 0, Unpooled.wrappedBuffer(part))),
+        () -> frames.writeAndFlush(new CloseWebSocketFrame(WebSocketCloseStatus.NORMAL_CLOSURE)));
   }
 
   /** Requests one message of a client that uses a WebSocket. The listener gets it. */
@@ -228,7 +223,6 @@ public final class HttpExchange {
       all.set("x-content-type-options", "nosniff");
     }
     all.add(headers);
-    HttpUtil.setKeepAlive(all, version, !connection.closesAfterResponse());
   }
 
   /** Ends the exchange when the last part of the response is sent, or cannot be sent. */
@@ -236,21 +230,20 @@ public final class HttpExchange {
     last.addListener(sent -> end(sent.isSuccess()));
   }
 
-  /** Breaks off the response by closing the connection. Any thread may call this. */
+  /**
+   * Breaks off the response: HTTP/1.1 closes the connection, and HTTP/2 resets the stream. Any
+   * thread may call this.
+   */
   public void abort() {
-    ctx.executor().execute(() -> end(false));
+    responder.executor().execute(() -> end(false));
   }
 
   /** Ends the exchange, unless it has ended. */
   void end(boolean complete) {
     if (!ended) {
       ended = true;
-      if (!complete && !version.isKeepAliveDefault() && ctx.channel().isActive()) {
-        // A reset, because in HTTP/1.0 an orderly close marks a response as complete.
-        ctx.channel().config().setOption(ChannelOption.SO_LINGER, 0);
-      }
       listener.ended(complete);
-      connection.ended(ctx, complete);
+      responder.ended(complete);
     }
   }
 

@@ -1,6 +1,6 @@
 package io.metastore.app.http;
 
-import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelFuture;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
@@ -20,10 +20,10 @@ public final class HttpStream {
   /** Size of the fragments of a large part. */
   private static final int FRAGMENT_BYTES = 64 << 10;
 
-  /** Encoder of a part, or of one of its fragments, as what the connection sends. */
+  /** Sender of a part, or of one of its fragments. */
   @FunctionalInterface
-  interface Framing {
-    Object frame(byte[] bytes, boolean first, boolean last);
+  interface Sender {
+    ChannelFuture send(byte[] bytes, boolean first, boolean last);
   }
 
   /** Content of a large part. */
@@ -34,22 +34,18 @@ public final class HttpStream {
   }
 
   private final HttpExchange exchange;
-  private final ChannelHandlerContext ctx;
-  private final Framing framing;
-  private final Supplier<Object> last;
+  private final Sender parts;
+  private final Supplier<ChannelFuture> last;
   private final AtomicLong unsentBytes = new AtomicLong();
 
   /**
    * Creates a stream.
    *
-   * @param framing turns a part into what the connection sends
-   * @param last creates what the connection sends after all parts
+   * @param last sends what follows after all parts
    */
-  HttpStream(
-      HttpExchange exchange, ChannelHandlerContext ctx, Framing framing, Supplier<Object> last) {
+  HttpStream(HttpExchange exchange, Sender parts, Supplier<ChannelFuture> last) {
     this.exchange = exchange;
-    this.ctx = ctx;
-    this.framing = framing;
+    this.parts = parts;
     this.last = last;
   }
 
@@ -123,12 +119,12 @@ public final class HttpStream {
   private void write(byte[] part, boolean isFirst, boolean isLast) {
     unsentBytes.addAndGet(part.length);
     // Also on the event loop: a part must not overtake one that another thread wrote before.
-    ctx.executor()
+    exchange
+        .executor()
         .execute(
             () -> {
               if (!exchange.hasEnded()) {
-                ctx.writeAndFlush(framing.frame(part, isFirst, isLast))
-                    .addListener(sent -> sent(part.length));
+                parts.send(part, isFirst, isLast).addListener(sent -> sent(part.length));
               }
             });
   }
@@ -140,18 +136,19 @@ public final class HttpStream {
     }
   }
 
-  /** Breaks off the response by closing the connection, so that the client knows of it. */
+  /** Breaks off the response, so that the client knows of it. */
   public void abort() {
     exchange.abort();
   }
 
   /** Ends the response. */
   public void end() {
-    ctx.executor()
+    exchange
+        .executor()
         .execute(
             () -> {
               if (!exchange.hasEnded()) {
-                exchange.endAfter(ctx.writeAndFlush(last.get()));
+                exchange.endAfter(last.get());
               }
             });
   }

@@ -11,6 +11,9 @@ import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /** Endpoints {@code /version}, {@code /debug/vars} and {@code /metrics}. */
 public final class InfoEndpoints {
@@ -27,6 +30,11 @@ public final class InfoEndpoints {
   private final PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.create();
   private final PrometheusRegistry registry;
   private final Executor scraping;
+  private final ReentrantLock oneScrape = new ReentrantLock();
+
+  /** Result of the scrape that has not begun yet; null if no request waits for one. */
+  private final AtomicReference<@Nullable CompletableFuture<HttpReply>> next =
+      new AtomicReference<>();
 
   /**
    * Creates the endpoints of a server.
@@ -50,19 +58,30 @@ public final class InfoEndpoints {
 
   /** Returns the endpoint for metrics, by path. */
   public Map<String, Endpoint> metrics() {
-    return Map.of(
-        "/metrics",
-        Router.readOnly(
-            exchange -> exchange.reply(CompletableFuture.supplyAsync(this::scrape, scraping))));
+    return Map.of("/metrics", Router.readOnly(exchange -> exchange.reply(nextScrape())));
+  }
+
+  /**
+   * Returns a scrape that begins after this call. Requests that wait together share it, because one
+   * connection with HTTP/2 can send thousands of them at once.
+   */
+  private CompletableFuture<HttpReply> nextScrape() {
+    CompletableFuture<HttpReply> own = new CompletableFuture<>();
+    CompletableFuture<HttpReply> waiting = next.compareAndExchange(null, own);
+    return waiting == null ? own.completeAsync(this::scrape, scraping) : waiting;
   }
 
   private HttpReply scrape() {
+    oneScrape.lock();
     try {
+      next.set(null);
       ByteArrayOutputStream text = new ByteArrayOutputStream(64 * 1024);
       writer.write(text, registry.scrape());
       return new HttpReply(200, writer.getContentType(), text.toByteArray(), Map.of());
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write metrics to a byte array", e);
+    } finally {
+      oneScrape.unlock();
     }
   }
 }

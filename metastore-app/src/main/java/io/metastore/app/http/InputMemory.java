@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limit for the large bodies and WebSocket messages of all connections that have partly arrived, or
- * wait for their turn. Thread-safe.
+ * wait for their turn. A second instance limits the open requests over HTTP/2. Thread-safe.
  */
 final class InputMemory {
   /** Smaller ones are not counted. */

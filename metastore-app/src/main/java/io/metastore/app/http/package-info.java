@@ -1,5 +1,5 @@
 /**
- * HTTP/1.1 server, with the endpoints for health, version and metrics.
+ * Server for HTTP/1.1 and HTTP/2, with the endpoints for health, version and metrics.
  *
  * <p>An {@link io.metastore.app.http.Endpoint} gets an {@link io.metastore.app.http.HttpExchange}:
  * the request with its headers, its whole body and its sender, and the means to answer it. There
@@ -19,9 +19,9 @@
  * end.
  *
  * <p>{@link io.metastore.app.http.Router} selects the endpoint by the path. {@link
- * io.metastore.app.http.HttpConnections} owns the connections of a port, which the shutdown of gRPC
- * does not close. {@code HttpConnection} processes one request at a time on an event loop, so
- * endpoints must not block. {@code BodyAggregator} bounds the bodies.
+ * io.metastore.app.http.HttpConnections} has the limits of a port. {@code HttpConnection} reads the
+ * requests of HTTP/1.1, and {@code Http2Requests} those of HTTP/2. Both run on an event loop, so
+ * endpoints must not block. An endpoint does not know which version its client uses.
  */
 @NullMarked
 package io.metastore.app.http;

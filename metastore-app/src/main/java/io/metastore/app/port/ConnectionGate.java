@@ -10,7 +10,9 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,8 +26,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>At the limit, a new connection is closed at once, so that the client tries another member.
  * (etcd leaves it in the backlog of the operating system. The client then seems to be connected and
- * gets no response.) The last connections are reserved for HTTP/1.1, so that health checks still
- * work: see {@link #isCrowded}.
+ * gets no response.) The last connections are reserved for HTTP, so that health checks still work:
+ * see {@link #isCrowded}.
  *
  * <p>Thread-safe.
  */
@@ -33,11 +35,14 @@ import org.slf4j.LoggerFactory;
 final class ConnectionGate extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionGate.class);
 
-  /** Maximum number of connections that are reserved for HTTP/1.1. */
+  /** Maximum number of connections that are reserved for HTTP. */
   private static final int RESERVED_MAX = 16;
 
   /** At most this part of all connections is reserved. */
   private static final int RESERVED_SHARE = 8;
+
+  /** Time for the first request on a reserved connection with HTTP/2. It needs no round trip. */
+  private static final Duration REQUEST_WAIT = Duration.ofMillis(500);
 
   /** Refused clients try again and again, so that not each refusal is logged. */
   private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
@@ -53,6 +58,9 @@ final class ConnectionGate extends ChannelInboundHandlerAdapter {
 
   /** Number of open connections by address, while there is a limit for it. */
   private final Map<InetAddress, Integer> openByAddress = new ConcurrentHashMap<>();
+
+  /** Reserved connections with HTTP/2 that have not sent a request yet, the oldest first. */
+  private final Queue<Channel> undecided = new ConcurrentLinkedQueue<>();
 
   private final AtomicInteger refused = new AtomicInteger();
   private final AtomicLong nextWarningNanos = new AtomicLong(System.nanoTime());
@@ -114,9 +122,46 @@ final class ConnectionGate extends ChannelInboundHandlerAdapter {
     openByAddress.computeIfPresent(address, (key, count) -> count == 1 ? null : count - 1);
   }
 
-  /** Returns true if only the connections that are reserved for HTTP/1.1 are left. */
+  /** Returns true if only the connections that are reserved for HTTP are left. */
   boolean isCrowded() {
-    return open.get() > connectionsMax - Math.min(RESERVED_MAX, connectionsMax / RESERVED_SHARE);
+    return open.get() > connectionsMax - reserved();
+  }
+
+  private int reserved() {
+    return Math.min(RESERVED_MAX, connectionsMax / RESERVED_SHARE);
+  }
+
+  /**
+   * Lets a reserved connection with HTTP/2 wait briefly for its first request. Clients of gRPC send
+   * none. They get at most half of the reserved connections, and the oldest makes room for the
+   * next, so that a crowd of them keeps no health check out.
+   */
+  void awaitRequest(Channel connection) {
+    undecided.add(connection);
+    var unused =
+        connection
+            .eventLoop()
+            .schedule(() -> dismiss(connection), REQUEST_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+    Channel oldest = undecided.peek();
+    if (oldest != null && undecided.size() > Math.max(1, reserved() / 2)) {
+      dismiss(oldest);
+    }
+  }
+
+  /** Ends the wait of a connection. Returns false if the connection is being closed already. */
+  boolean stopWaiting(Channel connection) {
+    return undecided.remove(connection);
+  }
+
+  /**
+   * Closes a waiting connection before HTTP/2 begins. Clients treat this as a failed connection,
+   * and wait longer before each further attempt.
+   */
+  void dismiss(Channel connection) {
+    if (stopWaiting(connection)) {
+      refused();
+      Disconnection.close(connection);
+    }
   }
 
   /** Counts a connection that was closed because of the limit. */

@@ -1,14 +1,12 @@
 package io.metastore.app.port;
 
+import io.metastore.app.config.ConnectionLimits;
 import io.metastore.app.http.HttpConnections;
 import io.metastore.raft.options.StartException;
-import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** Port for health and metrics. Thread-safe. */
 public final class HttpPort {
@@ -16,12 +14,10 @@ public final class HttpPort {
   private static final int CONNECTIONS_MAX = 16;
 
   private final HttpConnections http;
-  private final EventLoopGroup loop;
-  private final List<Channel> sockets;
+  private final PortSockets sockets;
 
-  private HttpPort(HttpConnections http, EventLoopGroup loop, List<Channel> sockets) {
+  private HttpPort(HttpConnections http, PortSockets sockets) {
     this.http = http;
-    this.loop = loop;
     this.sockets = sockets;
   }
 
@@ -37,10 +33,12 @@ public final class HttpPort {
     ConnectionGate gate =
         new ConnectionGate(
             CONNECTIONS_MAX, CONNECTIONS_MAX, "limit of a port for health and metrics");
+    PortSockets sockets = new PortSockets(loop, loop, gate, ConnectionLimits.defaults());
     try {
-      return new HttpPort(http, loop, HttpSockets.open(addresses, http, gate, loop, loop));
+      sockets.listen(addresses, http);
+      return new HttpPort(http, sockets);
     } catch (StartException | RuntimeException | Error e) {
-      stop(loop);
+      sockets.close();
       throw e;
     }
   }
@@ -53,16 +51,9 @@ public final class HttpPort {
    */
   public void close(Duration drain) {
     try {
-      sockets.forEach(socket -> socket.close().awaitUninterruptibly());
-      http.drain(drain);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      sockets.drain(http, drain);
     } finally {
-      stop(loop);
+      sockets.close();
     }
-  }
-
-  private static void stop(EventLoopGroup loop) {
-    loop.shutdownGracefully(0, 500, TimeUnit.MILLISECONDS).awaitUninterruptibly(500);
   }
 }

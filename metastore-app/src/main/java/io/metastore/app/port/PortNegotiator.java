@@ -12,10 +12,10 @@ import io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.InternalWriteBufferingAndExceptionHandlerUtils;
 import io.metastore.app.auth.CertificateUser;
+import io.metastore.app.http.HttpConnections;
 import io.metastore.protocol.logging.LogLine;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -25,7 +25,6 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AsciiString;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.function.Consumer;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,8 +32,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Selection of the protocol of each connection by its first bytes. A connection that begins with
- * the preface of HTTP/2 uses gRPC. Every other one uses HTTP/1.1, which answers invalid data with
- * status 400. Only this file uses the {@code Internal…} classes of grpc-java.
+ * the preface of HTTP/2 gets gRPC's handler, which shares it with the requests of HTTP. Every other
+ * one uses HTTP/1.1, which answers invalid data with status 400. Only this file uses the {@code
+ * Internal…} classes of grpc-java.
  *
  * <p>With TLS, the same happens behind the handler that decrypts. ALPN only tells clients that can
  * speak both protocols which one to use.
@@ -50,13 +50,18 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
   private static final AsciiString HTTP = AsciiString.of("http");
   private static final AsciiString HTTPS = AsciiString.of("https");
 
-  private final Consumer<ChannelPipeline> http1;
+  private final HttpConnections http;
+  private final boolean servesGrpc;
   private final ConnectionGate gate;
   private final @Nullable PortSecurity security;
 
   private PortNegotiator(
-      Consumer<ChannelPipeline> http1, ConnectionGate gate, @Nullable PortSecurity security) {
-    this.http1 = http1;
+      HttpConnections http,
+      boolean servesGrpc,
+      ConnectionGate gate,
+      @Nullable PortSecurity security) {
+    this.http = http;
+    this.servesGrpc = servesGrpc;
     this.gate = gate;
     this.security = security;
   }
@@ -64,13 +69,18 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
   /**
    * Returns what grpc-java calls credentials.
    *
-   * @param http1 fills the pipeline of a connection that uses HTTP/1.1
+   * @param http serves the requests that are not gRPC calls
+   * @param servesGrpc false if the address is for HTTP only
    * @param gate refuses gRPC connections at its limit
    * @param security TLS of the connections; null for none
    */
   static ServerCredentials credentials(
-      Consumer<ChannelPipeline> http1, ConnectionGate gate, @Nullable PortSecurity security) {
-    return InternalNettyServerCredentials.create(new PortNegotiator(http1, gate, security));
+      HttpConnections http,
+      boolean servesGrpc,
+      ConnectionGate gate,
+      @Nullable PortSecurity security) {
+    return InternalNettyServerCredentials.create(
+        new PortNegotiator(http, servesGrpc, gate, security));
   }
 
   @Override
@@ -89,6 +99,8 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
   /** Handler of the first bytes. It replaces itself with the handlers of the protocol. */
   private final class FirstBytes extends ByteToMessageDecoder {
     private final GrpcHttp2ConnectionHandler grpc;
+    // True if the connection is a reserved one. The event loop owns it.
+    private boolean reserved;
 
     FirstBytes(GrpcHttp2ConnectionHandler grpc) {
       this.grpc = grpc;
@@ -114,12 +126,29 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
           return;
         }
       }
-      if (seen == PREFACE.length) {
-        if (gate.isCrowded()) {
-          refuseGrpc(ctx, in);
-        } else {
-          useGrpc(ctx);
+      if (seen < PREFACE.length) {
+        return;
+      }
+      if (reserved || gate.isCrowded()) {
+        awaitRequest(ctx, in);
+      } else {
+        useHttp2(ctx);
+      }
+    }
+
+    /** Begins HTTP/2 on a reserved connection when its first request is there. */
+    private void awaitRequest(ChannelHandlerContext ctx, ByteBuf in) {
+      if (!reserved) {
+        reserved = true;
+        gate.awaitRequest(ctx.channel());
+      }
+      if (!ReservedConnection.hasRequest(in)) {
+        if (in.readableBytes() > ReservedConnection.OPENING_BYTES_MAX) {
+          gate.dismiss(ctx.channel());
         }
+      } else if (gate.stopWaiting(ctx.channel())) {
+        grpc.decoder().frameListener(new ReservedConnection(grpc, gate));
+        useHttp2(ctx);
       }
     }
 
@@ -129,7 +158,8 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
       var unused = ctx.close();
     }
 
-    private void useGrpc(ChannelHandlerContext ctx) {
+    private void useHttp2(ChannelHandlerContext ctx) {
+      http.configure(ctx.channel(), grpc, servesGrpc && !reserved);
       ChannelPipeline pipeline = ctx.pipeline();
       pipeline.addAfter(ctx.name(), null, InternalProtocolNegotiators.grpcNegotiationHandler(grpc));
       pipeline.addAfter(ctx.name(), null, new DataFrameCopier());
@@ -147,7 +177,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
           Attributes.newBuilder()
               .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, ctx.channel().localAddress())
               .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, ctx.channel().remoteAddress())
-              .set(Disconnection.KEY, () -> disconnect(ctx.channel()))
+              .set(Disconnection.KEY, () -> Disconnection.close(ctx.channel()))
               .set(WriteQueueFlush.KEY, WriteQueueFlush.of(grpc))
               .set(GrpcAttributes.ATTR_SECURITY_LEVEL, SecurityLevel.NONE);
       if (security != null) {
@@ -158,11 +188,6 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
         security.user(session).ifPresent(user -> attributes.set(CertificateUser.KEY, user));
       }
       return attributes.build();
-    }
-
-    /** Closes a connection at once, where HTTP/2 would first wait for the ends of its streams. */
-    private static void disconnect(Channel channel) {
-      var unused = channel.pipeline().firstContext().close();
     }
 
     /** Closes a connection whose client expects TLS, which the address does not have. */
@@ -177,20 +202,10 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
           .addListener(ChannelFutureListener.CLOSE);
     }
 
-    /**
-     * Closes the connection before HTTP/2 begins. Clients treat this as a failed connection, and
-     * wait longer before each further attempt.
-     */
-    private void refuseGrpc(ChannelHandlerContext ctx, ByteBuf in) {
-      gate.refused();
-      in.skipBytes(in.readableBytes());
-      var unused = ctx.close();
-    }
-
     private void useHttp1(ChannelHandlerContext ctx) {
       grpc.notifyUnused();
       InternalWriteBufferingAndExceptionHandlerUtils.writeBufferingAndRemove(ctx.channel());
-      http1.accept(ctx.pipeline());
+      http.configure(ctx.pipeline());
       ctx.pipeline().remove(this);
     }
   }

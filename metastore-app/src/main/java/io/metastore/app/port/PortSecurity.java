@@ -6,7 +6,6 @@ import io.metastore.core.tls.TlsConnection;
 import io.metastore.core.tls.TlsCredentials;
 import io.metastore.protocol.logging.LogLine;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.handler.ssl.SslHandler;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.X509Certificate;
@@ -36,10 +35,10 @@ public final class PortSecurity implements AutoCloseable {
   private static final int WAITING_MAX = 1 << 14;
 
   /**
-   * Protocols by preference. Clients of gRPC offer only {@code h2}. Browsers and curl offer both,
-   * and need the other one, because only gRPC is served over HTTP/2.
+   * Protocols by preference. A proxy that offers both sends gRPC over the one that is chosen, and
+   * gRPC needs HTTP/2.
    */
-  private static final String[] PROTOCOLS = {"http/1.1", "h2"};
+  private static final String[] PROTOCOLS = {"h2", "http/1.1"};
 
   private final TlsCredentials credentials;
   private final boolean identifiesUsers;
@@ -91,7 +90,7 @@ public final class PortSecurity implements AutoCloseable {
 
     @Override
     public void end() {
-      ChannelFuture unused = channel.close();
+      Disconnection.close(channel);
     }
   }
 

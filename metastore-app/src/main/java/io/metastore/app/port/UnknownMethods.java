@@ -10,6 +10,7 @@ import io.grpc.Status;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -32,13 +33,24 @@ final class UnknownMethods extends HandlerRegistry {
         }
       };
 
-  private final Set<String> services;
+  private final UnaryOperator<String> refusal;
 
-  UnknownMethods(List<ServerServiceDefinition> services) {
-    this.services =
+  /**
+   * Creates the answers.
+   *
+   * @param refusal returns the text for the full name of a method
+   */
+  UnknownMethods(UnaryOperator<String> refusal) {
+    this.refusal = refusal;
+  }
+
+  /** Returns the answers of a port that has these services. */
+  static UnknownMethods beside(List<ServerServiceDefinition> services) {
+    Set<String> names =
         services.stream()
             .map(service -> service.getServiceDescriptor().getName())
             .collect(Collectors.toUnmodifiableSet());
+    return new UnknownMethods(name -> refusal(names, name));
   }
 
   @Override
@@ -53,12 +65,12 @@ final class UnknownMethods extends HandlerRegistry {
     return ServerMethodDefinition.create(
         method,
         (call, headers) -> {
-          call.close(Status.UNIMPLEMENTED.withDescription(refusal(name)), new Metadata());
+          call.close(Status.UNIMPLEMENTED.withDescription(refusal.apply(name)), new Metadata());
           return new ServerCall.Listener<>() {};
         });
   }
 
-  private String refusal(String name) {
+  private static String refusal(Set<String> services, String name) {
     int slash = name.lastIndexOf('/');
     if (slash < 0) {
       return "malformed method name: \"/" + name + "\"";

@@ -1,8 +1,8 @@
 /**
- * Listening sockets of a server. {@link io.metastore.app.port.ClientPort} serves gRPC and HTTP/1.1
- * on the same addresses; {@code PortNegotiator} selects the protocol of each connection. {@link
- * io.metastore.app.port.HttpPort} serves HTTP/1.1 only. {@code ConnectionGate} limits the number of
- * connections of both.
+ * Listening sockets of a server. {@link io.metastore.app.port.ClientPort} serves gRPC and HTTP on
+ * the same addresses. {@link io.metastore.app.port.HttpPort} serves HTTP only. For both, {@code
+ * PortNegotiator} selects HTTP/1.1 or HTTP/2 for each connection, and {@code ConnectionGate} limits
+ * the number of connections.
  *
  * <p>Each port owns its sockets and event loops. Handlers run on the event loops and must not
  * block.

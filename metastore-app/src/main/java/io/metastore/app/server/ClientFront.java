@@ -77,7 +77,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
    * @param drain longest wait for running calls when the server stops
    * @param requestBytesMax largest request
    * @param connections limits of each connection
-   * @param http rules for requests over HTTP/1.1
+   * @param http rules for requests over HTTP
    */
   record Limits(
       Duration electionTimeout,
@@ -90,8 +90,8 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
   /**
    * Addresses of a front end.
    *
-   * @param clients addresses for gRPC, and for HTTP/1.1 if there are none for it alone
-   * @param http addresses for HTTP/1.1 only; may be none
+   * @param clients addresses for gRPC, and for HTTP if there are none for it alone
+   * @param http addresses for HTTP only; may be none
    * @param scrapers further addresses for health and metrics; may be none
    */
   record Addresses(PortAddresses clients, PortAddresses http, PortAddresses scrapers) {

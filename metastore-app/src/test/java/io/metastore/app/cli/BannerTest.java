@@ -26,12 +26,12 @@ final class BannerTest {
   void namesTheAddressesThatServeHttp() throws Exception {
     assertContains(
         banner(Map.of()),
-        "clients  http://127.0.0.1:2379  (etcd v3 API over gRPC; HTTP/1.1: /health, /metrics, ...)");
+        "clients  http://127.0.0.1:2379  (etcd v3 API over gRPC; HTTP: /health, /metrics, ...)");
     assertContains(
         banner(Map.of("listen-client-http-urls", List.of("http://127.0.0.1:2381"))),
         """
           clients  http://127.0.0.1:2379  (etcd v3 API over gRPC)
-          http     http://127.0.0.1:2381  (HTTP/1.1: /health, /metrics, ...)
+          http     http://127.0.0.1:2381  (HTTP: /health, /metrics, ...)
         """);
   }
 }

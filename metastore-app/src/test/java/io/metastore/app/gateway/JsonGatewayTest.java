@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.app.TestServer;
+import io.metastore.app.port.Http2Client;
 import io.metastore.testkit.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -16,11 +17,17 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests of the gateway on the port of a server whose store is a fake. */
+@ParameterizedClass(name = "HTTP/2: {0}")
+@ValueSource(booleans = {false, true})
 final class JsonGatewayTest {
+  @Parameter private boolean http2;
   private TestServer server;
 
   @BeforeEach
@@ -33,19 +40,22 @@ final class JsonGatewayTest {
     server.close();
   }
 
-  private static String request(String path, String body, String... headers) {
+  private static String request(String path, String body) {
     return "POST "
         + path
         + " HTTP/1.1\r\nhost: x\r\nconnection: close\r\ncontent-length: "
         + body.length()
-        + "\r\n"
-        + String.join("", headers)
-        + "\r\n"
+        + "\r\n\r\n"
         + body;
   }
 
-  private String post(String path, String body, String... headers) throws Exception {
-    String response = server.raw(request(path, body, headers));
+  private String post(String path, String body) throws Exception {
+    if (http2) {
+      try (Http2Client client = Http2Client.connect(server.clientPort())) {
+        return client.send("POST", path, body.getBytes(StandardCharsets.UTF_8)).text();
+      }
+    }
+    String response = server.raw(request(path, body));
     return response.substring(9, 13) + response.substring(response.indexOf("\r\n\r\n") + 4);
   }
 
@@ -75,7 +85,7 @@ final class JsonGatewayTest {
   })
   void pathsAndMethodsAreChecked(String method, String path, int status, String text)
       throws Exception {
-    TestServer.Answer answer = server.http(method, path);
+    TestServer.Answer answer = server.http(http2, method, path);
     assertEquals(status, answer.status());
     assertTrue(answer.body().contains("\"message\":\"" + text + "\""), answer.body());
   }
@@ -96,19 +106,28 @@ final class JsonGatewayTest {
     assertTrue(server.raw(head).startsWith("HTTP/1.1 413 "));
   }
 
+  /** Starts a watch. Closing the result closes the connection. */
+  private InputStream watch(String body) throws IOException {
+    if (http2) {
+      Http2Client.Call call =
+          Http2Client.connect(server.clientPort())
+              .send("POST", "/v3/watch", body.getBytes(StandardCharsets.UTF_8));
+      assertEquals(200, call.status());
+      return call;
+    }
+    Socket socket = server.socket();
+    socket.getOutputStream().write(request("/v3/watch", body).getBytes(StandardCharsets.UTF_8));
+    InputStream in = socket.getInputStream();
+    assertEquals("HTTP/1.1 200 OK", new String(in.readNBytes(15), StandardCharsets.UTF_8));
+    return in;
+  }
+
   @Test
   void aStreamLastsUntilTheClientLeaves() throws Exception {
-    try (Socket socket = server.socket()) {
-      String body =
-          "{\"create_request\":{\"key\":\"Zm9v\"}}{\"create_request\":{\"key\":\"Zm9v\"}}";
-      socket
-          .getOutputStream()
-          .write(request("/v3/watch", body).getBytes(StandardCharsets.ISO_8859_1));
-      BufferedReader lines =
-          new BufferedReader(
-              new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
+    String body = "{\"create_request\":{\"key\":\"Zm9v\"}}{\"create_request\":{\"key\":\"Zm9v\"}}";
+    try (BufferedReader lines =
+        new BufferedReader(new InputStreamReader(watch(body), StandardCharsets.UTF_8))) {
       String line = lines.readLine();
-      assertEquals("HTTP/1.1 200 OK", line);
       while (!line.contains("created")) {
         line = lines.readLine();
       }

@@ -5,19 +5,27 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.app.TestServer;
+import io.metastore.app.port.Http2Client;
 import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.MemberAddRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
+@ParameterizedClass(name = "HTTP/2: {0}")
+@ValueSource(booleans = {false, true})
 final class HttpEndpointsTest {
+  @Parameter private boolean http2;
   private TestServer server;
 
   @BeforeEach
@@ -31,7 +39,7 @@ final class HttpEndpointsTest {
   }
 
   private void answers(String path, int status, String body) throws Exception {
-    TestServer.Answer response = server.http("GET", path);
+    TestServer.Answer response = server.http(http2, "GET", path);
     assertEquals(body, response.body());
     assertEquals(status, response.status());
   }
@@ -93,8 +101,8 @@ final class HttpEndpointsTest {
   void aMemberThatFillsItsStoreIsAliveAndNotReady(ErrorCode refusal) throws Exception {
     server.node().store().failWith(refusal);
     answers("/livez", 200, "ok\n");
-    assertEquals(503, server.http("GET", "/readyz/serializable_read").status());
-    assertEquals(503, server.http("GET", "/health?serializable=true").status());
+    assertEquals(503, server.http(http2, "GET", "/readyz/serializable_read").status());
+    assertEquals(503, server.http(http2, "GET", "/health?serializable=true").status());
   }
 
   @Test
@@ -130,7 +138,7 @@ final class HttpEndpointsTest {
     "DELETE,//kv/a//b,404"
   })
   void methodsAndPathsAreChecked(String method, String path, int status) throws Exception {
-    TestServer.Answer response = server.http(method, path);
+    TestServer.Answer response = server.http(http2, method, path);
     assertEquals(status, response.status());
     if (method.equals("HEAD")) {
       assertEquals("", response.body());
@@ -148,6 +156,13 @@ final class HttpEndpointsTest {
     "//version,/version"
   })
   void aPathIsRedirectedToItsNormalForm(String target, String location) throws Exception {
+    if (http2) {
+      try (Http2Client client = Http2Client.connect(server.clientPort())) {
+        Map<String, String> headers = client.send("POST", target, new byte[0]).headers();
+        assertEquals("307 " + location, headers.get(":status") + " " + headers.get("location"));
+      }
+      return;
+    }
     String response =
         server.raw("POST " + target + " HTTP/1.1\r\nhost: x\r\nconnection: close\r\n\r\n");
     assertTrue(response.startsWith("HTTP/1.1 307"), response);
@@ -156,9 +171,9 @@ final class HttpEndpointsTest {
 
   @Test
   void metricsHaveEtcdsNames() throws Exception {
-    assertEquals(200, server.http("GET", "/health").status());
+    assertEquals(200, server.http(http2, "GET", "/health").status());
     server.node().cluster().memberAdd(MemberAddRequest.getDefaultInstance(), Duration.ZERO).join();
-    List<String> lines = server.http("GET", "/metrics").body().lines().toList();
+    List<String> lines = server.http(http2, "GET", "/metrics").body().lines().toList();
     for (String line :
         List.of(
             "etcd_server_has_leader 1.0",

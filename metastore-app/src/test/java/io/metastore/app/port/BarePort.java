@@ -11,7 +11,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 
-/** Opener of client ports without gRPC services, where all requests over HTTP/1.1 succeed. */
+/** Opener of client ports without gRPC services, where all requests over HTTP succeed. */
 final class BarePort {
   private BarePort() {}
 

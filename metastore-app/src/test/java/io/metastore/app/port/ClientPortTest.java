@@ -81,6 +81,20 @@ final class ClientPortTest {
   }
 
   @Test
+  void oneConnectionCarriesGrpcAndHttpSideBySide() throws Exception {
+    try (Http2Client client = Http2Client.connect(server.clientPort())) {
+      Http2Client.Call grpc =
+          client.begin(
+              "POST", "/etcdserverpb.Maintenance/Status", "content-type", "application/grpc+proto");
+      Http2Client.Call json = client.begin("POST", "/v3/maintenance/status");
+      grpc.write(Http2Bytes.message(), true);
+      assertTrue(json.write(Http2Bytes.bytes("{}"), true).text().startsWith("200 {\"header\""));
+      assertTrue(grpc.readAllBytes().length > Http2Bytes.message().length);
+      assertEquals("0", grpc.headers().get("grpc-status"));
+    }
+  }
+
+  @Test
   void brokenPrefaceIsClosedAsHttp2() throws Exception {
     // The response is binary: a SETTINGS frame, then GOAWAY with the reason.
     assertTrue(server.raw("PRI nonsense\r\n\r\n").contains("preface"));

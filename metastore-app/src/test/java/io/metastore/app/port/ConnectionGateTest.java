@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.metastore.app.config.ConnectionLimits;
 import io.metastore.testkit.Await;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests of a port with a limit of 16 connections, the last two of them reserved for HTTP/1.1. */
+/** Tests of a port with a limit of 16 connections, the last two of them reserved for HTTP. */
 final class ConnectionGateTest {
   private static final int CONNECTIONS_MAX = 16;
   private static final int GRPC_MAX = 14;
@@ -60,7 +61,7 @@ final class ConnectionGateTest {
   }
 
   @Test
-  void connectionTooManyIsClosedAtOnce() throws Exception {
+  void connectionTooManyIsClosedBeforeItBegins() throws Exception {
     for (int i = 0; i < GRPC_MAX; i++) {
       assertNotEquals(NOTHING, connect(HTTP_2), "connection " + i);
     }
@@ -69,6 +70,36 @@ final class ConnectionGateTest {
     open.getFirst().close();
     open.get(1).close();
     Await.until("a client gets in again", () -> connect(HTTP_2) != NOTHING);
+  }
+
+  @Test
+  void aReservedConnectionWithHttp2ServesHealthChecksButNoCalls() throws Exception {
+    for (int i = 0; i < GRPC_MAX; i++) {
+      assertNotEquals(NOTHING, connect(HTTP_2), "connection " + i);
+    }
+    Await.until("a health check is in time", this::servesHealthButNoCall);
+  }
+
+  /** Returns false if the port has closed the connection, because its request came too late. */
+  private boolean servesHealthButNoCall() {
+    try (Http2Client client = Http2Client.connect(port.addresses().getFirst().getPort())) {
+      assertEquals(200, client.get("/health").status());
+      Http2Client.Call call = client.begin("POST", "/a/b", "content-type", "application/grpc");
+      assertEquals("REFUSED_STREAM", call.awaitReset());
+      client.awaitGoAway();
+      return true;
+    } catch (IOException closed) {
+      return false;
+    }
+  }
+
+  @Test
+  void theOldestConnectionWithoutARequestMakesRoom() {
+    ConnectionGate gate = new ConnectionGate(CONNECTIONS_MAX, CONNECTIONS_MAX, "test");
+    List<EmbeddedChannel> waiting = List.of(new EmbeddedChannel(), new EmbeddedChannel());
+    waiting.forEach(EmbeddedChannel::freezeTime);
+    waiting.forEach(gate::awaitRequest);
+    assertEquals(List.of(false, true), waiting.stream().map(EmbeddedChannel::isOpen).toList());
   }
 
   @Test

@@ -106,6 +106,18 @@ final class HostileClientsTest {
         Http2Bytes.HEADERS, Http2Bytes.END_HEADERS, 2 * number + 1, Http2Bytes.headers(PATH));
   }
 
+  /** Returns a request with an empty body. Its stream ends before its response is sent. */
+  private static byte[] post(int number) {
+    byte[] headers =
+        join(
+            Http2Bytes.header(":method", "POST"),
+            Http2Bytes.header(":scheme", "http"),
+            Http2Bytes.header(":path", "/"));
+    return join(
+        frame(Http2Bytes.HEADERS, Http2Bytes.END_HEADERS, 2 * number + 1, headers),
+        frame(Http2Bytes.DATA, Http2Bytes.END_STREAM, 2 * number + 1));
+  }
+
   private static DynamicTest floodOf(String what, byte[] first, IntFunction<byte[]> frames) {
     return DynamicTest.dynamicTest(what, () -> flood(first, frames));
   }
@@ -125,6 +137,7 @@ final class HostileClientsTest {
             nothing,
             i ->
                 join(call(i), frame(Http2Bytes.WINDOW_UPDATE, 0, 2 * i + 1, Http2Bytes.number(0)))),
+        floodOf("requests of HTTP whose responses are not read", nothing, HostileClientsTest::post),
         floodOf("settings", nothing, i -> frame(Http2Bytes.SETTINGS, 0, 0)),
         floodOf("pings", nothing, i -> frame(Http2Bytes.PING, 0, 0, new byte[8])),
         floodOf(

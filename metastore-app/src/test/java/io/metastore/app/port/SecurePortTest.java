@@ -123,14 +123,19 @@ final class SecurePortTest {
             secure(new Socket(InetAddress.getLoopbackAddress(), port)),
             REQUEST.replace("version", "metrics"));
     assertTrue(metrics.contains("metastore_tls_certificate_expiry_seconds{file="), metrics);
+    try (Http2Client http2 =
+        new Http2Client(secure(new Socket(InetAddress.getLoopbackAddress(), port), "h2"))) {
+      assertTrue(http2.get("/metrics").text().contains("metastore_tls_certificate_expiry"));
+    }
   }
 
   @Test
-  void clientsThatKnowBothProtocolsGetTheOneThatServesThem() throws Exception {
+  void clientsThatKnowBothProtocolsGetHttp2() throws Exception {
     try (SSLSocket both = secure(plain(0), "h2", "http/1.1");
         SSLSocket grpc = secure(plain(0), "h2")) {
       both.startHandshake();
-      assertEquals("http/1.1", both.getApplicationProtocol());
+      assertEquals("h2", both.getApplicationProtocol());
+      assertEquals(200, new Http2Client(both).get("/version").status());
       grpc.startHandshake();
       assertEquals("h2", grpc.getApplicationProtocol());
       grpc.getOutputStream().write(HTTP_2.getBytes(StandardCharsets.ISO_8859_1));

@@ -12,27 +12,38 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests of the HTTP API over a member. Each test uses keys of its own. */
+@ParameterizedClass(name = "HTTP/2: {0}")
+@ValueSource(booleans = {false, true})
 final class RestApiTest {
   @TempDir static Path folder;
+
+  @SuppressWarnings("NullAway.Init") // NullAway does not know when JUnit calls start
   private static RestServer server;
 
-  @BeforeAll
-  static void start() throws Exception {
-    server = new RestServer(folder);
+  @SuppressWarnings("UnusedVariable") // JUnit passes it to start
+  @Parameter
+  private boolean http2;
+
+  @BeforeParameterizedClassInvocation
+  static void start(boolean http2) throws Exception {
+    server = new RestServer(folder.resolve("http2-" + http2), Map.of(), http2);
   }
 
-  @AfterAll
+  @AfterParameterizedClassInvocation
   static void stop() {
     server.close();
   }

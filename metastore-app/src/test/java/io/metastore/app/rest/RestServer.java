@@ -1,6 +1,7 @@
 package io.metastore.app.rest;
 
 import io.metastore.app.differential.OurNode;
+import io.metastore.app.port.Http2Client;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import java.io.BufferedReader;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Server over a member with the memory engine, and a client for HTTP. */
 final class RestServer implements AutoCloseable {
@@ -28,6 +30,7 @@ final class RestServer implements AutoCloseable {
 
   private final int port = FreePorts.next();
   private final OurNode server;
+  private final boolean http2;
 
   /** Response. The names of its headers are in lower case. */
   @SuppressWarnings("ArrayRecordComponent") // answers are compared by text()
@@ -49,6 +52,12 @@ final class RestServer implements AutoCloseable {
 
   /** Starts a server with its data in a folder, and with more settings. */
   RestServer(Path folder, Map<String, List<String>> more) throws Exception {
+    this(folder, more, false);
+  }
+
+  /** Starts a server whose client uses either version of HTTP, except for raw bytes. */
+  RestServer(Path folder, Map<String, List<String>> more, boolean http2) throws Exception {
+    this.http2 = http2;
     Map<String, String> settings = new HashMap<>();
     more.forEach((name, values) -> settings.put(name, String.join(",", values)));
     settings.put("listen-client-urls", "http://127.0.0.1:" + port);
@@ -78,6 +87,18 @@ final class RestServer implements AutoCloseable {
 
   /** Sends a request. */
   Answer send(String method, String target, byte[] body, String... headers) throws IOException {
+    if (http2) {
+      // HttpURLConnection has the same defaults.
+      String path = target.startsWith("?") ? "/" + target : target;
+      String[] all =
+          Stream.concat(
+                  Stream.of("content-type", "application/x-www-form-urlencoded"),
+                  Stream.of(headers))
+              .toArray(String[]::new);
+      try (Http2Client.Call call = Http2Client.connect(port).send(method, path, body, all)) {
+        return new Answer(call.status(), call.headers(), call.readAllBytes());
+      }
+    }
     HttpURLConnection connection = connect(method, target, headers);
     if (body.length > 0 || method.equals("PUT")) {
       connection.setDoOutput(true);
@@ -122,9 +143,11 @@ final class RestServer implements AutoCloseable {
 
   /** Opens a response that does not end. */
   BufferedReader lines(String target, String... headers) throws IOException {
-    return new BufferedReader(
-        new InputStreamReader(
-            connect("GET", target, headers).getInputStream(), StandardCharsets.UTF_8));
+    InputStream body =
+        http2
+            ? Http2Client.connect(port).get(target, headers)
+            : connect("GET", target, headers).getInputStream();
+    return new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8));
   }
 
   /** Sends a request without a body. */

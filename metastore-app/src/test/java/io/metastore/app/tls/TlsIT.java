@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.metastore.app.Programs;
 import io.metastore.app.differential.OurNode;
 import io.metastore.app.port.PortSecurity;
 import io.metastore.core.tls.CertificateRequest;
@@ -237,6 +238,7 @@ final class TlsIT {
   @Test
   void noCallFailsWhileFilesChange() throws Exception {
     KeyFiles late = authority.client("late");
+    Process watch = watchOverHttp2(late);
     try (SteadyCalls calls =
         new SteadyCalls(url, authority.certificate(), authority.client("load"))) {
       // The certificate, with another algorithm.
@@ -250,8 +252,29 @@ final class TlsIT {
       KeyFiles newcomer = next.client("newcomer");
       Await.until("the new authority is trusted", () -> isServed(newcomer));
       assertLogged("is revoked", () -> curl(late));
+      Await.until("the watch of the revoked client has ended", () -> !watch.isAlive());
       calls.assertNoneFailed();
+    } finally {
+      watch.destroyForcibly();
     }
+  }
+
+  /** Starts curl with a watch, and waits until the response begins. */
+  private static Process watchOverHttp2(KeyFiles client) throws IOException {
+    Process curl =
+        new ProcessBuilder(
+                Programs.require("curl").toString(),
+                "-siN",
+                "--cacert",
+                authority.certificate().toString(),
+                "--cert",
+                client.certificate().toString(),
+                "--key",
+                client.key().toString(),
+                url + "/kv/quiet?watch")
+            .start();
+    assertEquals("HTTP/2 200 ", curl.inputReader().readLine());
+    return curl;
   }
 
   private static boolean isServed(KeyFiles client) {

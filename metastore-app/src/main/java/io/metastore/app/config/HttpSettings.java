@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Table of the settings of the client port that concern HTTP/1.1 only. */
+/** Table of the settings of the client port that concern HTTP only. */
 final class HttpSettings {
   static final Setting<List<URI>> LISTEN_CLIENT_HTTP_URLS =
       new Setting<>(
@@ -20,7 +20,7 @@ final class HttpSettings {
           "urls",
           "",
           UrlParser.CLIENT_LISTEN,
-          "URLs for HTTP/1.1 only; the other client URLs then serve gRPC only. Default: none");
+          "URLs for HTTP only; the other client URLs then serve gRPC only. Default: none");
   static final Setting<Boolean> ENABLE_GRPC_GATEWAY =
       new Setting<>(
           "enable-grpc-gateway",
@@ -28,7 +28,7 @@ final class HttpSettings {
           Setting.BOOLEAN,
           "true",
           Parsers.bool(),
-          "Serve data over HTTP/1.1: etcd's JSON gateway, /v3/..., and /kv/..., /leases, ...");
+          "Serve data over HTTP: etcd's JSON gateway, /v3/..., and /kv/..., /leases, ...");
   static final Setting<Boolean> ENABLE_CONSOLE =
       new Setting<>(
           "enable-console",

@@ -51,7 +51,7 @@ public final class Settings {
           "urls",
           "http://127.0.0.1:2379",
           UrlParser.CLIENT_LISTEN,
-          "URLs for clients, with gRPC and HTTP/1.1 on the same port.");
+          "URLs for clients, with gRPC and HTTP on the same port.");
   static final Setting<List<URI>> ADVERTISE_CLIENT_URLS =
       new Setting<>(
           "advertise-client-urls",

@@ -95,9 +95,12 @@ final class Http2Requests extends Http2FrameListenerDecorator {
         return;
       }
       hadCall = true;
-    } else if (requests.get(streamId) instanceof Http2Request withTrailers) {
-      withTrailers.receive(Unpooled.EMPTY_BUFFER, last);
-      return;
+    } else {
+      Http2Request withTrailers = requests.get(streamId);
+      if (withTrailers != null) {
+        withTrailers.receive(Unpooled.EMPTY_BUFFER, last);
+        return;
+      }
     }
     listener.onHeadersRead(ctx, streamId, headers, dependency, weight, exclusive, padding, last);
   }

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Registry of the live instances of a service. Each instance has the key {@code name + "/" + id} on
@@ -57,8 +58,26 @@ public final class InstanceRegistry {
    * @throws IllegalArgumentException if the id is empty
    */
   public Registration register(String id, String value) {
-    Put put = Put.of(prefix + Arguments.notEmpty(id, "id"), Arguments.present(value, "value"));
-    return new Registration(store, put, ttl);
+    Put put = put(id, value);
+    return new Registration(store, put, ttl, Registration.enter(store, put, ttl));
+  }
+
+  /**
+   * Like {@link #register}, but does not throw if the store fails or refuses the first attempt. The
+   * attempts then continue in the background, and {@link Registration#isRegistered()} is false
+   * until one succeeds. This suits a program that may start before its cluster has a quorum.
+   */
+  public Registration registerOrRetry(String id, String value) {
+    try {
+      return register(id, value);
+    } catch (MetastoreException e) {
+      // The registration logs the cause if its next attempt fails too.
+      return new Registration(store, put(id, value), ttl, null);
+    }
+  }
+
+  private Put put(String id, String value) {
+    return Put.of(prefix + Arguments.notEmpty(id, "id"), Arguments.present(value, "value"));
   }
 
   /** Reads the values of the live instances, by their ids. */
@@ -84,14 +103,14 @@ public final class InstanceRegistry {
     private final Duration ttl;
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private final Thread thread;
-    // Written by the thread only, once that runs.
-    private volatile Entry entry;
+    // Written by the thread only, once that runs. Null until an attempt has succeeded.
+    private volatile @Nullable Entry entry;
 
-    private Registration(Metastore store, Put put, Duration ttl) {
+    private Registration(Metastore store, Put put, Duration ttl, @Nullable Entry first) {
       this.store = store;
       this.put = put;
       this.ttl = ttl;
-      entry = enter(store, put, ttl);
+      entry = first;
       thread = Background.start("registration", this::keep);
     }
 
@@ -111,7 +130,7 @@ public final class InstanceRegistry {
     private void keep() {
       try {
         boolean open = true;
-        while (open && entry.tenure().awaitLost(Long.MAX_VALUE)) {
+        while (open && (entry == null || entry.tenure().awaitLost(Long.MAX_VALUE))) {
           open = enterAgain();
         }
       } catch (InterruptedException e) {
@@ -124,14 +143,16 @@ public final class InstanceRegistry {
 
     /** Returns false if the registration or the store was closed before it succeeded. */
     private boolean enterAgain() {
-      Lease former = entry.lease();
+      Entry former = entry;
       Backoff backoff = Backoff.forOutage();
       boolean reported = false;
       while (backoff.pause()) {
         try {
           entry = enter(store, put, ttl);
-          // Afterwards: the key may still be on the former lease, and would vanish for a moment.
-          former.close();
+          if (former != null) {
+            // Afterwards: the key may still be on the former lease, and would vanish for a moment.
+            former.lease().close();
+          }
           return true;
         } catch (MetastoreException e) {
           if (Backoff.isStopped(e) || Thread.currentThread().isInterrupted()) {
@@ -156,7 +177,8 @@ public final class InstanceRegistry {
 
     /** Returns false while the key is missing or may be missing, and after {@link #close()}. */
     public boolean isRegistered() {
-      return entry.tenure().isHeld();
+      Entry last = entry;
+      return last != null && last.tenure().isHeld();
     }
 
     /**
@@ -167,8 +189,11 @@ public final class InstanceRegistry {
     public void close() {
       thread.interrupt();
       stopped.join();
-      entry.tenure().release();
-      Background.despiteInterrupt(entry.lease()::close);
+      Entry last = entry;
+      if (last != null) {
+        last.tenure().release();
+        Background.despiteInterrupt(last.lease()::close);
+      }
     }
   }
 }

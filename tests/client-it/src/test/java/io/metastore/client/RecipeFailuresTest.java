@@ -1,6 +1,7 @@
 package io.metastore.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -348,6 +349,20 @@ final class RecipeFailuresTest {
       Await.until("the key", () -> me.isRegistered() && real.get(me.key()).isPresent());
     }
     assertEquals(List.of(), real.leases());
+  }
+
+  @Test
+  void registerOrRetryOutlastsAFailedFirstAttempt() {
+    script.next("txn", ANSWER_LOST);
+    try (var me = store.registry("/all").withTtl(LONG).registerOrRetry("me", "here")) {
+      Await.until("the key", () -> me.isRegistered() && real.get(me.key()).isPresent());
+    }
+    assertEquals(List.of(), real.leases());
+
+    real.close();
+    try (var never = store.registry("/all").registerOrRetry("me", "here")) {
+      assertFalse(never.isRegistered());
+    }
   }
 
   @Test

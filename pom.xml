@@ -90,9 +90,13 @@
     <protobuf.version>4.36.2</protobuf.version>
     <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
     <ratis.version>3.3.0</ratis.version>
+    <shedlock.version>7.9.0</shedlock.version>
     <slf4j.version>2.0.20</slf4j.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-boot-4.version>4.2.0</spring-boot-4.version>
+    <!-- Spring Cloud Commons of the release train for each Boot. -->
+    <spring-cloud-boot-3.version>4.3.0</spring-cloud-boot-3.version>
+    <spring-cloud-boot-4.version>5.1.0</spring-cloud-boot-4.version>
   </properties>
 
   <dependencyManagement>

@@ -11,7 +11,7 @@
 
   <artifactId>metastore-spring-boot-starter</artifactId>
   <name>MetaStore :: Spring Boot starter</name>
-  <description>A store, configuration, locks, health and metrics for Spring Boot 3.5 and 4.</description>
+  <description>A store, configuration, discovery, locks, health and metrics for Spring Boot 3.5 and 4.</description>
 
   <properties>
     <!-- All tests are long, because they need the relocated jar. -->
@@ -70,6 +70,24 @@
       </exclusions>
     </dependency>
     <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-commons</artifactId>
+      <version>${spring-cloud-boot-3.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-context</artifactId>
+      <version>${spring-cloud-boot-3.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-core</artifactId>
+      <version>${shedlock.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>io.metastore</groupId>
       <artifactId>metastore-junit</artifactId>
       <version>${project.version}</version>
@@ -102,6 +120,40 @@
       <artifactId>spring-boot-starter-validation</artifactId>
       <version>${spring-boot-3.version}</version>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-tomcat</artifactId>
+      <version>${spring-boot-3.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-webflux</artifactId>
+      <version>${spring-boot-3.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-reactor-netty</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-json</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-starter-loadbalancer</artifactId>
+      <version>${spring-cloud-boot-3.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-starter</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 
@@ -148,6 +200,8 @@
               <groups combine.self="override"/>
               <excludedGroups combine.self="override"/>
               <includes>**/*Test,**/*IT</includes>
+              <!-- The provider uses nothing of Spring. -->
+              <excludes>**/ShedLockIT</excludes>
               <reportsDirectory>${project.build.directory}/boot-4</reportsDirectory>
               <systemPropertyVariables>
                 <expected.boot>${spring-boot-4.version}</expected.boot>
@@ -173,6 +227,21 @@
                   <groupId>org.springframework.boot</groupId>
                   <artifactId>spring-boot-test</artifactId>
                   <version>${spring-boot-4.version}</version>
+                </dependency>
+                <dependency>
+                  <groupId>org.springframework.boot</groupId>
+                  <artifactId>spring-boot-starter-tomcat</artifactId>
+                  <version>${spring-boot-4.version}</version>
+                </dependency>
+                <dependency>
+                  <groupId>org.springframework.boot</groupId>
+                  <artifactId>spring-boot-webflux</artifactId>
+                  <version>${spring-boot-4.version}</version>
+                </dependency>
+                <dependency>
+                  <groupId>org.springframework.cloud</groupId>
+                  <artifactId>spring-cloud-starter-loadbalancer</artifactId>
+                  <version>${spring-cloud-boot-4.version}</version>
                 </dependency>
               </additionalClasspathDependencies>
             </configuration>

@@ -2,11 +2,14 @@ package io.metastore.spring;
 
 import io.metastore.api.Metastore;
 import io.metastore.spring.lock.MetastoreLockRegistry;
+import io.metastore.spring.shedlock.MetastoreLockProvider;
 import io.metastore.spring.store.EarlyStore;
 import io.metastore.spring.store.MetastoreProperties;
+import io.metastore.spring.store.ShedLockProperties;
 import io.metastore.spring.store.StarterEnabled;
 import io.metastore.spring.store.StoreDecorator;
 import io.metastore.spring.store.StoreOpener;
+import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -19,7 +22,10 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** The beans {@link Metastore} and {@code LockRegistry}, unless the application has its own. */
+/**
+ * The beans {@link Metastore}, {@code LockRegistry} and {@code LockProvider}, unless the
+ * application has its own.
+ */
 @AutoConfiguration
 @Conditional(StarterEnabled.class)
 public final class MetastoreAutoConfiguration {
@@ -48,6 +54,17 @@ public final class MetastoreAutoConfiguration {
       MetastoreProperties properties = MetastoreProperties.of(environment);
       return new MetastoreLockRegistry(
           store, properties.locks().prefix(), StoreOpener.lockTtl(properties));
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(LockProvider.class)
+  static final class ShedLock {
+    @Bean
+    @ConditionalOnMissingBean(LockProvider.class)
+    MetastoreLockProvider metastoreLockProvider(
+        Metastore store, ConfigurableEnvironment environment) {
+      return new MetastoreLockProvider(store, ShedLockProperties.of(environment).prefix());
     }
   }
 }

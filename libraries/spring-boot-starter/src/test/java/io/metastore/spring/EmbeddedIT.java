@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
+import io.metastore.api.error.RefusedException;
 import io.metastore.spring.Applications.Small;
 import io.metastore.spring.store.SetupException;
 import io.metastore.testkit.Await;
@@ -55,6 +56,19 @@ final class EmbeddedIT {
     }
     // Loggers outlive the application.
     run(Small.class, "metastore.enabled=false", RATIS + "=error").close();
+  }
+
+  @Test
+  void keyLimitRefusesLongerKeys() {
+    try (ConfigurableApplicationContext context =
+        run(
+            Small.class,
+            "metastore.embedded.storage=memory",
+            "metastore.embedded.maintenance.max-key-bytes=4")) {
+      Metastore store = context.getBean(Metastore.class);
+      store.put("four", "");
+      assertThrows(RefusedException.class, () -> store.put("five.", ""));
+    }
   }
 
   @Test

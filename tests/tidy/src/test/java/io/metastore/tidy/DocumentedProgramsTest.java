@@ -94,6 +94,19 @@ class DocumentedProgramsTest {
     assertTrue(tree.read(Path.of("pom.xml")).contains("<spring-boot-4.version>" + boot + "<"));
   }
 
+  @Test
+  void springCloudExampleIsInItsGuidesAndHasTheVersionsOfThisBuild() throws IOException {
+    assertEquals(2, blocks("docs/spring-cloud.md").size());
+    assertEquals(1, blocks("docs/shedlock.md").size());
+    Map<String, String> example = versions(Path.of("examples/spring-cloud/pom.xml"));
+    String boot = example.get("spring-boot-starter-parent");
+    String shedLock = example.get("shedlock-spring");
+    String root = tree.read(Path.of("pom.xml"));
+    assertTrue(root.contains("<spring-boot-4.version>" + boot + "<"));
+    assertTrue(root.contains("<shedlock.version>" + shedLock + "<"));
+    assertEquals(shedLock, versions(Path.of("docs/shedlock.md")).get("shedlock-spring"));
+  }
+
   /** A reader of an old number would not get what this build was tried with. */
   @Test
   void examplesUseTheVersionsOfThisBuild() throws IOException {

@@ -94,6 +94,10 @@ final class EmbeddedSettings {
     if (limits.revisions() != null) {
       limited = limited.keepingRevisions(positive(group + "revisions", limits.revisions()));
     }
+    if (limits.maxKeyBytes() != null) {
+      long bytes = positive(group + "max-key-bytes", limits.maxKeyBytes().toBytes());
+      limited = limited.withKeyLimit(Math.clamp(bytes, 1, Integer.MAX_VALUE));
+    }
     return limits.quota() == null
         ? limited
         : limited.withQuota(positive(group + "quota", limits.quota().toBytes()));

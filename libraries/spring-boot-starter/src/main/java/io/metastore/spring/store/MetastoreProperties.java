@@ -40,7 +40,7 @@ public record MetastoreProperties(
    * @throws SetupException if a property is unknown or malformed
    */
   public static MetastoreProperties of(ConfigurableEnvironment environment) {
-    return StrictBinding.bind(environment);
+    return StrictBinding.bind(environment, MetastoreProperties.class);
   }
 
   /**
@@ -97,9 +97,24 @@ public record MetastoreProperties(
      * @param history Age up to which history is kept. By default all history is kept.
      * @param revisions Number of revisions that are kept, instead of an age.
      * @param quota Size above which the store refuses writes. By default there is no limit.
+     * @param maxKeyBytes Length of the longest key that a put may have, such as 1024 or 1KB. By
+     *     default there is no limit.
      */
     public record Maintenance(
-        @Nullable Duration history, @Nullable Long revisions, @Nullable DataSize quota) {}
+        @Nullable Duration history,
+        @Nullable Long revisions,
+        @Nullable DataSize quota,
+        @Nullable DataSize maxKeyBytes) {
+      /** Marks the constructor that Boot uses. */
+      @ConstructorBinding
+      public Maintenance {}
+
+      /** Creates limits that allow keys of any length. */
+      public Maintenance(
+          @Nullable Duration history, @Nullable Long revisions, @Nullable DataSize quota) {
+        this(history, revisions, quota, null);
+      }
+    }
 
     /**
      * Cluster of an embedded store.

@@ -15,7 +15,7 @@ import java.time.Duration;
  * @param property the full name of the property
  */
 record PropertyValue(String property, String text) {
-  private static final int PORT_MAX = 65_535;
+  static final int PORT_MAX = 65_535;
 
   /** Returns a duration if it is at least {@code least}, which has whole milliseconds. */
   static Duration atLeast(String property, Duration value, Duration least) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindHandler;
@@ -26,8 +27,8 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Binding of {@link MetastoreProperties} that refuses unknown properties. Boot can do that too, but
- * prints the value, which for a misspelt {@code password} is the password.
+ * Binding of {@code metastore.*} that refuses unknown properties. Boot can do that too, but prints
+ * the value, which for a misspelt {@code password} is the password.
  *
  * <p>Values lose the white space around them, and an empty value counts as not set.
  */
@@ -38,7 +39,11 @@ final class StrictBinding implements BindHandler, PlaceholdersResolver {
 
   /** Type of each property. */
   private static final Map<ConfigurationPropertyName, Class<?>> KNOWN =
-      properties(ROOT, MetastoreProperties.class);
+      properties(
+          MetastoreProperties.class,
+          DiscoveryProperties.class,
+          InstanceProperties.class,
+          ShedLockProperties.class);
 
   private final PlaceholdersResolver placeholders;
   // The property that is being bound; used by one thread.
@@ -48,14 +53,14 @@ final class StrictBinding implements BindHandler, PlaceholdersResolver {
     this.placeholders = new PropertySourcesPlaceholdersResolver(environment);
   }
 
-  static MetastoreProperties bind(ConfigurableEnvironment environment) {
+  /** Reads one of the records with the annotation {@link ConfigurationProperties}. */
+  static <T> T bind(ConfigurableEnvironment environment, Class<T> type) {
     Iterable<ConfigurationPropertySource> sources =
         ConfigurationPropertySources.from(environment.getPropertySources());
     sources.forEach(StrictBinding::refuseUnknown);
     StrictBinding binding = new StrictBinding(environment);
     try {
-      return new Binder(sources, binding)
-          .bindOrCreate(ROOT, Bindable.of(MetastoreProperties.class), binding);
+      return new Binder(sources, binding).bindOrCreate(prefix(type), Bindable.of(type), binding);
     } catch (BindException e) {
       throw e.getCause() instanceof SetupException own ? own : malformed(e);
     }
@@ -163,6 +168,7 @@ final class StrictBinding implements BindHandler, PlaceholdersResolver {
             DataSize.class, "a whole number with a unit, such as 64MB or 2GB",
             boolean.class, "true or false",
             Long.class, "a whole number",
+            Integer.class, "a whole number",
             Map.class, "names with their values, each as a property below it")
         .getOrDefault(type, "text");
   }
@@ -175,6 +181,19 @@ final class StrictBinding implements BindHandler, PlaceholdersResolver {
   /** Returns a value for a message, without what may be the user and password of a URL. */
   static String shown(String value) {
     return value.contains("@") ? "***" + value.substring(value.lastIndexOf('@')) : value;
+  }
+
+  private static ConfigurationPropertyName prefix(Class<?> type) {
+    return ConfigurationPropertyName.of(
+        Objects.requireNonNull(type.getAnnotation(ConfigurationProperties.class)).value());
+  }
+
+  private static Map<ConfigurationPropertyName, Class<?>> properties(Class<?>... types) {
+    Map<ConfigurationPropertyName, Class<?>> found = new LinkedHashMap<>();
+    for (Class<?> type : types) {
+      found.putAll(properties(prefix(type), type));
+    }
+    return found;
   }
 
   private static Map<ConfigurationPropertyName, Class<?>> properties(

@@ -43,6 +43,8 @@ final class BadPropertiesTest {
     StandardEnvironment environment = new StandardEnvironment();
     environment.getPropertySources().remove(source.getName());
     environment.getPropertySources().addFirst(source);
+    DiscoveryProperties.of(environment);
+    InstanceProperties.of(environment);
     return MetastoreProperties.of(environment);
   }
 
@@ -78,6 +80,12 @@ final class BadPropertiesTest {
           E.storage=memory;E.client-address=2379 | metastore.embedded.client-address: '2379'
           E.storage=memory;tls.authorities=f | has no port
           E.storage=memory;E.maintenance.quota=0 | metastore.embedded.maintenance.quota: '0'
+          E.storage=memory;E.maintenance.max-key-bytes=0 | metastore.embedded.maintenance.max-key-bytes: '0'
+          discovery.host=a | metastore.discovery.hostname
+          discovery.port=http | metastore.discovery.port (
+          discovery.port=70000 | metastore.discovery.port: '70000' is not a port
+          discovery.scheme=ftp | Set it to http or https
+          discovery.heartbeat.ttl=30 | metastore.discovery.heartbeat.ttl: '30ms' is too short
           E.storage=memory;E.maintenance.history=1h;E.maintenance.revisions=5 | Both metastore.embedded.maintenance.history
           C.members=a=http://127.0.0.1:1 | metastore.embedded.cluster.name is not set
           C.name=a | metastore.embedded.cluster.members is not set
@@ -154,6 +162,8 @@ final class BadPropertiesTest {
     for (String text :
         List.of(
             "metastore.embedded.cluster.election-timeout",
+            "metastore.discovery.heartbeat.ttl",
+            "metastore.discovery.prefer-ip-address",
             "Password of the user.",
             "\"defaultValue\": \"10s\"",
             "management.health.metastore.enabled")) {

@@ -1,0 +1,13 @@
+/**
+ * Spring Cloud on a store: registration, discovery, and the refresh of {@code @RefreshScope} beans.
+ *
+ * <p>Each service is an {@link io.metastore.api.InstanceRegistry}, so an instance has the key
+ * {@code /services/NAME/ID}. Its value is a URL whose query has the metadata.
+ *
+ * <p>Thread-safe. The package has no threads of its own, and uses the packages {@code store} and
+ * {@code config}.
+ */
+@NullMarked
+package io.metastore.spring.cloud;
+
+import org.jspecify.annotations.NullMarked;

@@ -24,7 +24,7 @@ final class DiscoverySettings {
           "text",
           "",
           Parsers.text(),
-          "Suffix of the service in these records: with a, _etcd-server-a._tcp.");
+          "Suffix of the service in the SRV records. The suffix blue gives _etcd-server-blue._tcp.");
 
   static final List<Setting<?>> ALL = List.of(DISCOVERY_SRV, DISCOVERY_SRV_NAME);
 

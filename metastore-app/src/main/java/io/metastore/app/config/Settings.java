@@ -108,9 +108,9 @@ public final class Settings {
           "new|existing|auto",
           "new",
           Parsers.oneOf(ClusterState.class),
-          "Start with an empty data directory: new creates a cluster, existing joins one."
-              + " auto adds this member to a running cluster, or else creates one with all listed"
-              + " members; it also lets others add themselves.");
+          "What a member with an empty data directory does: new creates a cluster, and existing"
+              + " joins one. auto joins a running cluster, or else creates one with all listed"
+              + " members. With auto, other members may add themselves.");
   static final Setting<String> INITIAL_CLUSTER_TOKEN =
       new Setting<>(
           "initial-cluster-token",

@@ -62,9 +62,9 @@ final class TlsFlags {
     hosts =
         names(
             checks + "cert-allowed-hostname",
-            "Host names or IP addresses, one of which a certificate of "
+            "Host names or IP addresses. Certificates of "
                 + others
-                + " must be for.");
+                + " must be valid for one of them.");
     clientCertificate =
         file(
             prefix + "client-cert-file",

@@ -18,7 +18,7 @@ final class TlsSettings {
           Setting.BOOLEAN,
           "false",
           Parsers.bool(),
-          "Accept the certificate of a member from any host, not only from those in it.");
+          "Accept a member even if it connects from a host that its certificate does not name.");
   static final Setting<Duration> SELF_SIGNED_CERT_VALIDITY =
       new Setting<>(
           "self-signed-cert-validity",

@@ -19,6 +19,7 @@ import io.metastore.raft.ratis.rpc.PeerServer;
 import io.metastore.raft.transport.Greeting;
 import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.RequestKind;
+import io.metastore.testkit.TestThread;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -34,7 +35,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -57,6 +60,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.impl.PrivateAccess;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.segmented.LogWorkers;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachine;
@@ -395,8 +399,22 @@ public final class LoneFollower implements AutoCloseable {
     executed.complete(null);
     electionGoesOn.complete(null);
     ((PeerServer) server.getServerRpc()).endTasks();
-    PrivateAccess.logWorkers(division().getRaftLog()).endEviction();
-    PrivateAccess.logWorkers(division().getRaftLog()).wake();
-    server.close();
+    LogWorkers workers = PrivateAccess.logWorkers(division().getRaftLog());
+    workers.endEviction();
+    AtomicBoolean closed = new AtomicBoolean();
+    TestThread.start(() -> wakeUntil(closed, workers));
+    try {
+      server.close();
+    } finally {
+      closed.set(true);
+    }
+  }
+
+  /** An idle log notices its close only after a second, unless it is woken during the close. */
+  private static void wakeUntil(AtomicBoolean closed, LogWorkers workers) {
+    while (!closed.get()) {
+      workers.wake();
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+    }
   }
 }

@@ -81,6 +81,25 @@ final class NodeIT {
     assertEquals("", etcdctl(server, "get", "--prefix", ""));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"memory", "rocksdb"})
+  void etcdctlWatchesHistoryAndWhatHappens(String engine) throws Exception {
+    Etcdctl etcdctl = Etcdctl.of(running(engine));
+    String first = etcdctl.run("put", "a1", "x", "--write-out=fields");
+    String revision = first.replaceFirst("(?s).*\"Revision\" : (\\d+).*", "--rev=$1");
+    etcdctl.run("put", "a2", "y");
+    try (Etcdctl.Session watch = etcdctl.start("watch", "a", "--prefix", revision, "--prev-kv")) {
+      // For each event: its type, the previous key and value if there are any, and the current
+      // ones.
+      assertEquals("PUT a1 x PUT a2 y", watch.next(6));
+      etcdctl.run("put", "b", "not watched");
+      etcdctl.run("put", "a1", "z");
+      etcdctl.run("del", "--prefix", "a");
+      assertEquals("PUT a1 x a1 z DELETE a1 z a1  DELETE a2 y a2 ", watch.next(15));
+    }
+    assertEquals("1", etcdctl.run("del", "b"));
+  }
+
   /** Returns the id in {@code lease 0123456789abcdef granted …}. */
   private static String hexId(String granted) {
     return granted.substring("lease ".length(), "lease ".length() + 16);

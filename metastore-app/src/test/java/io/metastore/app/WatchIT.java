@@ -9,7 +9,6 @@ import io.etcd.jetcd.Client;
 import io.etcd.jetcd.Watch;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchEvent;
-import io.metastore.app.differential.OurNode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
@@ -18,35 +17,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests of watches with etcdctl and jetcd on a whole server. */
+/** Test of a watch with jetcd on a server that restarts. */
 final class WatchIT {
   private static final long DEADLINE_SECONDS = 300;
 
   @TempDir private Path folder;
-
-  @ParameterizedTest
-  @ValueSource(strings = {"memory", "rocksdb"})
-  void etcdctlWatchesHistoryAndWhatHappens(String engine) throws Exception {
-    Etcdctl.assumeInstalled();
-    try (OurNode server = OurNode.startReady(folder, engine, Map.of())) {
-      Etcdctl etcdctl = Etcdctl.of(server);
-      etcdctl.run("put", "a1", "x");
-      etcdctl.run("put", "a2", "y");
-      try (Etcdctl.Session watch =
-          etcdctl.start("watch", "a", "--prefix", "--rev=2", "--prev-kv")) {
-        // For each event: its type, the previous key and value if there are any, and the current
-        // ones.
-        assertEquals("PUT a1 x PUT a2 y", watch.next(6));
-        etcdctl.run("put", "b", "not watched");
-        etcdctl.run("put", "a1", "z");
-        etcdctl.run("del", "--prefix", "a");
-        assertEquals("PUT a1 x a1 z DELETE a1 z a1  DELETE a2 y a2 ", watch.next(15));
-      }
-    }
-  }
 
   @Test
   void jetcdGoesOnBehindARestart() throws Exception {

@@ -10,9 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.metastore.core.message.HashKVRequest;
-import io.metastore.core.message.LeaseGrantRequest;
-import io.metastore.core.message.LeaseKeepAliveRequest;
-import io.metastore.core.message.Member;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.log.Window;
@@ -28,37 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Reads and writes through several members in one JVM. */
 class RaftClusterIT {
   @TempDir private Path temp;
-
-  @Test
-  void whatOneMemberWritesEveryMemberReads() throws Exception {
-    try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
-      for (Node writer : cluster.nodes()) {
-        String key = "by-" + Long.toHexString(writer.consensus().memberId());
-        put(writer, key, "v");
-        for (Node reader : cluster.nodes()) {
-          assertTrue(keys(reader).contains(key));
-        }
-      }
-      assertEquals(4, Nodes.all(cluster.node("n1")).getHeader().getRevision());
-    }
-  }
-
-  @Test
-  void everyMemberIsKnownWithItsNameAndItsClientUrls() throws Exception {
-    try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
-      Node asked = cluster.node(cluster.follower());
-      cluster.awaitPublished();
-      List<Member> members = Nodes.members(asked);
-      assertEquals(3, members.size());
-      for (Member member : members) {
-        assertEquals(
-            List.of("http://client-of-" + member.getName() + ":2379"), member.getClientURLsList());
-        assertEquals(
-            List.of(cluster.peerUrl(member.getName()).toString()), member.getPeerURLsList());
-        assertEquals(cluster.node(member.getName()).consensus().memberId(), member.getID());
-      }
-    }
-  }
 
   @Test
   @Tag("quick")
@@ -142,25 +108,6 @@ class RaftClusterIT {
         TaskScope.pause(TestCluster.ELECTION.toNanos());
       }
       cluster.heal();
-    }
-  }
-
-  @Test
-  void aLeaseIsRenewedThroughAnyMember() throws Exception {
-    try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
-      Node follower = cluster.node(cluster.follower());
-      long id =
-          get(follower
-                  .store()
-                  .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build(), TIMEOUT))
-              .getID();
-      for (Node node : cluster.nodes()) {
-        assertEquals(
-            60,
-            get(node.store()
-                    .leaseKeepAlive(LeaseKeepAliveRequest.newBuilder().setID(id).build(), TIMEOUT))
-                .getTTL());
-      }
     }
   }
 

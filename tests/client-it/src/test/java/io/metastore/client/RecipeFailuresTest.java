@@ -29,9 +29,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.function.Executable;
 
 /** Tests of the recipes with failures at chosen calls, and with bad arguments. */
@@ -50,14 +50,11 @@ final class RecipeFailuresTest {
         throw MetastoreException.of(ErrorCode.NO_LEADER);
       };
 
-  private final Metastore real = Metastore.open(Patient.inMemory());
+  @RegisterExtension static final SharedStore SHARED = new SharedStore();
+
+  private final Metastore real = SHARED.store();
   private final ScriptedStore script = new ScriptedStore(real);
   private final Metastore store = script.store();
-
-  @AfterEach
-  void close() {
-    real.close();
-  }
 
   private static Callable<Object> made(Callable<Object> call) throws Exception {
     Object result = call.call();
@@ -273,7 +270,7 @@ final class RecipeFailuresTest {
   void cacheFollowsAStoreBackInTime() {
     real.put("/c/a", "1");
     script.next("watch", call -> real.watch(Keys.one("/never")));
-    script.next("range", call -> new RangeResult(1000, List.of(), false, 0));
+    script.next("range", call -> new RangeResult(1_000_000, List.of(), false, 0));
     script.next("stream", call -> Stream.empty());
     try (PrefixCache cache = store.cache(Keys.prefix("/c/"), SHORT)) {
       Await.until("the restored key", () -> cache.get("/c/a").isPresent() && cache.isInTouch());
@@ -290,7 +287,7 @@ final class RecipeFailuresTest {
       assertEquals("listed a=lost", changes.nextChange());
       script.next("stream", call -> Stream.of(restored));
       // The last probe before the restore; the real store is the restored one.
-      script.next("range", call -> new RangeResult(1000, List.of(), false, 1));
+      script.next("range", call -> new RangeResult(1_000_000, List.of(), false, 1));
       assertEquals("listed a(lost)=backup", changes.nextChange());
     }
   }

@@ -19,22 +19,19 @@ import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests of barriers, and of locks in namespaces, with failures at chosen calls. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class WaiterFailuresTest {
-  private final Metastore real = Metastore.open(Patient.inMemory());
+  @RegisterExtension static final SharedStore SHARED = new SharedStore();
+
+  private final Metastore real = SHARED.store();
   private final ScriptedStore script = new ScriptedStore(real);
   private final Barrier scripted = script.store().barrier("/b", 2);
   private final Barrier other = real.barrier("/b", 2);
-
-  @AfterEach
-  void close() {
-    real.close();
-  }
 
   @Test
   void partyWhoseJoinIsUnansweredPassesWithTheRoundThatCountedIt() {

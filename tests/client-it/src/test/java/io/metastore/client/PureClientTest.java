@@ -24,7 +24,7 @@ final class PureClientTest {
   private static final Pattern NOT_NEEDED =
       Pattern.compile(
           ".*/((metastore-|internal/|libraries/)(?!api|protocol|client)[a-z-]+/target/.*"
-              + "|jackson-core-[^/]*)");
+              + "|metastore-(?!api|protocol|client)[^/]*[.]jar|jackson-core-[^/]*)");
 
   @Test
   void aClientNeedsNeitherTheStateMachineNorJackson() throws Exception {

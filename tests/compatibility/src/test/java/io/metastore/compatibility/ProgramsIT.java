@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.spi.ToolProvider;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -46,9 +48,20 @@ final class ProgramsIT {
     assertEquals(1, testsPassed(release, classes, "example.JobsTest"));
   }
 
+  @Test
+  void exampleEnginePassesItsContractTest() throws Exception {
+    assertEnginePasses(Release.all().getLast());
+  }
+
+  /** Only the API and the contract kit take part, and both are inputs of the group. */
   @ParameterizedTest
-  @MethodSource(RELEASES)
-  void exampleEnginePassesItsContractTest(Release release) throws Exception {
+  @MethodSource("io.metastore.compatibility.Release#older")
+  @Tag("examples")
+  void exampleEngineOfAnOlderReleasePassesToo(Release release) throws Exception {
+    assertEnginePasses(release);
+  }
+
+  private void assertEnginePasses(Release release) throws Exception {
     Path classes = compile(release, example(release, "engine-mvstore"));
     // The example declares its provider in its module descriptor, which a class path ignores.
     Files.writeString(

@@ -14,6 +14,12 @@ record Release(Path folder) {
         .toList();
   }
 
+  /** Returns all releases but the newest. */
+  static List<Release> older() throws IOException {
+    List<Release> all = all();
+    return all.subList(0, all.size() - 1);
+  }
+
   /** Returns the entries of a folder, sorted; none if it is missing. */
   static List<Path> files(Path folder) throws IOException {
     if (!Files.exists(folder)) {

@@ -14,6 +14,8 @@
   <description>Builds the projects of examples/ as their readers do, and runs them. Nothing of it is shipped.</description>
 
   <properties>
+    <!-- All tests are long. -->
+    <skipTests>${quick}</skipTests>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
   </properties>

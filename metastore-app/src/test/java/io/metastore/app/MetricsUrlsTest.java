@@ -15,6 +15,7 @@ import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests of additional ports for health and metrics. */
@@ -60,6 +61,7 @@ final class MetricsUrlsTest {
   }
 
   @Test
+  @Tag("long")
   void portInUseIsRefusedBeforeTheNodeStarts() throws Exception {
     AtomicBoolean started = new AtomicBoolean();
     try (ServerSocket taken = new ServerSocket(second, 1, InetAddress.getLoopbackAddress())) {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests of mixes, compare-and-put, fail-over and batches on a real socket. */
 @Timeout(300)
+@Tag("long")
 final class RealLoadsTest {
   private static Bench run(FakeKv server, String args) {
     return Bench.run(server, (args + " --json").split(" "));

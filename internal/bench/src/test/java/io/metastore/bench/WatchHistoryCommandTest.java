@@ -3,6 +3,7 @@ package io.metastore.bench;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,7 @@ final class WatchHistoryCommandTest {
   }
 
   @Test
+  @Tag("long")
   void aMissingPreviousRecordIsAnError() throws Exception {
     try (FakeKv server = new FakeKv()) {
       server.watches.forgetful = true;

@@ -53,6 +53,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -183,6 +184,7 @@ final class FailingServerTest {
   }
 
   @Test
+  @Tag("long")
   void transferIsRequestedAgainIfTheLeaderHasChanged() {
     MemberListResponse members =
         MemberListResponse.newBuilder().addMembers(Member.newBuilder().setID(1)).build();

@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,6 +77,7 @@ final class ListHalvesTest {
 
   @ParameterizedTest
   @CsvSource({"0, 2", "5000000, 2", "64000000, 2", "0, 1", "64000000, 1"})
+  @Tag("long")
   void theReplyIsThatOfOneScan(long recordBytes, int threads) throws IOException {
     Random random = new Random(recordBytes + threads);
     try (ExecutorService pool = Executors.newFixedThreadPool(threads)) {

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +46,7 @@ final class CallNeedsTest {
 
   @Test
   @DisplayName("66, 73: what each call needs of its caller")
+  @Tag("long")
   void callsNeedWhatTheyNeed(@TempDir Path folder) throws Exception {
     try (OurNode node = OurNode.start(folder, "memory");
         CallNeedsClient client = new CallNeedsClient(node.port())) {

@@ -233,6 +233,7 @@ final class LeaseServiceTest {
   }
 
   @Test
+  @Tag("long")
   void failureEndsTheStreamWithItsStatus() throws Exception {
     KeepAlives stream = new KeepAlives();
     stream.send(1);

@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -90,6 +91,7 @@ final class LoginsOverNodeTest {
   }
 
   @Test
+  @Tag("long")
   void rightPasswordsAtOnceAllSucceedAndGuessesStayLimited() {
     assertEquals(LOGINS, countAtOnce("right", Status.Code.OK));
     assertEquals(2, countAtOnce("wrong", Status.Code.INVALID_ARGUMENT));

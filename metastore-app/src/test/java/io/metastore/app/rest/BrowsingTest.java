@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -142,6 +143,7 @@ final class BrowsingTest {
   }
 
   @Test
+  @Tag("long")
   void aDeletedPrefixIsFoundAndRestoredUnlessAKeyChangesAfterThePreview() throws Exception {
     try (RestServer server = new RestServer(folder)) {
       put(server, "a/1", "a/2");
@@ -223,6 +225,7 @@ final class BrowsingTest {
   }
 
   @Test
+  @Tag("long")
   void aRestoreThatStopsSaysWhatItHasWritten() throws Exception {
     try (RestServer server = new RestServer(folder)) {
       for (int i = 1000; i < 1130; i++) {

@@ -30,6 +30,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class ServerTest {
@@ -40,6 +41,7 @@ final class ServerTest {
       PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
 
   @Test
+  @Tag("long")
   void portInUseIsRefusedBeforeTheNodeStarts() throws Exception {
     try (ServerSocket taken = new ServerSocket()) {
       taken.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
@@ -124,6 +126,7 @@ final class ServerTest {
   }
 
   @Test
+  @Tag("long")
   void callThatNeverEndsDoesNotHoldTheStopUp() throws Exception {
     try (TestServer server = new TestServer()) {
       server.node().store().hold();

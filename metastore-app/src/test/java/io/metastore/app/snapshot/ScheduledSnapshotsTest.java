@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -132,6 +133,7 @@ final class ScheduledSnapshotsTest {
   }
 
   @Test
+  @Tag("long")
   void aMemberThatStaysWithoutALeaderCountsFailures() throws Exception {
     store.failWith(ErrorCode.NO_LEADER);
     try (ScheduledSnapshots snapshots = start(temp)) {

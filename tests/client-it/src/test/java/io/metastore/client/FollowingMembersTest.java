@@ -146,6 +146,7 @@ final class FollowingMembersTest {
   }
 
   @Test
+  @Tag("long")
   void advertisedUrlOfAnotherClusterGetsNeitherCallsNorThePassword() throws IOException {
     FakeMember own = start(1);
     FakeMember foreign = start(2);
@@ -162,6 +163,7 @@ final class FollowingMembersTest {
   }
 
   @Test
+  @Tag("long")
   void endpointsStayUnlessTheProgramAsks() throws IOException {
     FakeMember given = start(1);
     FakeMember other = start(1);

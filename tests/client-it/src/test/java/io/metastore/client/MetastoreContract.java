@@ -369,6 +369,7 @@ abstract class MetastoreContract {
   }
 
   @Test
+  @Tag("long")
   void revokedLeaseEnds() throws Exception {
     try (Lease lease = store.lease(Duration.ofSeconds(10))) {
       assertTrue(store.revokeLease(lease.id()));

@@ -7,8 +7,10 @@ import io.metastore.api.Metastore;
 import io.metastore.api.Range;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 /** Contract of the API in a namespace of an embedded store. */
+@Tag("long")
 final class OpenNamespaceTest extends RecipeContract {
   private static Metastore opened;
 

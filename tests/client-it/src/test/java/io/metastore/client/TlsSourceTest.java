@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests of clients and embedded members with key stores, contexts and encrypted keys. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("long")
 final class TlsSourceTest {
   private static final String SECRET = "s3cret";
   private static final String HERE = "127.0.0.1";
@@ -142,7 +143,6 @@ final class TlsSourceTest {
   }
 
   @Test
-  @Tag("long")
   void bothSidesTakeNewKeysAndKeepThemWhenTheSupplierFails() throws Exception {
     AtomicReference<TlsSource> ofMember = new AtomicReference<>(stores(authority));
     AtomicReference<TlsSource> ofClient = new AtomicReference<>(stores(authority()));
@@ -213,7 +213,6 @@ final class TlsSourceTest {
   }
 
   @Test
-  @Tag("long")
   void keysThatOpensslHasEncryptedAreUsed(@TempDir Path folder) throws Exception {
     KeyFiles ca = new KeyFiles(folder.resolve("ca.crt"), folder.resolve("ca.key"));
     authority.write(ca);

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -69,6 +70,7 @@ final class TokenTest {
   }
 
   @Test
+  @Tag("long")
   void probesAreNotRefused() {
     try (Metastore store = connect(member.url(), member.url())) {
       store.get("k");
@@ -78,6 +80,7 @@ final class TokenTest {
   }
 
   @Test
+  @Tag("long")
   void renewalsAndReadsDoNotWaitForTheLoginOfAnotherCall() {
     try (Metastore store = connect(member.url())) {
       store.get("k");
@@ -98,6 +101,7 @@ final class TokenTest {
   }
 
   @Test
+  @Tag("long")
   void signedTokenIsReplacedBeforeItEnds() {
     // Repeated, because a pause of this machine can outlast the token.
     Await.until(

@@ -14,14 +14,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The page of what others compile against, {@code target/javadoc/index.html}, is built without a
  * warning. A parameter that its name explains needs no tag, everything public needs a comment.
  */
-@Tag("quick")
 class JavadocIT {
   /** Folders of the documented modules. */
   private static final List<String> MODULES =

@@ -25,6 +25,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -142,6 +143,7 @@ final class BackupFileTest {
   }
 
   @Test
+  @Tag("long")
   void aFileWithAnyBitChangedIsRefused() throws Exception {
     byte[] whole = written(Backup.of(2, 3, 10));
     for (int bit = 0; bit < whole.length * Byte.SIZE; bit++) {

@@ -51,6 +51,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -177,6 +178,7 @@ final class OriginsTest {
   }
 
   @Test
+  @Tag("long")
   void originsOutlastDrainsRestartsBackupsAndCompactions() throws IOException {
     Random random = Seed.random("OriginsTest");
     long base = OriginRows.EPOCH_REVISIONS - 150;

@@ -22,6 +22,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,8 +48,19 @@ final class WatchGuaranteesTest {
   @DisplayName(
       "91: filterable, ordered, unique, atomic, bookmarkable, resumable, reliable, prev_kv")
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+  @ValueSource(longs = {3, 6})
   void guaranteesHold(long seed) {
+    check(seed);
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @ValueSource(longs = {1, 2, 4, 5})
+  @Tag("long")
+  void guaranteesHoldWithFurtherSeeds(long seed) {
+    check(seed);
+  }
+
+  private void check(long seed) {
     System.out.println("watch guarantees: seed " + seed);
     Random random = new Random(seed);
     WatchHubOptions tight =

@@ -25,6 +25,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -558,6 +559,7 @@ final class WatchHubTest {
 
   @Test
   @DisplayName("52: a client that takes nothing needs no memory and misses no event")
+  @Tag("long")
   void slowClientCostsNothingAndMissesNothing() throws Exception {
     WatchHubOptions hasty =
         new WatchHubOptions(Duration.ofHours(1), 2 << 20, 1 << 20, 8 << 20, Duration.ofMillis(50));
@@ -592,6 +594,7 @@ final class WatchHubTest {
 
   @Test
   @DisplayName("52: a watch far behind does not delay others")
+  @Tag("long")
   void catchUpIsFair() {
     for (int i = 0; i < 50_000; i++) {
       store.put("a", "");
@@ -638,6 +641,7 @@ final class WatchHubTest {
 
   @Test
   @DisplayName("53: watches continue after a snapshot was installed")
+  @Tag("long")
   void watchesSurviveAGap() throws Exception {
     client.create(key("a"));
     client.askForProgress();

@@ -22,6 +22,7 @@ import java.util.HexFormat;
 import java.util.List;
 import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Certificate files with which etcd serves, although the JDK or RFC 5280 would not. */
+@Tag("long")
 final class UnusualFilesTest {
   private static final String LOCALHOST = "551d11=300b82096c6f63616c686f7374";
   private static final String AUTHORITY = "551d13!=30030101ff";

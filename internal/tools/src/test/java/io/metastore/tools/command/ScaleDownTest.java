@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The second look of {@code member keep} at the members. */
@@ -49,6 +50,7 @@ final class ScaleDownTest {
   }
 
   @Test
+  @Tag("long")
   void aMemberThatStaysIsAskedAgain() throws Exception {
     ScaleDown plan = plan(List.of(List.of(KEPT), NO_ANSWER, List.of(KEPT, member(2, "b"))));
     assertTrue(plan.findLateJoiners(KEPT.id(), Duration.ofHours(1)));
@@ -56,6 +58,7 @@ final class ScaleDownTest {
   }
 
   @Test
+  @Tag("long")
   void theSilenceOfAMemberThatStaysIsAFailure() {
     ScaleDown plan = plan(List.of(List.of(KEPT), NO_ANSWER));
     assertThrows(CommandFailure.class, () -> plan.findLateJoiners(KEPT.id(), Duration.ZERO));

@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rules for certificates, and the reasons for members whose TLS or transports differ. */
 @Timeout(60)
+@Tag("long")
 final class GrpcTlsTest {
   private static final String HERE = "127.0.0.1";
   private static final String ELSEWHERE = "127.0.0.2";
@@ -174,7 +175,6 @@ final class GrpcTlsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Tag("long")
   void aRevocationAtEitherEndEndsAnOpenConnection(boolean atPort) throws Exception {
     Path list = folder.resolve("revoked.crl");
     Files.write(

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Contract of checkpoints and restores in a process that is killed. */
@@ -64,6 +65,7 @@ abstract class CrashContract extends EngineCase {
   }
 
   @Test
+  @Tag("long")
   void checkpointThatWasCutShortByACrashIsWholeOrRefused() throws Exception {
     Random random = Seed.random("checkpointThatWasCutShortByACrashIsWholeOrRefused");
     fill();
@@ -86,6 +88,7 @@ abstract class CrashContract extends EngineCase {
   }
 
   @Test
+  @Tag("long")
   void restoreThatWasCutShortByACrashIsWholeOrNoStore() throws Exception {
     Random random = Seed.random("restoreThatWasCutShortByACrashIsWholeOrNoStore");
     fill();

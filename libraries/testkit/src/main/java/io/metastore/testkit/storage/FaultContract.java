@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Contract of writes that fail. */
@@ -19,6 +20,7 @@ abstract class FaultContract extends EngineCase {
   private static final Path PRLIMIT = Path.of("/usr/bin/prlimit");
 
   @Test
+  @Tag("long")
   void writeThatFailsIsReportedAndLosesNothingThatWasFlushed() throws Exception {
     assumeTrue(Files.isExecutable(PRLIMIT), "prlimit is not installed (Debian: util-linux)");
     int committed = 0;
@@ -67,6 +69,7 @@ abstract class FaultContract extends EngineCase {
 
   /** Moves the directory of an open engine away, so that it cannot create files any more. */
   @Test
+  @Tag("long")
   void flushOrCheckpointThatCannotBeWrittenIsReported() throws Exception {
     StorageEngine engine = open();
     commitNumbered(engine, 1, 100);

@@ -52,6 +52,7 @@ abstract class OpeningContract extends EngineCase {
   }
 
   @Test
+  @Tag("long")
   void openInAnotherProcessIsRefused() throws Exception {
     StorageEngine engine = open();
     commitNumbered(engine, 1, 10);

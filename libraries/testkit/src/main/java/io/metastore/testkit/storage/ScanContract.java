@@ -16,6 +16,7 @@ import io.metastore.api.storage.WriteBatch;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -104,6 +105,7 @@ abstract class ScanContract extends EngineCase {
   }
 
   @Test
+  @Tag("long")
   void everyBoundIsExactOverManyKeys() {
     Random random = Seed.random("everyBoundIsExactOverManyKeys");
     StorageEngine engine = open();

@@ -26,6 +26,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -118,6 +119,7 @@ final class RangeCostTest {
   }
 
   @Test
+  @Tag("long")
   void aCountSeesTheSpilledPartOfItsTransaction() {
     drain(2 * KEYS, n -> Texts.put(key(n / 2) + "/" + n, "v"));
     TxnResponse response =

@@ -356,8 +356,10 @@ final class RecipeFailuresTest {
     }
     assertEquals(List.of(), real.leases());
 
-    real.close();
-    try (var never = store.registry("/all").registerOrRetry("me", "here")) {
+    Metastore closed = Metastore.open(Patient.inMemory());
+    closed.close();
+    try (var never =
+        new ScriptedStore(closed).store().registry("/all").registerOrRetry("me", "here")) {
       assertFalse(never.isRegistered());
     }
   }

@@ -11,6 +11,7 @@ import io.metastore.testkit.network.FreePorts;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -188,6 +189,24 @@ final class HttpConnectionTest {
     streams.getFirst().end();
     assertEquals("", received(channel));
     assertEquals(List.of(false), ends);
+  }
+
+  @Test
+  void requestsThatWaitTogetherShareAScrape() {
+    List<Runnable> scrapes = new ArrayList<>();
+    Endpoint metrics =
+        new InfoEndpoints(new PrometheusRegistry(), scrapes::add)
+            .metrics()
+            .values()
+            .iterator()
+            .next();
+    List<EmbeddedChannel> clients = List.of(connection(metrics), connection(metrics));
+    for (int round = 0; round < 2; round++) {
+      clients.forEach(client -> send(client, "GET /x" + HEAD + "\r\n"));
+      assertEquals(1, scrapes.size());
+      scrapes.removeFirst().run();
+      clients.forEach(client -> assertTrue(received(client).startsWith("HTTP/1.1 200 ")));
+    }
   }
 
   @Test

@@ -111,7 +111,8 @@ final class CacheFeed {
         } catch (RuntimeException | Error e) {
           // Such as a lack of memory. A revision may be applied in part, so the cache lists again.
           if (!warned) {
-            LOG.log(Level.ERROR, "the cache of " + keys + " has failed, and reads all again", e);
+            LOG.log(
+                Level.ERROR, "the cache of " + keys + " has failed, and reads all keys again", e);
           }
           mustList = true;
           confirmedNanos = System.nanoTime() - stalenessNanos;
@@ -148,7 +149,8 @@ final class CacheFeed {
       LOG.log(Level.INFO, "the cache of {0} follows the store again", keys);
     } else if (!inTouch && !warned && !stopped) {
       String reason = failure().map(Throwable::getMessage).orElse("it lags behind the store");
-      LOG.log(Level.WARNING, "the cache of {0} may be out of date, trying on: {1}", keys, reason);
+      LOG.log(
+          Level.WARNING, "the cache of {0} may be out of date, trying again: {1}", keys, reason);
     }
     warned = !inTouch;
     listeners.contact(inTouch);

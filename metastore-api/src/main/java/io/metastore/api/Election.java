@@ -146,7 +146,7 @@ public final class Election {
     public KeyValue next() {
       KeyValue leader = hasNext() ? next : null;
       if (leader == null) {
-        throw new NoSuchElementException("no more leaders: " + watch.outcome());
+        throw new NoSuchElementException("the watch of the election has ended: " + watch.outcome());
       }
       last = leader;
       next = null;

@@ -163,7 +163,7 @@ public final class InstanceRegistry {
             System.getLogger(InstanceRegistry.class.getName())
                 .log(
                     System.Logger.Level.WARNING,
-                    () -> put.key() + " is not registered, trying on: " + e.getMessage());
+                    () -> put.key() + " is not registered, trying again: " + e.getMessage());
           }
         }
       }

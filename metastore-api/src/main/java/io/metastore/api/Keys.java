@@ -29,7 +29,8 @@ public sealed interface Keys {
      */
     public Between {
       if (to.compareTo(SMALLEST) <= 0) {
-        throw new IllegalArgumentException("no key is before " + to);
+        throw new IllegalArgumentException(
+            "the range is empty, because no key sorts before its end: " + to);
       }
     }
   }

@@ -33,7 +33,8 @@ final class MemberDraft {
   static Member listed(String name, Map<String, URI> initialCluster, String clusterToken) {
     URI own = initialCluster.get(name);
     if (own == null) {
-      throw new IllegalArgumentException(name + " is not in " + initialCluster.keySet());
+      throw new IllegalArgumentException(
+          name + " is not in the initial cluster " + initialCluster.keySet());
     }
     HostPort listen = HostPort.of(own);
     Map<String, List<URI>> urls = new HashMap<>();

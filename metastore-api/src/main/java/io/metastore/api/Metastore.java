@@ -152,7 +152,7 @@ public interface Metastore extends AutoCloseable {
    * @throws RefusedException with {@link ErrorCode#NOT_CAPABLE} if an implementation lacks this
    */
   default Optional<Duration> renewLease(long id) {
-    throw new RefusedException(ErrorCode.NOT_CAPABLE, getClass().getName() + " cannot renew by id");
+    throw new RefusedException(ErrorCode.NOT_CAPABLE, getClass().getName() + " lacks renewLease()");
   }
 
   /**
@@ -163,7 +163,7 @@ public interface Metastore extends AutoCloseable {
    * @throws RefusedException with {@link ErrorCode#NOT_CAPABLE} from etcd and releases before 0.2.0
    */
   default Map<Long, RevisionOrigin> origins(Keys keys, List<Long> revisions) {
-    throw new RefusedException(ErrorCode.NOT_CAPABLE, getClass().getName() + " has no origins");
+    throw new RefusedException(ErrorCode.NOT_CAPABLE, getClass().getName() + " lacks origins()");
   }
 
   /**
@@ -174,7 +174,7 @@ public interface Metastore extends AutoCloseable {
    *     revision, is in the future; with {@link ErrorCode#NOT_CAPABLE} if no revision has a time
    */
   default long revisionAt(Instant time) {
-    throw new RefusedException(ErrorCode.NOT_CAPABLE, getClass().getName() + " has no times");
+    throw new RefusedException(ErrorCode.NOT_CAPABLE, getClass().getName() + " lacks revisionAt()");
   }
 
   /**

@@ -182,7 +182,8 @@ final class Tenure {
           System.getLogger(Lock.class.getName())
               .log(
                   System.Logger.Level.WARNING,
-                  "the holder of {0} cannot notice a deletion of this key, trying on: {1}",
+                  "cannot watch the key {0}, so its holder would not notice a deletion; trying"
+                      + " again: {1}",
                   place.key(),
                   e.getMessage());
         }

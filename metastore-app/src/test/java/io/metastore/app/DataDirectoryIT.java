@@ -104,7 +104,7 @@ final class DataDirectoryIT {
   void directoryOfAnotherEngineIsRefused() throws Exception {
     take(Origin.MEMORY);
     assertEquals(
-        "metastore: --storage=rocksdb: FOLDER/data was made by engine memory: use that one, or"
+        "metastore: --storage=rocksdb: FOLDER/data was made by engine memory: use that engine, or"
             + " another data directory",
         refusal(Origin.MEMORY.flag(), "--storage=rocksdb"));
   }
@@ -127,8 +127,8 @@ final class DataDirectoryIT {
     Files.createDirectories(folder.resolve("data/store"));
     Files.writeString(folder.resolve("data/store/thesis.tex"), "\\begin{document}");
     assertEquals(
-        "metastore: --data-dir=FOLDER/data: has no identity, but store, where a member keeps data:"
-            + " if that is not left of a member, move it away; otherwise name a new directory",
+        "metastore: --data-dir=FOLDER/data: has no identity file, but contains store, where a member keeps data:"
+            + " if that does not come from a member, move it away; otherwise name a new directory",
         refusal());
   }
 
@@ -247,8 +247,8 @@ final class DataDirectoryIT {
         assertEquals(
             "metastore: "
                 + flag
-                + ": cannot be read or written (No space left on device): free space, or look at"
-                + " the disk\n",
+                + ": cannot be read or written (No space left on device): free space, or check"
+                + " the disk for faults\n",
             server.errors());
         assertFalse(Files.exists(disk.directory().resolve("data")));
       }

@@ -141,7 +141,7 @@ final class DevIT {
     Process started = start(Map.of(), ProcessBuilder.Redirect.PIPE);
     try (BufferedReader output = started.inputReader()) {
       String ended = await(output, "n1 ended with exit code 2");
-      assertTrue(ended.contains("has no identity, but store"), ended);
+      assertTrue(ended.contains("has no identity file, but contains store"), ended);
       assertEquals(1, started.waitFor());
     }
   }

@@ -190,7 +190,7 @@ final class ExhaustionIT {
           call.halfClose();
           // Requests no message, so that the reply stays in the server.
         }
-        server.awaitLine("it has not received its reply in time");
+        server.awaitLine("it did not read its reply in time");
         assertEquals(0, refusals.count.get(), "gets wait for their turn");
         assertEquals("1", other.value("a").orElseThrow());
       } finally {

@@ -206,7 +206,7 @@ final class LargeRepliesIT {
     Await.until("all turns are taken", () -> backlog("list_turns") + TURN_BYTES > limit);
     assertRecords("list/", 1, kv.range(range("list/").setLimit(1).build()).getKvsList());
     assertRecords("list/", 20, kv.range(range("list/").setLimit(20).build()).getKvsList());
-    server.awaitLine("it has not received its reply in time");
+    server.awaitLine("it did not read its reply in time");
   }
 
   @Test

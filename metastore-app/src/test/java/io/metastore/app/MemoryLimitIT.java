@@ -18,7 +18,7 @@ final class MemoryLimitIT {
       String log = server.errors();
       assertTrue(log.contains(" budget-mib=256 "), log);
       assertTrue(log.contains(" engine-mib=64"), log);
-      assertFalse(log.contains("does not hold"), log);
+      assertFalse(log.contains("may be exceeded"), log);
     }
   }
 }

@@ -100,7 +100,10 @@ public final class InstalledEngines {
       String name = engine.provider().name();
       Installed before = byName.putIfAbsent(name, engine);
       if (before != null) {
-        warn(ignored(engine.where(), "there is a storage engine " + name + ", " + before.where()));
+        warn(
+            ignored(
+                engine.where(),
+                "there is already a storage engine " + name + " (" + before.where() + ")"));
       }
     }
 

@@ -281,7 +281,7 @@ class MemberRestoreIT {
       Files.writeString(letters.resolve("store"), "dear");
       MemberRestore elsewhere =
           new MemberRestore("n1", letters, restore.engine(), restore.cluster());
-      assertRefused(elsewhere, backup, "has no identity, but store");
+      assertRefused(elsewhere, backup, "has no identity file, but contains store");
       assertEquals(List.of("store"), names(letters));
     }
   }

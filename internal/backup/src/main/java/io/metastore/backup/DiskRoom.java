@@ -69,7 +69,7 @@ public final class DiskRoom {
         + directory
         + ": the last "
         + (DiskReserve.bytesOn(device) + marginBytes)
-        + " bytes are for the members on this disk";
+        + " bytes are reserved for the members on this disk";
   }
 
   /** Returns a stream that takes the room for what is written to another one. */

@@ -56,7 +56,7 @@ public final class TemporaryFile extends OutputStream {
       if (open.room.isNeededOn(device)) {
         LogLine.warn(LOG)
             .addKeyValue("because", open.room.refusal())
-            .log("a backup is given up, so that puts go on");
+            .log("a backup is aborted to free disk space for puts");
         try {
           open.close();
         } catch (IOException e) {

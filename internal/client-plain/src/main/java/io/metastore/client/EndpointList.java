@@ -132,8 +132,9 @@ final class EndpointList {
         .addKeyValue("url", changed)
         .addKeyValue("given", options.endpoints())
         .log(
-            "endpoint now leads to another cluster, as after a restore; calls return to the given"
-                + " URLs. If these are out of use, connect again with the present URLs");
+            "endpoint now leads to another cluster, as after a restore; calls return to the"
+                + " given URLs. If the given URLs no longer work, connect again with the"
+                + " cluster's current URLs");
     List<EndpointChannel> next = new ArrayList<>(order);
     for (URI url : options.endpoints()) {
       if (next.stream()

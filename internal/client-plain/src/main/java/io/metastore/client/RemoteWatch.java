@@ -205,7 +205,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
     System.getLogger(Watch.class.getName())
         .log(
             System.Logger.Level.WARNING,
-            "the store was restored or replaced: {0}; a watch ends, its keys must be read again",
+            "the store was restored or replaced: {0}; a watch has ended, so read its keys again",
             position.describe(now));
     stop();
     receiver.send(

@@ -83,7 +83,8 @@ public final class ArchivePoint {
       long reached = other.newestRevision();
       if (reached > revision || (later && reached != 0 && reached != revision)) {
         throw new BackupException(
-            "%s reaches revision %d%s, and %s revision %d: give the directory of the series to restore"
+            ("%s reaches revision %d%s, but %s reaches revision %d: give the directory of"
+                    + " the series to restore")
                 .formatted(
                     other.folder(),
                     reached,

@@ -35,7 +35,7 @@ record ClusterAddress(
         options = options.identifiedBy(certificate, key);
       } else if (certificate != null || key != null) {
         throw new ParameterException(
-            command, "--" + prefix + "-cert and --" + prefix + "-key belong together");
+            command, "--" + prefix + "-cert and --" + prefix + "-key must be given together");
       }
       if (user == null) {
         return options;

@@ -80,7 +80,7 @@ public final class MemberOption {
       if (certificate != null && key != null) {
         options = options.identifiedBy(certificate, key);
       } else if (certificate != null || key != null) {
-        throw refused("--cert and --key belong together");
+        throw refused("--cert and --key must be given together");
       }
       return user == null ? options : as(user, options);
     } catch (IllegalArgumentException e) {

@@ -38,9 +38,9 @@ final class EtcdDataCheck {
     if (StoppedMember.isIn(ours)) {
       return unnamed
           ? List.of(
-              ("%s holds data of etcd, which is not served: this member has its own in %s. To take"
-                      + " it over, run metastore snapshot restore %s --data-dir=<new directory>;"
-                      + " if that is done, move it away")
+              ("%s holds data of etcd, which is not served: this member has its own in %s. To"
+                      + " take it over, run metastore snapshot restore %s --data-dir=<new directory>;"
+                      + " if you have done that already, move etcd's directory away")
                   .formatted(etcd, ours, quoted(etcd.toString())))
           : List.of(
               "%s holds data of etcd, which is not served: this member has its own in %s"
@@ -56,7 +56,7 @@ final class EtcdDataCheck {
     Path inside = etcd.resolve("metastore");
     throw new ConfigException(
         ("%s: holds the data of etcd, which a member cannot use in place: start with"
-                + " --data-dir=%s after you have taken it over by: %s")
+                + " --data-dir=%s after you have converted the data with: %s")
             .formatted(
                 config.spelled("data-dir"),
                 quoted(inside.toString()),

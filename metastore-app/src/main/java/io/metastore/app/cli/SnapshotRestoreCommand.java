@@ -131,7 +131,8 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
   public Integer call() throws ConfigException, StartException, IOException {
     if (bump < 0 || (bump > 0) != markCompacted) {
       throw new ParameterException(
-          spec.commandLine(), "--bump-revision must be above 0 and with --mark-compacted");
+          spec.commandLine(),
+          "--bump-revision must be above 0, and must be given together with --mark-compacted");
     }
     RestorePoint until = point == null ? RestorePoint.NEWEST : ArchivePoint.parse(spec, point);
     boolean ofEtcd = EtcdDirectory.isOne(file);

@@ -41,12 +41,14 @@ record AdvertisedUrls(Setting<List<URI>> setting, List<URI> urls, boolean given,
   List<String> warnings() {
     if (urls.stream().anyMatch(Urls::isWildcard)) {
       return List.of(
-          "%s: other machines cannot connect to a wildcard address; name one that they reach"
+          ("%s: other machines cannot connect to a wildcard address; name an address that"
+                  + " they can reach")
               .formatted(setting.flag() + "=" + this));
     }
     return !given && listen.stream().anyMatch(Urls::isWildcard)
         ? List.of(
-            "%s is not set, so the member advertises %s; set it if others reach it in another way"
+            ("%s is not set, so the member advertises %s; set the flag if others reach the"
+                    + " member at another address")
                 .formatted(setting.flag(), this))
         : List.of();
   }

@@ -96,7 +96,7 @@ final class ConfigFile {
     if (name.isEmpty()) {
       unknown.put(flag, entry);
     } else if (name.get().equals(Settings.CONFIG_FILE.name())) {
-      warnings.add(at(entry) + flag + " has no meaning in the file itself");
+      warnings.add(at(entry) + flag + " is ignored inside a configuration file");
     } else if (!YamlDocument.isNull(entry.value())) {
       // As in the environment, a setting without a value counts as not set.
       boolean pairs = setting.isPresent() && setting.get().repeatable();

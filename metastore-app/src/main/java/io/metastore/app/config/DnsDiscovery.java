@@ -53,7 +53,7 @@ record DnsDiscovery(String resolver) {
     for (String record : records) {
       URI url = URI.create(scheme + "://" + record);
       if (HostPort.in(url).isEmpty()) {
-        throw new Refusal("has a record that is no host and port, " + record);
+        throw new Refusal("has an SRV record without a valid host and port: " + record);
       }
       if (!members.containsKey(name)
           && own.stream().anyMatch(mine -> Hosts.SYSTEM.includes(mine, url))) {

@@ -85,7 +85,7 @@ public final class EtcdFlags {
               "rotate the log with other tools, which must copy and truncate it",
               "enable-log-rotation"),
           bool("use --log-level=debug", "debug"),
-          any("there is one level; use --log-level", "log-package-levels"),
+          any("all packages have the same log level; use --log-level", "log-package-levels"),
           any("use --log-outputs", "log-output"),
           // Flags that must not be ignored.
           none("has a new name; use --trusted-ca-file", "ca-file"),

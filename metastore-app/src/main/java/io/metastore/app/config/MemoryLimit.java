@@ -62,7 +62,7 @@ public final class MemoryLimit {
         .filter(limit -> heapBytes > limit / 2)
         .map(
             limit ->
-                ("%s does not hold, because the heap may grow to %d MiB: start the server with"
+                ("%s may be exceeded, because the heap may grow to %d MiB: start the server with"
                         + " bin/metastore and without -Xmx, or set -Xmx%dm")
                     .formatted(
                         found.value(MEMORY_LIMIT).spelled(),

@@ -90,7 +90,10 @@ public record PortTls(Optional<TlsOptions> options, Optional<Duration> autoValid
       if (!both && !found.value(setting).text().isBlank()) {
         throw found
             .value(setting)
-            .refuse("needs " + flags.authorities.flag() + ", or nobody is checked");
+            .refuse(
+                "needs "
+                    + flags.authorities.flag()
+                    + ", because certificates are not checked without it");
       }
     }
     Verified withoutAuthorities = auto ? Verified.NONE : Verified.SERVER;

@@ -67,7 +67,10 @@ final class Resolution {
         kept.put(Settings.CONFIG_FILE.name(), path);
         given.values().stream()
             .filter(value -> !kept.containsValue(value))
-            .map(value -> value.spelled() + " is ignored beside a configuration file, as in etcd")
+            .map(
+                value ->
+                    value.spelled()
+                        + " is ignored because a configuration file is given, as in etcd")
             .forEach(warnings::add);
         given = kept;
       }
@@ -83,7 +86,7 @@ final class Resolution {
               && value.spelled().startsWith(ETCD)
               && !hidden.text().equals(value.text())) {
             warnings.add(
-                "%s counts, and not %s, which etcd would use; remove one of them"
+                "%s overrides %s, although etcd would use the file's value; remove one of them"
                     .formatted(value.spelled(), hidden.spelled()));
           }
         });

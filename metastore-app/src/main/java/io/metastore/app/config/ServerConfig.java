@@ -309,7 +309,8 @@ public record ServerConfig(
         && CompactionRetention.isDuration(retention.text())) {
       warnings.add(
           retention.spelled()
-              + ": keeps a revision for each nanosecond, as in etcd; use the mode periodic");
+              + ": in the mode revision, a duration keeps a revision for each nanosecond, as in"
+              + " etcd; use --auto-compaction-mode=periodic");
     }
     for (String variable : Resolution.unknownVariables(environment)) {
       warnings.add("environment variable is not a setting: " + variable);

@@ -89,7 +89,14 @@ final class YamlDocument {
       }
       Integer earlier = written.put(key, line);
       if (earlier != null) {
-        warnings.add(file + ":" + earlier + ": " + key + " is replaced by that in line " + line);
+        warnings.add(
+            file
+                + ":"
+                + earlier
+                + ": "
+                + key
+                + " is ignored, because it is set again in line "
+                + line);
       }
       entries.put(key, new Entry(key, line, tuple.getValueNode()));
     }

@@ -78,7 +78,7 @@ final class OpenDelivery<R extends Message> implements UnaryMethod.Delivery<Open
       LogLine.warn(LOG)
           .addKeyValue("client", call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR))
           .addKeyValue("method", method.name())
-          .log("client disconnected, it has not received its reply in time");
+          .log("client disconnected, because it did not read its reply in time");
       connection.run();
     }
   }

@@ -142,7 +142,9 @@ final class UntakenResponses implements ServerInterceptor {
         LogLine.warn(LOG)
             .addKeyValue("client", getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR))
             .addKeyValue("method", getMethodDescriptor().getFullMethodName())
-            .log("client disconnected, it takes no responses and their memory is needed");
+            .log(
+                "client disconnected, because it does not read its responses and the server"
+                    + " needs their memory");
         connection.run();
       }
     }

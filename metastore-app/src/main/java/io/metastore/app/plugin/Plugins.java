@@ -125,7 +125,9 @@ final class Plugins {
     // name.
     String api = StorageEngineProvider.class.getPackageName();
     if (modules.stream().anyMatch(module -> api.startsWith(module + "."))) {
-      throw new FindException("brings io.metastore.api, which is the server's: take it out");
+      throw new FindException(
+          "contains io.metastore.api, which the server provides: remove that jar from the"
+              + " plug-in");
     }
     Configuration configuration =
         parent.configuration().resolveAndBind(finder, ModuleFinder.of(), modules);

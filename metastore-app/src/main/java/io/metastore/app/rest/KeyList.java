@@ -39,7 +39,8 @@ final class KeyList implements ServiceCall.Receiver<RangeStreamResponse> {
     ByteString previous = parameters.bytes("after");
     RequestedKeys all = RequestedKeys.prefix(prefix);
     if (!previous.isEmpty() && !previous.startsWith(prefix)) {
-      throw ProblemException.invalid("parameter after must be a key that begins with the path's");
+      throw ProblemException.invalid(
+          "parameter after must be a key that begins with the prefix in the path");
     }
     RequestedKeys keys = previous.isEmpty() ? all : all.after(previous);
     boolean keysOnly = parameters.flag("keys");

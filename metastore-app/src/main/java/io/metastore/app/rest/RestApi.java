@@ -154,7 +154,7 @@ public final class RestApi implements Endpoint {
           return;
         }
       }
-      throw ProblemException.notFound("no such path; /openapi.json has all");
+      throw ProblemException.notFound("no such path; /openapi.json lists all paths");
     } catch (ProblemException e) {
       exchange.reply(e.reply());
     }

@@ -17,7 +17,8 @@ final class TreeResource {
     Bytes prefix = request.key();
     Bytes from = parameters.key("from");
     if (!from.isEmpty() && !from.startsWith(prefix)) {
-      throw ProblemException.invalid("parameter from must be a key that begins with the path's");
+      throw ProblemException.invalid(
+          "parameter from must be a key that begins with the prefix in the path");
     }
     int limit = parameters.limit();
     long revision = parameters.number("revision");

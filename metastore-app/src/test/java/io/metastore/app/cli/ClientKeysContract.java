@@ -110,7 +110,7 @@ abstract class ClientKeysContract {
         call().with("ETCDCTL_ENDPOINTS", "").run("--endpoints " + endpoint + " get /pipe/a").ok());
     run("get /pipe/none").failed(ExitCodes.NOT_FOUND, "there is no key /pipe/none");
     run("put /pipe/b").failed(ExitCodes.USAGE, "standard input is empty");
-    run("put /pipe/a y --if-rev 0").failed(ExitCodes.CONFLICT, "is of revision");
+    run("put /pipe/a y --if-rev 0").failed(ExitCodes.CONFLICT, "was last changed in revision");
     run("put /pipe/b y --if-rev 0").ok();
   }
 

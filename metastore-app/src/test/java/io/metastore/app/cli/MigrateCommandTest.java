@@ -23,7 +23,7 @@ final class MigrateCommandTest {
         "--from=http://a:1 --to=http://b | --to=http://b: http://b is not of the form",
         "--from=http://a:1 --to=http://b:2 --lease-time=0 | --lease-time must be at least 1: 0",
         "--from=http://a:1 --to=http://b:2 --to-user=root | --to-user needs a name and a password",
-        "--from=https://a:1 --from-key=k --to=http://b:2 | --from-cert and --from-key belong",
+        "--from=https://a:1 --from-key=k --to=http://b:2 | --from-cert and --from-key must be given",
         "--from=http://a:1 --to=http://b:2 --no-verify | --no-verify needs --cut-over",
         "--from=http://a:1 --to=http://b:2 --cut-over --verify --no-verify | exclude each other",
         "--from=http://a:1 --fence --unfence | --fence and --unfence exclude each other",

@@ -232,7 +232,9 @@ final class BacklogIT {
           () -> {
             ListenableFuture<PutResponse> answer = putLarge(channel, 1).getFirst();
             await("writes continue", answer::isDone);
-            return member.log().contains("client disconnected, it takes no responses");
+            return member
+                .log()
+                .contains("client disconnected, because it does not read its responses");
           });
     } finally {
       calls.forEach(call -> call.cancel("the test ends", null));

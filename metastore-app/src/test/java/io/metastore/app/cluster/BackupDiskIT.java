@@ -66,7 +66,7 @@ final class BackupDiskIT {
 
         assertThrows(StatusRuntimeException.class, snapshot(channel)::next);
         server.awaitLine("no snapshot saved");
-        server.awaitLine("a backup is given up");
+        server.awaitLine("a backup is aborted");
         assertThrows(StatusRuntimeException.class, () -> slow.forEachRemaining(piece -> {}));
         put(channel, new byte[1]);
 

@@ -136,7 +136,7 @@ final class ClientSecurityTest {
         "cipher-suites=AES|must name cipher suites such as TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256,"
             + " not AES",
         "cipher-suites=TLS_RSA_WITH_AES_128_CBC_SHA|must name a secure cipher suite",
-        "client-crl-file=/r|needs --trusted-ca-file, or nobody is checked",
+        "client-crl-file=/r|needs --trusted-ca-file, because certificates are not checked without it",
         "self-signed-cert-validity=-1|must be a whole number from 1 to 100",
       })
   void settingsThatCannotWorkAreRefused(String flag, String reason) {

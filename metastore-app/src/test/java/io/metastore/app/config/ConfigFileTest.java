@@ -109,7 +109,7 @@ final class ConfigFileTest {
           ansible_managed: {by: me}|``|f:1: ansible_managed is not a setting
           name: a¶names: [a, b]|name=a|f:2: names is not a setting; did you mean name?
           client-cert-auht: False|``|f:1: client-cert-auht is not a setting
-          name: a¶name: b|name=b|f:1: name is replaced by that in line 2
+          name: a¶name: b|name=b|f:1: name is ignored, because it is set again in line 2
           name: a¶---¶name: b|name=a|f: only the first document counts
           data-dir: ''|``|f: data-dir: "": is empty; using the default
           initial-cluster: ''|``|f: initial-cluster: "": is empty; using the default
@@ -205,7 +205,7 @@ final class ConfigFileTest {
             Map.of("config-file", List.of(file("name: a¶data-dir: /d¶max-txn-ops: 1").toString())),
             Map.of("ETCD_NAME", "host", "ETCD_DATA_DIR", "/d", "METASTORE_MAX_TXN_OPS", "2"));
     assertEquals(
-        "[ETCD_NAME=host counts, and not f: name: a, which etcd would use; remove one of them]",
+        "[ETCD_NAME=host overrides f: name: a, although etcd would use the file's value; remove one of them]",
         withoutFolder(config.remarks().warnings()));
   }
 }

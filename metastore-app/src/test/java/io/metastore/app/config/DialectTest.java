@@ -56,8 +56,8 @@ final class DialectTest {
     assertEquals(LogLevel.DEBUG, config.service().log().level());
     assertEquals(
         List.of(
-            "ETCD_DATA_DIR=c is ignored beside a configuration file, as in etcd",
-            "--name=b is ignored beside a configuration file, as in etcd"),
+            "ETCD_DATA_DIR=c is ignored because a configuration file is given, as in etcd",
+            "--name=b is ignored because a configuration file is given, as in etcd"),
         config.remarks().warnings());
   }
 }

@@ -69,7 +69,7 @@ final class MemoryLimitTest {
     Resolution found = Resolution.of(flag("1GiB"), Map.of());
     assertEquals(Optional.empty(), MemoryLimit.warning(found, 412L << 20));
     String warning = MemoryLimit.warning(found, GIB).orElseThrow();
-    assertTrue(warning.startsWith("--memory-limit=1GiB does not hold"), warning);
+    assertTrue(warning.startsWith("--memory-limit=1GiB may be exceeded"), warning);
     assertTrue(warning.endsWith("-Xmx409m"), warning);
   }
 

@@ -529,7 +529,7 @@ final class ServerConfigTest {
         refusal(Map.of(), "config-file=" + folder));
     Path file = file("name: x\nconfig-file: y\n");
     assertEquals(
-        List.of(file + ":2: config-file has no meaning in the file itself"),
+        List.of(file + ":2: config-file is ignored inside a configuration file"),
         config(Map.of(), "config-file=" + file).remarks().warnings());
     assertEquals(
         "--initial-cluster=default=http://127.0.0.1:2380,default=http://127.0.0.1:2381: must give"

@@ -210,7 +210,8 @@ final class MigrationTest {
     compactSource(newest);
     steps.clear();
     assertTrue(isEqual(), steps::toString);
-    assertTrue(steps.getFirst().contains("compacted further"), steps::toString);
+    assertTrue(
+        steps.getFirst().contains("compacted revisions that were not copied"), steps::toString);
   }
 
   @Test

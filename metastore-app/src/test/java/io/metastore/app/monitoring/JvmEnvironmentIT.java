@@ -68,7 +68,7 @@ final class JvmEnvironmentIT {
         ServerProcess.launch(folder, FreePorts.next(), environment, "--memory-limit=512MiB")) {
       server.awaitServing();
       assertTrue(server.errors().contains("the agent has class"), server.errors());
-      assertFalse(server.errors().contains("does not hold"), server.errors());
+      assertFalse(server.errors().contains("may be exceeded"), server.errors());
 
       Command lock =
           Command.run(

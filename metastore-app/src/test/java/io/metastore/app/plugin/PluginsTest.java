@@ -138,9 +138,10 @@ final class PluginsTest {
     addGood();
     jars.engine(plugins.resolve("later/later.jar"), "later", "tape");
     assertEquals(
-        "there is a storage engine tape, plug-in " + plugins.resolve("good"), warning("later"));
+        "there is already a storage engine tape (plug-in " + plugins.resolve("good") + ")",
+        warning("later"));
     jars.engine(plugins.resolve("later/later.jar"), "later", "memory");
-    assertEquals("there is a storage engine memory, built in", warning("later"));
+    assertEquals("there is already a storage engine memory (built in)", warning("later"));
     assertGoodWorks();
   }
 
@@ -190,7 +191,9 @@ final class PluginsTest {
   void copyOfTheApiIsNamed() throws Exception {
     jars.engine(plugins.resolve("bad/bad.jar"), "bad", "disk");
     jars.empty(plugins.resolve("bad/api.jar"), "io.metastore.api");
-    assertEquals("brings io.metastore.api, which is the server's: take it out", warning("bad"));
+    assertEquals(
+        "contains io.metastore.api, which the server provides: remove that jar from the plug-in",
+        warning("bad"));
   }
 
   @Test

@@ -75,7 +75,10 @@ final class SoleMember {
             .orElseThrow(
                 () ->
                     new StartException(
-                        SETTING, "true", path + " holds no member: start a new one without it"));
+                        SETTING,
+                        "true",
+                        path
+                            + " holds no member: to start a new member, leave out --force-new-cluster"));
     DataDirectory.Identity sole =
         new DataDirectory.Identity(
             // Random, so that two copies of one directory become two clusters.

@@ -239,7 +239,7 @@ public final class DataDirectory implements AutoCloseable {
           path
               + " was made by engine "
               + found.storage()
-              + ": use that one, or another data directory");
+              + ": use that engine, or another data directory");
     }
     require(
         found.memberId() == expected.memberId(),
@@ -333,7 +333,7 @@ public final class DataDirectory implements AutoCloseable {
             StartException.Kind.DISK,
             SETTING,
             path.toString(),
-            reason + ": free space, or look at the disk",
+            reason + ": free space, or check the disk for faults",
             e)
         : new StartException(SETTING, path.toString(), reason, e);
   }

@@ -30,7 +30,8 @@ record LogPlace(Path log, Optional<Path> directory) {
     }
     Path folder = directory.get().resolve(MemberIds.hex(memberId));
     if (isTaken(folder)) {
-      throw refused("has the log of this member from another data directory, " + folder);
+      throw refused(
+          "already has a log of this member, which belongs to another data directory: " + folder);
     }
     link(folder);
   }
@@ -91,7 +92,7 @@ record LogPlace(Path log, Optional<Path> directory) {
     if (!Files.isSymbolicLink(log)
         || !Files.exists(directory.get())
         || !directory.get().toRealPath().equals(actual.getParent())) {
-      throw refused("is not where the log is, which stays in " + actual + ": leave it out");
+      throw refused("cannot move the log, which stays in " + actual + ": leave this setting out");
     }
   }
 

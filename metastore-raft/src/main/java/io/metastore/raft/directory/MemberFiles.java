@@ -42,8 +42,8 @@ public final class MemberFiles {
     if (EtcdDirectory.isOne(directory)) {
       throw DataDirectory.refused(
           directory,
-          "holds the data of etcd: take it over into another directory, and use that one:"
-              + " metastore snapshot restore "
+          "holds the data of etcd: convert the data into a new directory, and start with"
+              + " that directory: metastore snapshot restore "
               + directory
               + " --data-dir=<new directory>");
     }
@@ -57,10 +57,10 @@ public final class MemberFiles {
     }
     throw DataDirectory.refused(
         directory,
-        "has no identity, but "
+        "has no identity file, but contains "
             + directory.relativize(remnant.get())
-            + ", where a member keeps data: if that is not left of a member, move it away;"
-            + " otherwise name a new directory");
+            + ", where a member keeps data: if that does not come from a member, move it"
+            + " away; otherwise name a new directory");
   }
 
   /** Refuses to found a member in the folder above the data that its operator has meant. */
@@ -69,7 +69,9 @@ public final class MemberFiles {
       if (DataDirectory.holdsMember(child) || Files.exists(child.resolve("member/snap/db"))) {
         throw DataDirectory.refused(
             directory,
-            "has no member, but " + child + " has data: use that, or name a new directory");
+            "has no member, but "
+                + child
+                + " has data: use that directory, or name a new directory");
       }
     }
   }

@@ -189,6 +189,7 @@ public final class WatchedDisk {
     return stalled.isZero()
         ? Optional.empty()
         : Optional.of(
-            "the disk of the %s stalls since %d s (%s)".formatted(name, stalled.toSeconds(), path));
+            "the disk of the %s has stalled for %d s (%s)"
+                .formatted(name, stalled.toSeconds(), path));
   }
 }

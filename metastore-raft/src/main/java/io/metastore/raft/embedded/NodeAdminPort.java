@@ -171,7 +171,7 @@ record NodeAdminPort(Supplier<Node> node) implements AdminPort {
     return switch (code) {
       case NOT_CAPABLE ->
           MetastoreException.of(
-              code, who + " is of an earlier release: upgrade it, or call its port for clients");
+              code, who + " runs an earlier release: upgrade it, or connect to its client port");
       case LEADER_CHANGED ->
           MetastoreException.of(code, who + " cannot be reached, or has a new role");
       default -> failure;

@@ -78,7 +78,8 @@ public final class NodeProvider implements EmbeddedProvider {
                 () -> new IllegalArgumentException("member: the options have no directory"));
     if (member.member().bootstrap() instanceof Bootstrap.Join) {
       throw new IllegalArgumentException(
-          "member: a snapshot is restored for founders, not for a member that joins");
+          "member: only a member that founds a cluster can be restored from a snapshot,"
+              + " but this member joins a cluster");
     }
     StorageEngineProvider engine = engine(member.storage());
     try (SnapshotFile snapshot = SnapshotFile.open(file, true)) {

@@ -254,8 +254,9 @@ public final class AdmissionRounds {
         .addKeyValue("waited-s", TimeUnit.NANOSECONDS.toSeconds(waitedNanos))
         .addKeyValue("answers", new TreeMap<>(outcomes))
         .log(
-            "still waiting for a quorum of the other members, because this one has a new data"
-                + " directory or an older copy; if that is so for a majority, start the member with the"
-                + " latest data with --force-new-cluster; to found a new cluster instead, stop all members and empty all directories");
+            "still waiting for a quorum of the other members, because this member's data"
+                + " directory is new or an older copy. If that is true of most members, use"
+                + " --force-new-cluster on the member that has the latest data. To found a new"
+                + " cluster instead, stop all members and empty all directories");
   }
 }

@@ -175,10 +175,11 @@ public final class Incarnation {
   /** Returns the reason for which a member with a forked log stops, and does not start again. */
   static StartException forkRefusal() {
     return new StartException(
-        "the data directory is a copy from before the cluster grew, and may have taken writes that"
-            + " the cluster lacks: empty the data directory, and start this member with"
-            + " --initial-cluster-state=existing and all members in --initial-cluster; to read those"
-            + " writes first, start it apart from the clients with --force-new-cluster");
+        "the data directory is a copy from before the cluster grew, and may have taken"
+            + " writes that the cluster lacks: empty the data directory, and start this"
+            + " member with --initial-cluster-state=existing and all members in"
+            + " --initial-cluster; to read those writes first, start the member with"
+            + " --force-new-cluster where clients cannot reach it");
   }
 
   /** Returns the incarnation of another member; 0 if it has not introduced itself. */

@@ -82,7 +82,9 @@ public final class ClusterDiscovery {
     DataDirectory.Identity restored = RestoredCluster.identity(founder, probe);
     if (restored.equals(founder)) {
       throw new StartException(
-          "member %s cannot found a cluster, because the members at %s are in one that was founded with other members or another token: to join it, use Member.joining or Bootstrap.FoundOrJoin"
+          ("member %s cannot found a cluster, because the members at %s are in a cluster"
+                  + " that was founded with other members or another token: to join it, use"
+                  + " Member.joining or Bootstrap.FoundOrJoin")
               .formatted(founder.name(), foreign));
     }
     return restored;
@@ -97,7 +99,9 @@ public final class ClusterDiscovery {
             .toList();
     if (others.isEmpty() && !mayFound) {
       throw new StartException(
-          "member " + founder.name() + " cannot join by its own peer URL: name another member's");
+          "member "
+              + founder.name()
+              + " cannot join by its own peer URL: name the peer URL of another member");
     }
     requireNoMemberAtOwnAddress();
     long deadline = System.nanoTime() + SEARCH_MAX.toNanos();

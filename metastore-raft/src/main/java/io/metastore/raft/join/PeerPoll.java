@@ -113,7 +113,7 @@ public final class PeerPoll<T> {
     while (cause.getCause() != null) {
       cause = cause.getCause();
     }
-    return cause instanceof TimeoutException ? "none in time" : String.valueOf(cause.getMessage());
+    return cause instanceof TimeoutException ? "timed out" : String.valueOf(cause.getMessage());
   }
 
   private boolean isAnsweredWithin(Duration time) throws InterruptedException {

@@ -116,8 +116,8 @@ final class ConfigurationWaiter {
         LogLine.warn(LOG)
             .addKeyValue("name", options.member().name())
             .log(
-                "stopped before its removal was committed: start it again if the others lack a"
-                    + " leader");
+                "this member stopped before its removal was committed: start it again if the"
+                    + " others have no leader");
         throw e;
       }
     }

@@ -17,7 +17,9 @@ public record ArchiveOptions(
   public ArchiveOptions {
     if (retention.isNegative() || !interval.isPositive() || !snapshotInterval.isPositive()) {
       throw new IllegalArgumentException(
-          "retention " + retention + ", interval " + interval + ", snapshots " + snapshotInterval);
+          ("the retention must not be negative, and both intervals must be positive:"
+                  + " retention %s, interval %s, snapshots %s")
+              .formatted(retention, interval, snapshotInterval));
     }
   }
 }

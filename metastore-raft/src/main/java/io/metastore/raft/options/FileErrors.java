@@ -80,7 +80,7 @@ public final class FileErrors {
           case NoSuchFileException missing -> "there is no such file or folder";
           case FileAlreadyExistsException exists -> "there is a file of that name";
           case NotDirectoryException file -> "not a folder";
-          case FileSystemLoopException loop -> "links go round in a circle";
+          case FileSystemLoopException loop -> "symbolic links form a loop";
           default -> error.getReason() == null ? "input or output failed" : error.getReason();
         };
     return error.getFile() == null ? what : error.getFile() + ": " + what;

@@ -29,7 +29,9 @@ public record MaintenanceOptions(
         || compactionRevisions < 0
         || (compactionPeriod.isPositive() && compactionRevisions > 0)) {
       throw new IllegalArgumentException(
-          "compaction by " + compactionPeriod + " and by " + compactionRevisions + " revisions");
+          ("set compaction by time or by revisions, not both, and neither may be negative:"
+                  + " %s, %d revisions")
+              .formatted(compactionPeriod, compactionRevisions));
     }
   }
 

@@ -46,9 +46,9 @@ public final class NodeOptionsCheck {
         descriptors.limit() >= DescriptorShares.LIMIT_MIN,
         "the process may open "
             + descriptors.limit()
-            + " files (ulimit -n), a member needs "
+            + " files (ulimit -n), but a member needs "
             + DescriptorShares.LIMIT_MIN
-            + ", and half of what is more is for clients");
+            + ", and more for clients: raise the limit");
     checkCluster(options);
     for (InetSocketAddress address : options.member().peerPorts()) {
       checkPeerPort(address);
@@ -56,7 +56,8 @@ public final class NodeOptionsCheck {
     if (options.member().peerSockets().isEmpty()) {
       require(
           options.cluster().initialCluster().size() == 1,
-          "initial-cluster: a member without a port for peers must be the only one, there are "
+          "initial-cluster: a member without a port for peers must be the only member,"
+              + " but the list has "
               + options.cluster().initialCluster().size());
     }
   }

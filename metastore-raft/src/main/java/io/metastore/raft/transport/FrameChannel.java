@@ -33,7 +33,7 @@ final class FrameChannel implements PeerChannel {
   }
 
   private FrameSocket frames() {
-    return Objects.requireNonNull(frames, "the channel has not greeted");
+    return Objects.requireNonNull(frames, "the channel is used before its greeting");
   }
 
   @Override

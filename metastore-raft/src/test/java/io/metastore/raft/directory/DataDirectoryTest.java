@@ -117,7 +117,7 @@ final class DataDirectoryTest {
     StartException moved =
         assertThrows(
             StartException.class, () -> DataDirectory.open(path, in(temp.resolve("fast")), OWN));
-    assertContains(String.valueOf(moved.getMessage()), "wal-dir=", "leave it out");
+    assertContains(String.valueOf(moved.getMessage()), "wal-dir=", "leave this setting out");
   }
 
   @Test

@@ -134,17 +134,17 @@ final class MemberFilesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "store/, but store",
-    "store-7/CURRENT, but store-7",
-    "current-store, but current-store",
-    "log/group/current/log_0-9, but log",
-    "log -> ../wal/2, but log",
-    "log -> ../unmounted, but log",
-    "log-mark, but log-mark",
-    "joined, but joined",
-    "forced-new-cluster, but forced-new-cluster",
-    "incoming/file, but incoming",
-    "snapshots/1/file, but snapshots/1",
+    "store/, but contains store",
+    "store-7/CURRENT, but contains store-7",
+    "current-store, but contains current-store",
+    "log/group/current/log_0-9, but contains log",
+    "log -> ../wal/2, but contains log",
+    "log -> ../unmounted, but contains log",
+    "log-mark, but contains log-mark",
+    "joined, but contains joined",
+    "forced-new-cluster, but contains forced-new-cluster",
+    "incoming/file, but contains incoming",
+    "snapshots/1/file, but contains snapshots/1",
     "member/snap/db, metastore snapshot restore",
     "member/wal/, metastore snapshot restore"
   })

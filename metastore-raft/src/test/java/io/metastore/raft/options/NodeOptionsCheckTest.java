@@ -135,7 +135,9 @@ final class NodeOptionsCheckTest {
     StartException refused =
         assertThrows(
             StartException.class, () -> NodeOptionsCheck.check(Nodes.withoutPeers(options())));
-    assertTrue(String.valueOf(refused.getMessage()).contains("must be the only one, there are 2"));
+    assertTrue(
+        String.valueOf(refused.getMessage())
+            .contains("must be the only member, but the list has 2"));
   }
 
   @Test

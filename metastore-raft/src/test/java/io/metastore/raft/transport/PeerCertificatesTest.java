@@ -60,7 +60,7 @@ final class PeerCertificatesTest {
     EARLY("is not valid yet"),
     UNKNOWN_AUTHORITY("was not issued by a trusted authority"),
     REVOKED("is revoked"),
-    OTHER_HOST("is not for the host that it comes from", "No subject alternative names matching"),
+    OTHER_HOST("does not name the host that presented it", "No subject alternative names matching"),
     OTHER_NAME("has none of the allowed common names"),
     FOR_SERVERS("does not permit use for TLS client", ""),
     FOR_CLIENTS("is for clients only", "does not permit use for TLS server");

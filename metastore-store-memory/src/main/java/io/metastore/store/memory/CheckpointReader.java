@@ -60,7 +60,7 @@ final class CheckpointReader {
     try (FileInputStream in = new FileInputStream(file.toFile())) {
       return new CheckpointReader(file, in).read();
     } catch (EOFException | BufferUnderflowException e) {
-      throw damaged(file, "it ends too early", e);
+      throw damaged(file, "the file is truncated", e);
     } catch (IOException e) {
       throw new StorageException("cannot read " + file + " (" + e + "); check the disk", e);
     }

@@ -132,7 +132,7 @@ final class MemoryEngine implements StorageEngine {
               + target
               + " ("
               + e
-              + "); it must not exist, its parent must, with enough free space",
+              + "); name a new directory in an existing parent, on a disk with enough free space",
           e);
     } finally {
       checkpointLock.unlock();

@@ -50,7 +50,7 @@ final class NativeLibrary {
               + e
               + "); it is unpacked into "
               + System.getProperty("java.io.tmpdir")
-              + ", from where programs must be allowed to run: set -Djava.io.tmpdir to another one",
+              + ", which must allow programs to run: set -Djava.io.tmpdir to another directory",
           e);
     }
     SecondRocksDb.checkLoaded();

@@ -27,8 +27,9 @@ final class SecondRocksDb {
           "(?<!metastore-)rocksdbjni-(?!" + Pattern.quote(VERSION) + "\\b)\\d[^/]*\\.jar");
 
   private static final String REMEDY =
-      "a JVM can have only one. Use the engine memory and remove metastore-store-rocksdb, or connect"
-          + " to servers, or exclude the other RocksDB if its user works with "
+      "a JVM can load only one RocksDB. Use the engine memory and remove"
+          + " metastore-store-rocksdb, or connect to servers, or exclude the other RocksDB"
+          + " if the code that needs it works with "
           + VERSION;
 
   private SecondRocksDb() {}

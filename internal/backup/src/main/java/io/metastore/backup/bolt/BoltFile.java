@@ -179,7 +179,7 @@ public final class BoltFile implements Closeable {
     ByteBuffer in = ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
     while (in.hasRemaining()) {
       if (channel.read(in, offset + in.position()) <= 0) {
-        throw BoltPage.damaged(name, offset + in.position(), "the file ends");
+        throw BoltPage.damaged(name, offset + in.position(), "the file is truncated");
       }
     }
     return in;

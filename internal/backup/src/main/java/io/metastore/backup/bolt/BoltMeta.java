@@ -37,13 +37,13 @@ record BoltMeta(int pageBytes, long root, long pages, long transaction) {
       }
     }
     if (found.isEmpty()) {
-      throw BoltPage.damaged(name, 0, "it does not begin as a snapshot of etcd does");
+      throw BoltPage.damaged(name, 0, "it does not have the header of an etcd snapshot");
     }
     BoltMeta meta = found.get();
     if (meta.pages() < 0 || meta.pages() > bytes / meta.pageBytes()) {
       throw new BackupException(
           name
-              + " is cut at byte "
+              + " is truncated at byte "
               + bytes
               + ": it had "
               + meta.pages()

@@ -82,7 +82,7 @@ final class FileRun implements EntryCursor {
     buffer.clear().limit((int) Math.min(buffer.capacity(), end - position));
     int read = file.read(buffer, position);
     if (read <= 0) {
-      throw new EOFException("a temporary file was cut at byte " + position);
+      throw new EOFException("a temporary file was truncated at byte " + position);
     }
     position += read;
     buffer.flip();

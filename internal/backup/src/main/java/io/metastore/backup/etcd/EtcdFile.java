@@ -56,14 +56,18 @@ public final class EtcdFile implements BackupSource, Closeable {
     FileHash hash = FileHash.read(path);
     if (!hash.isPresent() && !hash.isWholeSectors()) {
       throw new BackupException(
-          path + " is cut, or is no snapshot: it has no hash at its end, byte " + hash.fileBytes());
+          path
+              + " is truncated, or is not a snapshot: it ends without a hash at byte "
+              + hash.fileBytes());
     }
     if (!hash.isPresent() && hashRequired) {
       throw new BackupException(
           path
-              + " is cut, or is a copy of etcd's member/snap/db: it has no hash at its end, byte "
+              + " is truncated, or is a copy of etcd's member/snap/db: it ends without a hash"
+              + " at byte "
               + hash.fileBytes()
-              + ". Restore such a copy with --skip-hash-check, or better etcd's whole data directory");
+              + ". Restore such a copy with --skip-hash-check. It is safer to restore etcd's"
+              + " whole data directory");
     }
     BoltFile bolt = BoltFile.open(path, hash.fileBytes());
     try {
@@ -72,7 +76,7 @@ public final class EtcdFile implements BackupSource, Closeable {
         // The hash says only that something is wrong. A look at everything may find the place.
         file.check();
         throw new BackupException(
-            path + " is damaged: its contents do not have the hash at byte " + hash.fileBytes());
+            path + " is damaged: its contents do not match the hash at byte " + hash.fileBytes());
       }
       return file;
     } catch (IOException | RuntimeException e) {

@@ -154,7 +154,7 @@ final class EtcdFileTest {
     for (int length = 0; length < whole.length; length += PAGE_BYTES / 2) {
       Files.write(path, Arrays.copyOf(whole, length));
       String refusal = refusal(true);
-      assertTrue(refusal.contains("cut"), refusal);
+      assertTrue(refusal.contains("truncated"), refusal);
       if (length < whole.length - EtcdFileStream.HASH_BYTES) {
         String withoutHash = refusal(false);
         assertTrue(withoutHash.contains("byte " + length) || length == 0, withoutHash);
@@ -188,7 +188,7 @@ final class EtcdFileTest {
       Files.write(path, damaged);
       String refusal = refusal(true);
       assertTrue(refusal.startsWith(path + " is ") && refusal.contains("byte "), refusal);
-      located += refusal.contains("do not have the hash") ? 0 : 1;
+      located += refusal.contains("do not match the hash") ? 0 : 1;
     }
     assertTrue(located > 0, "only " + located + " places were found");
   }
@@ -217,8 +217,8 @@ final class EtcdFileTest {
   @Test
   void otherFilesAreRefused() throws IOException {
     Files.write(path, new byte[PAGE_BYTES * 4]);
-    assertTrue(refusal(false).contains("does not begin as a snapshot of etcd does"));
+    assertTrue(refusal(false).contains("does not have the header of an etcd snapshot"));
     Files.writeString(path, "some text");
-    assertTrue(refusal(true).contains("no snapshot"));
+    assertTrue(refusal(true).contains("not a snapshot"));
   }
 }

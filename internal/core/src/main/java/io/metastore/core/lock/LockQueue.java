@@ -265,7 +265,7 @@ record LockQueue(MetadataStore store, ScopeTimer timer, Duration timeout, ByteSt
         .addKeyValue("key", place.key().toStringUtf8())
         .addKeyValue("lease", Long.toHexString(place.lease()))
         .addKeyValue("because", failure.getMessage())
-        .log("place in a queue cannot be given up, it ends with its lease");
+        .log("cannot leave the queue of a lock or election; the key stays until its lease ends");
   }
 
   private static boolean mayPass(Throwable failure) {

@@ -126,10 +126,10 @@ final class Certificates {
   private static TlsException unreadable(Path file, CertificateException refusal) {
     return new TlsException(
         file,
-        "has a certificate that Java cannot read, so that no member and no client in Java accepts it ("
+        "has a certificate that Java cannot read, so members and Java clients refuse it ("
             + refusal.getMessage()
-            + "); issue it again by RFC 5280, with a subject such as a common name (cert-manager:"
-            + " commonName), and by an issuer that has one");
+            + "); issue a new certificate that follows RFC 5280, with a subject such as a"
+            + " common name (cert-manager: commonName). Its CA needs a subject too");
   }
 
   /**

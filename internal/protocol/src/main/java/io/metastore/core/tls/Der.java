@@ -72,7 +72,7 @@ final class Der {
       start += bytes[at + 1] & 0x7f;
     }
     if (start > bytes.length) {
-      throw new IOException("a value ends in its length");
+      throw new IOException("the key or certificate is truncated");
     }
     return start;
   }
@@ -85,7 +85,7 @@ final class Der {
             ? new BigInteger(1, bytes, at + 2, start - at - 2)
             : BigInteger.valueOf(bytes[at + 1]);
     if (length.compareTo(BigInteger.valueOf(bytes.length - start)) > 0) {
-      throw new IOException("a value ends in its content");
+      throw new IOException("the key or certificate is truncated");
     }
     return start + length.intValue();
   }

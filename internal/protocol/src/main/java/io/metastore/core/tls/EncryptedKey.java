@@ -59,8 +59,8 @@ final class EncryptedKey {
     } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
       throw new TlsException(
           file,
-          "is damaged, or is not encrypted as PKCS#8 with PBKDF2;"
-              + " openssl pkcs8 -topk8 -v2 aes256 -in ... -out ... converts it");
+          "is damaged, or is not encrypted as PKCS#8 with PBKDF2; convert it with:"
+              + " openssl pkcs8 -topk8 -v2 aes256 -in ... -out ...");
     }
     try {
       byte[] key = cipher.doFinal(encrypted);
@@ -111,7 +111,7 @@ final class EncryptedKey {
 
   private static byte[] part(List<byte[]> parts, int index) throws IOException {
     if (index >= parts.size()) {
-      throw new IOException("a sequence is too short");
+      throw new IOException("the key is incomplete");
     }
     return parts.get(index);
   }

@@ -50,9 +50,12 @@ record GivenKeys(@Nullable TlsSource source, String problem) {
             material(
                 own.context(), new PeerCheck(TlsMaterial.jdkCheck(List.of()), List.of(), rules));
         case TlsSource.Pem files ->
-            throw new TlsException("has changed to PEM files; give these directly");
+            throw new TlsException(
+                "cannot be used: the supplier has returned PEM files; pass the files without a"
+                    + " supplier");
         case TlsSource.Changing nested ->
-            throw new TlsException("has changed to a changing source");
+            throw new TlsException(
+                "cannot be used: the supplier has returned another changing source");
       };
     } catch (GeneralSecurityException | IOException e) {
       throw new TlsException("cannot be used: " + e);

@@ -78,7 +78,8 @@ record OwnCertificate(Path file, List<X509Certificate> chain, PrivateKey key, In
     if (block.encrypted()) {
       throw new TlsException(
           files.key(),
-          "must be a key without a password; openssl pkey -in ... -out ... removes it");
+          "must be a key without a password; remove the password with: openssl pkey -in"
+              + " ... -out ...");
     }
     String misfit = "is not the key of the certificate in " + files.certificate();
     try {

@@ -102,7 +102,8 @@ final class PeerCheck extends X509ExtendedTrustManager {
     if (rules.serversOnly()
         && rules.verified() != TrustOptions.Verified.NONE
         && !isForServers(own)) {
-      throw new CertificateException(describe(own) + "is for clients only");
+      throw new CertificateException(
+          describe(own) + "is for clients only: its extended key usage lacks serverAuth");
     }
   }
 
@@ -138,7 +139,7 @@ final class PeerCheck extends X509ExtendedTrustManager {
   private void checkSource(X509Certificate own, InetAddress source) throws CertificateException {
     if (rules.verified() != TrustOptions.Verified.NONE && !CertificateNames.isFrom(own, source)) {
       throw new CertificateException(
-          describe(own) + "is not for the host that it comes from, " + source.getHostAddress());
+          describe(own) + "does not name the host that presented it, " + source.getHostAddress());
     }
   }
 
@@ -177,7 +178,8 @@ final class PeerCheck extends X509ExtendedTrustManager {
 
   private static InetAddress source(SSLEngine engine) throws CertificateException {
     if (engine.getPeerHost() == null) {
-      throw new IllegalStateException("this engine does not know where its client is");
+      throw new IllegalStateException(
+          "cannot check the client's host: the SSLEngine has no peer host");
     }
     try {
       return InetAddress.getByName(engine.getPeerHost());
@@ -199,7 +201,7 @@ final class PeerCheck extends X509ExtendedTrustManager {
   public void checkClientTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
     if (rules.sourceChecked()) {
-      throw new IllegalStateException("without a socket nobody knows where the client is");
+      throw new IllegalStateException("cannot check the client's host without a socket");
     }
     checkClient(chain, shown -> jdk.checkClientTrusted(shown, authType));
   }

@@ -51,7 +51,8 @@ record PemBlock(String type, boolean encrypted, byte[] content) {
     int body = typeEnd + DASHES.length();
     int end = text.indexOf("-----END " + type + DASHES, body);
     if (typeEnd < 0 || end < 0) {
-      throw new TlsException(file, "has a block that does not end, " + BEGIN + type + DASHES);
+      throw new TlsException(
+          file, "has a truncated block: there is no END line for " + BEGIN + type + DASHES);
     }
     return block(file, type, text.substring(body, end));
   }

@@ -101,7 +101,7 @@ public record SignatureKeys(PublicKey verifying, Optional<PrivateKey> signing) {
           KeyFactory.getInstance(type.algorithm.jdkName())
               .generatePrivate(new PKCS8EncodedKeySpec(encoded));
       if (!type.isOf(signing)) {
-        throw new InvalidKeyException("a key on another curve");
+        throw new InvalidKeyException("the key uses the wrong elliptic curve");
       }
       PublicKey verifying =
           publicKey.isPresent()
@@ -117,7 +117,7 @@ public record SignatureKeys(PublicKey verifying, Optional<PrivateKey> signing) {
         file,
         publicKey
             .map(other -> "does not belong to the public key in " + other)
-            .orElse("does not contain its public key, which must be in a file of its own then"));
+            .orElse("does not contain its public key, so give the public key in a separate file"));
   }
 
   private static byte[] readPrivate(Type type, Path file)

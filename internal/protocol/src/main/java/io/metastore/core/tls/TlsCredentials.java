@@ -181,7 +181,8 @@ public final class TlsCredentials implements AutoCloseable {
             .addKeyValue("for", purpose)
             .addKeyValue("because", flaw)
             .log(
-                "a file for TLS has a flaw and is used all the same, connections may fail; replace it");
+                "a file for TLS has a flaw and is used anyway; replace the file, or connections"
+                    + " may fail");
       }
     }
   }

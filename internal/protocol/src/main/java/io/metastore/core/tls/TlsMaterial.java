@@ -65,7 +65,8 @@ record TlsMaterial(
       if (!(shown instanceof AdaptedCertificate) && CertificateNames.namesNoHost(shown)) {
         flaws.slight(
             server.file(),
-            "has no subject alternative name, so that etcd and its clients accept it for no host; issue it with the hosts of the advertised URLs");
+            "has no subject alternative name, so etcd and its clients refuse it for every"
+                + " host; issue it with the hosts of the advertised URLs");
       }
     }
     TrustOptions trust = options.trust();

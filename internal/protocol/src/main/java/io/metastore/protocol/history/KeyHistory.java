@@ -48,7 +48,8 @@ public record KeyHistory(List<Version> versions, long next, long oldestRevision)
    */
   public static KeyHistory read(Metastore store, Bytes key, long from, int limit) {
     if (limit < 1 || from < 0) {
-      throw new IllegalArgumentException("limit " + limit + ", from revision " + from);
+      throw new IllegalArgumentException(
+          "limit must be at least 1 and from at least 0: limit " + limit + ", from " + from);
     }
     RangeResult now = store.range(Range.of(key).keysOnly());
     List<Version> versions = new ArrayList<>();

@@ -60,7 +60,10 @@ public record KeyTree(long revision, List<Child> children, long keys, Optional<B
   public static KeyTree readBy(
       Function<Range, RangeResult> reader, Bytes prefix, Bytes from, long revision, int limit) {
     if (limit < 1 || !(from.isEmpty() || from.startsWith(prefix))) {
-      throw new IllegalArgumentException("limit " + limit + ", " + from + " under " + prefix);
+      throw new IllegalArgumentException(
+          ("limit must be at least 1 and from must begin with the prefix: limit %d, from"
+                  + " %s, prefix %s")
+              .formatted(limit, from, prefix));
     }
     // Each read counts the keys from its start to the end of the prefix. A folder that goes beyond
     // a read is skipped: with 900 keys from /a/ on and 40 from /a0 on, /a/ has 860.

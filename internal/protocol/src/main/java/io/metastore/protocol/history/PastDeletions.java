@@ -66,7 +66,8 @@ record PastDeletions(Metastore store, Bytes key, RangeResult now) {
         }
         if (silentNanos > SILENCE_MAX.toNanos()) {
           throw new UnavailableException(
-              ErrorCode.TIMEOUT, "the store has not searched its history within a minute");
+              ErrorCode.TIMEOUT,
+              "the search for past deletions timed out: the store sent nothing for a minute");
         }
         if (!putFollows && !bySilence) {
           watch.requestProgress();

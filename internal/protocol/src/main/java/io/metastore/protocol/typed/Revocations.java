@@ -76,7 +76,7 @@ final class Revocations {
         LogLine.warn(LOG)
             .addKeyValue("id", Long.toString(id, 16))
             .addKeyValue("because", "the revocation was refused: " + e.getMessage())
-            .log("lease ends by its TTL");
+            .log("cannot revoke a lease; it ends when its TTL expires");
       }
       return true;
     } catch (MetastoreException e) {

@@ -162,7 +162,8 @@ record TypedAccessControl(AdminCalls calls) implements AccessControl {
     if (keys.getKey().isEmpty()
         || (permission.keys() instanceof Keys.Between(Bytes from, Bytes to)
             && from.compareTo(to) >= 0)) {
-      throw new IllegalArgumentException("permission: no key is in " + permission.keys());
+      throw new IllegalArgumentException(
+          "permission: the range of keys is empty: " + permission.keys());
     }
     Permission.Builder granted =
         Permission.newBuilder()

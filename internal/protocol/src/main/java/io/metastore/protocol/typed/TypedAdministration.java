@@ -148,7 +148,7 @@ record TypedAdministration(AdminCalls calls, Supplier<List<URI>> endpoints, Task
     } catch (InterruptedException e) {
       throw interrupted();
     } catch (ExecutionException e) {
-      throw new IllegalStateException("the members were not asked", e.getCause());
+      throw new IllegalStateException("cannot ask the members for their status", e.getCause());
     }
     SequencedMap<T, StatusReport> reports = new LinkedHashMap<>();
     all.forEach(one -> reports.put(one, Objects.requireNonNull(answers.get(one))));
@@ -254,7 +254,8 @@ record TypedAdministration(AdminCalls calls, Supplier<List<URI>> endpoints, Task
   @Override
   public void saveSnapshot(Path file) throws IOException {
     if (Files.exists(Objects.requireNonNull(file, "file"))) {
-      throw new FileAlreadyExistsException(file.toString(), null, "a snapshot replaces no file");
+      throw new FileAlreadyExistsException(
+          file.toString(), null, "the file exists; choose another name for the snapshot");
     }
     calls.requireOpen().run();
     Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent());

@@ -123,18 +123,19 @@ final class OwnCertificateTest {
         new KeyFiles(files.text("text.crt", "hello"), good.key()));
     String whole = Files.readString(certificate);
     assertRefused(
-        "cut.crt: has a block that does not end, -----BEGIN CERTIFICATE-----",
+        "cut.crt: has a truncated block: there is no END line for -----BEGIN CERTIFICATE-----",
         new KeyFiles(files.text("cut.crt", whole.substring(0, 100)), good.key()));
     assertRefused(
         "EC.crt: contains no private key in PEM format", new KeyFiles(certificate, certificate));
     assertRefused(
         "locked.key: must be a key without a password;"
-            + " openssl pkey -in ... -out ... removes it",
+            + " remove the password with: openssl pkey -in ... -out ...",
         new KeyFiles(
             certificate, files.text("locked.key", pem("ENCRYPTED PRIVATE KEY", new byte[9]))));
     String old = "Proc-Type: 4,ENCRYPTED\nDEK-Info: AES-128-CBC,00\n\nAAAA\n";
     assertRefused(
-        "old.key: must be a key without a password;" + " openssl pkey -in ... -out ... removes it",
+        "old.key: must be a key without a password;"
+            + " remove the password with: openssl pkey -in ... -out ...",
         new KeyFiles(
             certificate,
             files.text(

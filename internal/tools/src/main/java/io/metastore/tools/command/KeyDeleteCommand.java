@@ -91,7 +91,7 @@ final class KeyDeleteCommand extends ClientCommand {
                 .then(Delete.of(keys)));
     if (!result.succeeded()) {
       throw new CommandFailure(
-          ExitCodes.CONFLICT, "keys were created after the question; nothing was deleted");
+          ExitCodes.CONFLICT, "new keys were created while you confirmed; nothing was deleted");
     }
     return (DeleteResult) result.results().getFirst();
   }

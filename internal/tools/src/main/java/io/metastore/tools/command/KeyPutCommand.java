@@ -84,7 +84,7 @@ final class KeyPutCommand extends ClientCommand {
           result
               .range(0)
               .first()
-              .map(now -> "is of revision " + now.modRevision())
+              .map(now -> "was last changed in revision " + now.modRevision())
               .orElse("is absent");
       throw new CommandFailure(ExitCodes.CONFLICT, "not written, because the key " + state);
     }

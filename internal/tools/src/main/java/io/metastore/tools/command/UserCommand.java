@@ -102,7 +102,8 @@ final class UserCommand extends ClientCommand {
     Optional<String> password = streams.askPassword("Password for " + user);
     if (password.isEmpty()) {
       throw CommandFailure.usage(
-          "no password: type it with the output on the terminal, or pipe it in");
+          "no password: pipe it in, or type it at the prompt, which appears only if the"
+              + " output is not redirected");
     }
     if (!password.equals(streams.askPassword("Once more"))) {
       throw CommandFailure.usage("the passwords differ; nothing was changed");

@@ -160,7 +160,7 @@ public record ClusterAccess(Map<String, String> settings) {
     Optional<Path> certificate = get("cert").map(Path::of);
     Optional<Path> key = get("key").map(Path::of);
     if (certificate.isPresent() != key.isPresent()) {
-      throw CommandFailure.usage("--cert and --key belong together");
+      throw CommandFailure.usage("--cert and --key must be given together");
     }
     String endpoints = get("endpoints").orElse(LOCAL);
     try {

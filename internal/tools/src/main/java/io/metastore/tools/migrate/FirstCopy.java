@@ -69,7 +69,8 @@ final class FirstCopy {
                 + header.getRevision()
                 + ", and the new cluster already has "
                 + mirror.revision()
-                + ": one of the source's members is far behind; try again later, without it");
+                + ": one of the source's members is far behind; try again later, and leave that"
+                + " member out of --from");
       }
       if (!continues(header)) {
         clear(header);

@@ -79,8 +79,9 @@ final class HistoryCopy {
       } catch (StatusRuntimeException e) {
         if (!fragments && e.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED) {
           progress.step(
-              "The source's changes do not fit into a quarter of the heap. Asking for fragments,"
-                  + " which etcd makes slowly of small events; METASTORE_JAVA_OPTS=-Xmx8g avoids it.");
+              "The source's changes do not fit into a quarter of the heap. Asking for"
+                  + " fragments, which is slow with etcd if the events are small. To avoid this,"
+                  + " give the command a larger heap: METASTORE_JAVA_OPTS=-Xmx8g");
           fragmented = Math.max(source.revision(), pieces.startRevision());
           continue;
         }
@@ -111,7 +112,7 @@ final class HistoryCopy {
   }
 
   private boolean overtaken() {
-    progress.step("The source was compacted further than it was copied. Copying it anew.");
+    progress.step("The source has compacted revisions that were not copied yet. Copying it anew.");
     return false;
   }
 

@@ -76,7 +76,8 @@ public final class Migration implements AutoCloseable {
   /** Copies until the thread is interrupted. */
   public void follow() throws IOException, InterruptedException {
     if (isEnded()) {
-      throw new MigrationException("the new cluster has been cut over, and mirrors nothing");
+      throw new MigrationException(
+          "the new cluster has been cut over, so it no longer copies from the source");
     }
     copyUntil(Long.MAX_VALUE);
   }

@@ -69,7 +69,7 @@ public record KeyFile(
           if (size > entryBytesMax) {
             throw text.mistake(
                 entry.line(),
-                "key and value have %d bytes, and a request holds %d; see --max-request-bytes"
+                "key and value have %d bytes, but a request holds at most %d; see --max-request-bytes"
                     .formatted(size, entryBytesMax));
           }
           entries.accept(new Entry(key, entry.value(), entry.line(), entry.lacksValue()));

@@ -123,7 +123,7 @@ final class KeyFileTest {
         "- key: a;  vaule: 1|f:2: unknown field \"vaule\"",
         "- key: a;  value_base64: '#'|f:2: is not Base64",
         "[;{\"key\":\"a\",\"value\":\"1\"},;{\"key\":|f:3: is not JSON",
-        "{;\"a\":null}|f:2: null is no value",
+        "{;\"a\":null}|f:2: null is not allowed",
         "{;\"a\":\"\\ud800\"}|f:2: an escape is half",
         "{\"key\":\"a\",\"value\":\"1\"}|f:1: entries with the fields key and value belong in a list",
       })

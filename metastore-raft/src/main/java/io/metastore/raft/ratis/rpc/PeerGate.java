@@ -86,9 +86,9 @@ final class PeerGate {
       throw new ProtocolException(
           "member "
               + MemberIds.hex(from.member())
-              + " wants member "
+              + " tried to reach member "
               + MemberIds.hex(addressee)
-              + " at the address of this one, "
+              + ", but the address belongs to this member, "
               + MemberIds.hex(self.member()));
     }
   }

@@ -152,7 +152,7 @@ public final class PeerRequests {
           }
           // No transfer begins during a change, so this request is late.
           if (!division.getRaftConf().getPreviousPeers().isEmpty()) {
-            throw new ServerNotReadyException("the members change");
+            throw new ServerNotReadyException("the members of the cluster are changing");
           }
           return Candidacy.takeOver(division, request).toByteArray();
         });

@@ -292,7 +292,7 @@ class PeerRequestsTest {
             follower.configuration(1, 0, 1, 2, 3).getConfigurationEntry().getPeersList());
     append(entries(2, 1, joint.build()));
     assertEquals(
-        "the members change",
+        "the members of the cluster are changing",
         assertThrows(ServerNotReadyException.class, this::takeOver).getMessage());
   }
 

@@ -80,8 +80,8 @@ public final class ArchivedStore implements AutoCloseable {
       try {
         if (view.state().isPartial()) {
           throw new BackupException(
-              "at that point the cluster had only a part of another one, from which it was"
-                  + " migrated; choose a later point");
+              "at that point a migration into the cluster had copied only a part of the data;"
+                  + " choose a later point");
         }
         if (replay.next != null) {
           new ClockCheck(files, point, view, replay.next).run(promises);
@@ -217,7 +217,9 @@ public final class ArchivedStore implements AutoCloseable {
           && after.getHash() != 0
           && at.getHash() != 0) {
         throw new BackupException(
-            file.path() + " does not continue the log before it: it is of another history");
+            file.path()
+                + " does not continue the log before it: the file belongs to another history of"
+                + " the cluster");
       }
     }
 

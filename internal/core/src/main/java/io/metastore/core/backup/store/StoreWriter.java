@@ -48,16 +48,16 @@ public final class StoreWriter implements BackupSink, AutoCloseable {
   public StoreWriter(StorageEngine engine, BackupHeader header) throws BackupException {
     requireSupported(header);
     long revision = header.getRevision();
-    check(revision >= 1, "its revision is " + revision);
+    check(revision >= 1, "its revision is " + revision + ", but must be at least 1");
     check(
         header.getCompactedRevision() <= revision
             && header.getPurgedRevision() <= header.getCompactedRevision()
             && header.getPurgedRevision() >= StoreState.NEVER_COMPACTED,
-        "it is compacted at "
+        "its revisions contradict each other: compacted at "
             + header.getCompactedRevision()
-            + " and before at "
+            + ", purged at "
             + header.getPurgedRevision()
-            + ", with revision "
+            + ", current revision "
             + revision);
     this.header = header;
     history = new HistoryLoader(engine, header.getPurgedRevision());

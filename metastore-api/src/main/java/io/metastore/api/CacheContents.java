@@ -33,6 +33,23 @@ final class CacheContents {
     }
   }
 
+  List<KeyValue> entries(Bytes prefix) {
+    lock.lock();
+    try {
+      List<KeyValue> found = new ArrayList<>();
+      // Not a stream, which would first count the whole tail of the map.
+      for (KeyValue entry : entries.tailMap(prefix).values()) {
+        if (!entry.key().startsWith(prefix)) {
+          break;
+        }
+        found.add(entry);
+      }
+      return Collections.unmodifiableList(found);
+    } finally {
+      lock.unlock();
+    }
+  }
+
   Mark mark() {
     lock.lock();
     try {

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,21 +59,37 @@ public final class InstanceRegistry {
    * @throws IllegalArgumentException if the id is empty
    */
   public Registration register(String id, String value) {
-    Put put = put(id, value);
-    return new Registration(store, put, ttl, Registration.enter(store, put, ttl));
+    return register(id, value, lease -> {});
   }
 
   /**
-   * Like {@link #register}, but does not throw if the store fails or refuses the first attempt. The
-   * attempts then continue in the background, and {@link Registration#isRegistered()} is false
-   * until one succeeds. This suits a program that may start before its cluster has a quorum.
+   * Registers an instance with further keys, which disappear and return together with it. See
+   * {@link #register(String, String)}.
+   *
+   * @param furtherKeys gets each new lease of the instance, and puts the further keys on it. It
+   *     runs before the instance's own key is written, and before the former lease is closed. The
+   *     first call is on the calling thread, later calls are on the registration's thread. If a
+   *     later call throws a {@link MetastoreException}, it is repeated with another lease
+   */
+  public Registration register(String id, String value, Consumer<Lease> furtherKeys) {
+    Put put = put(id, value);
+    Arguments.present(furtherKeys, "furtherKeys");
+    return new Registration(
+        store, put, ttl, furtherKeys, Registration.enter(store, put, ttl, furtherKeys));
+  }
+
+  /**
+   * Like {@link #register(String, String)}, but does not throw if the store fails or refuses the
+   * first attempt. The attempts then continue in the background, and {@link
+   * Registration#isRegistered()} is false until one succeeds. This suits a program that may start
+   * before its cluster has a quorum.
    */
   public Registration registerOrRetry(String id, String value) {
     try {
       return register(id, value);
     } catch (MetastoreException e) {
       // The registration logs the cause if its next attempt fails too.
-      return new Registration(store, put(id, value), ttl, null);
+      return new Registration(store, put(id, value), ttl, lease -> {}, null);
     }
   }
 
@@ -101,22 +118,31 @@ public final class InstanceRegistry {
     private final Metastore store;
     private final Put put;
     private final Duration ttl;
+    private final Consumer<Lease> furtherKeys;
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private final Thread thread;
     // Written by the thread only, once that runs. Null until an attempt has succeeded.
     private volatile @Nullable Entry entry;
 
-    private Registration(Metastore store, Put put, Duration ttl, @Nullable Entry first) {
+    private Registration(
+        Metastore store,
+        Put put,
+        Duration ttl,
+        Consumer<Lease> furtherKeys,
+        @Nullable Entry first) {
       this.store = store;
       this.put = put;
       this.ttl = ttl;
+      this.furtherKeys = furtherKeys;
       entry = first;
       thread = Background.start("registration", this::keep);
     }
 
-    private static Entry enter(Metastore store, Put put, Duration ttl) {
+    private static Entry enter(
+        Metastore store, Put put, Duration ttl, Consumer<Lease> furtherKeys) {
       Lease lease = store.lease(ttl);
       try {
+        furtherKeys.accept(lease);
         TxnResult result = store.txn(Txn.when().then(put.withLease(lease), Range.of(put.key())));
         long created = result.range(1).first().orElseThrow().createRevision();
         Place place = new Place(put.key(), created, lease);
@@ -148,7 +174,7 @@ public final class InstanceRegistry {
       boolean reported = false;
       while (backoff.pause()) {
         try {
-          entry = enter(store, put, ttl);
+          entry = enter(store, put, ttl, furtherKeys);
           if (former != null) {
             // Afterwards: the key may still be on the former lease, and would vanish for a moment.
             former.lease().close();

@@ -116,6 +116,14 @@ public final class PrefixCache implements AutoCloseable {
   }
 
   /**
+   * Returns the entries whose whole keys begin with a prefix, at one revision and in key order.
+   * Unlike {@link #snapshot()}, it copies no other entries.
+   */
+  public List<KeyValue> entries(String prefix) {
+    return contents.entries(Bytes.of(Arguments.present(prefix, "prefix")));
+  }
+
+  /**
    * Returns all entries at one revision. Use it to read keys that belong together. The first call
    * after a change copies the map, but no keys or values.
    */

@@ -3,6 +3,7 @@ package io.metastore.api;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnknownOutcomeException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
@@ -45,6 +46,23 @@ public final class SharedCounter {
     KeyValue written =
         store.update(key, old -> Long.toString(sum(old.map(this::parse).orElse(0L), delta)));
     return parse(written.valueText());
+  }
+
+  /**
+   * Sets the number if it is the expected one, and returns true in that case.
+   *
+   * @throws RefusedException if the key has a value that is not a number
+   */
+  public boolean compareAndSet(long expected, long number) {
+    AtomicBoolean matched = new AtomicBoolean();
+    store.update(
+        key,
+        old -> {
+          String present = old.orElse("0");
+          matched.set(parse(present) == expected);
+          return matched.get() ? Long.toString(number) : present;
+        });
+    return matched.get();
   }
 
   private long sum(long number, long delta) {

@@ -122,6 +122,26 @@ abstract class RecipeContract extends ReadWriteLockAndBarrierContract {
   }
 
   @Test
+  void counterIsSetOnlyFromTheExpectedNumber() {
+    SharedCounter counter = store.counter(root);
+    assertFalse(counter.compareAndSet(1, 5));
+    assertTrue(counter.compareAndSet(0, 7));
+    assertFalse(counter.compareAndSet(0, 9));
+    assertTrue(counter.compareAndSet(7, 7));
+    assertEquals(7, counter.get());
+  }
+
+  @Test
+  void cacheReturnsTheEntriesOfAPrefix() {
+    List.of("a", "b", "b/1", "b/2", "b0").forEach(key -> store.put(below + key, key));
+    try (PrefixCache cache = store.cache(below)) {
+      List<KeyValue> entries = cache.entries(below + "b/");
+      assertEquals(List.of("b/1", "b/2"), entries.stream().map(KeyValue::valueText).toList());
+      assertEquals(List.of(), cache.entries(below + "c"));
+    }
+  }
+
+  @Test
   void updateKeepsTheLeaseAndReturnsTheStoredEntry() {
     KeyValue created = store.update(root, old -> old.orElse("new"));
     assertEquals(store.get(root), Optional.of(created));
@@ -244,6 +264,22 @@ abstract class RecipeContract extends ReadWriteLockAndBarrierContract {
       assertEquals(Map.of("me", "here"), registry.instances());
     }
     assertEquals(Map.of(), registry.instances());
+  }
+
+  @Test
+  void furtherKeysOfAnInstanceMoveToItsNewLeaseAndEndWithIt() {
+    InstanceRegistry registry = store.registry(root).withTtl(LONG);
+    try (InstanceRegistry.Registration me =
+        registry.register("me", "", lease -> store.put(Put.of(root, "").withLease(lease)))) {
+      KeyValue first = store.get(root).orElseThrow();
+      assertEquals(leaseOf(below + "me"), first.lease());
+      store.delete(me.key());
+      Await.until("the former lease ends", () -> !store.leases().contains(first.lease()));
+      KeyValue moved = store.get(root).orElseThrow();
+      assertEquals(leaseOf(below + "me"), moved.lease());
+      assertEquals(first.createRevision(), moved.createRevision(), "the key was never missing");
+    }
+    assertEquals(Optional.empty(), store.get(root));
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.metastore.junit;
 import io.metastore.api.Metastore;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -30,15 +31,21 @@ final class CallGate {
         Proxy.newProxyInstance(
             CallGate.class.getClassLoader(),
             new Class<?>[] {Metastore.class},
-            (proxy, method, arguments) -> call(store, method, arguments));
+            (proxy, method, arguments) -> call(store, proxy, method, arguments));
   }
 
-  private Object call(Metastore store, Method method, Object[] arguments) throws Throwable {
+  private Object call(Metastore store, Object proxy, Method method, Object[] arguments)
+      throws Throwable {
+    if (store.getClass().getMethod(method.getName(), method.getParameterTypes()).isDefault()) {
+      // Recipes and namespaces keep the store that has made them, which must be the guarded one.
+      return InvocationHandler.invokeDefault(proxy, method, arguments);
+    }
     if (!method.getName().equals("close")) {
       await();
     }
     try {
-      return method.invoke(store, arguments);
+      Object result = method.invoke(store, arguments);
+      return result instanceof Metastore view ? guard(view) : result;
     } catch (InvocationTargetException e) {
       throw e.getCause();
     }

@@ -40,6 +40,7 @@
     <module>libraries/junit</module>
     <module>libraries/bom</module>
     <module>libraries/spring-boot-starter</module>
+    <module>libraries/vertx</module>
     <module>tests/client-it</module>
     <module>tests/examples</module>
     <module>tests/compatibility</module>
@@ -80,6 +81,7 @@
     <assembly.skipAssembly>false</assembly.skipAssembly>
     <relocation.phase>package</relocation.phase>
 
+    <assertj.version>3.27.7</assertj.version>
     <checkstyle.version>13.11.0</checkstyle.version>
     <errorprone.version>2.52.0</errorprone.version>
     <htm.version>3.1.1</htm.version>
@@ -97,6 +99,7 @@
     <!-- Spring Cloud Commons of the release train for each Boot. -->
     <spring-cloud-boot-3.version>4.3.0</spring-cloud-boot-3.version>
     <spring-cloud-boot-4.version>5.1.0</spring-cloud-boot-4.version>
+    <vertx.version>5.2.3</vertx.version>
   </properties>
 
   <dependencyManagement>
@@ -228,6 +231,11 @@
         <groupId>com.h2database</groupId>
         <artifactId>h2-mvstore</artifactId>
         <version>2.4.240</version>
+      </dependency>
+      <dependency>
+        <groupId>junit</groupId>
+        <artifactId>junit</artifactId>
+        <version>4.13.2</version>
       </dependency>
       <dependency>
         <groupId>org.rocksdb</groupId>

@@ -140,6 +140,11 @@
         <artifactId>metastore-transport-grpc</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.metastore</groupId>
+        <artifactId>metastore-vertx</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

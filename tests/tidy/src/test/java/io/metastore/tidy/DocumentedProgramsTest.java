@@ -107,6 +107,13 @@ class DocumentedProgramsTest {
     assertEquals(shedLock, versions(Path.of("docs/shedlock.md")).get("shedlock-spring"));
   }
 
+  @Test
+  void vertxExampleIsInItsGuideAndHasTheVertxOfThisBuild() throws IOException {
+    assertEquals(2, blocks("docs/vertx.md").size());
+    String vertx = versions(Path.of("examples/vertx/pom.xml")).get("vertx-core");
+    assertTrue(tree.read(Path.of("pom.xml")).contains("<vertx.version>" + vertx + "<"));
+  }
+
   /** A reader of an old number would not get what this build was tried with. */
   @Test
   void examplesUseTheVersionsOfThisBuild() throws IOException {

@@ -1,0 +1,136 @@
+package io.metastore.vertx;
+
+import static io.metastore.vertx.StoredMap.FOREVER;
+import static io.metastore.vertx.ValueCodec.encode;
+
+import io.metastore.api.Bytes;
+import io.vertx.core.Future;
+import io.vertx.core.shareddata.AsyncMap;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Vert.x's asynchronous map. Arguments are encoded on the calling thread, so the caller may change
+ * them as soon as a method has returned. Thread-safe.
+ */
+final class ClusterAsyncMap<K, V> implements AsyncMap<K, V> {
+  private final StoredMap<K, V> map;
+  private final StoreCalls calls;
+
+  ClusterAsyncMap(StoredMap<K, V> map, StoreCalls calls) {
+    this.map = map;
+    this.calls = calls;
+  }
+
+  @Override
+  public Future<@Nullable V> get(K key) {
+    return orNull(call(key, map::get));
+  }
+
+  @Override
+  public Future<Void> put(K key, V value) {
+    return call(key, value, (k, v) -> map.put(k, v, FOREVER)).mapEmpty();
+  }
+
+  @Override
+  public Future<Void> put(K key, V value, long ttlMillis) {
+    return call(key, value, (k, v) -> map.put(k, v, seconds(ttlMillis))).mapEmpty();
+  }
+
+  @Override
+  public Future<@Nullable V> putIfAbsent(K key, V value) {
+    return orNull(call(key, value, (k, v) -> map.putIfAbsent(k, v, FOREVER)));
+  }
+
+  @Override
+  public Future<@Nullable V> putIfAbsent(K key, V value, long ttlMillis) {
+    return orNull(call(key, value, (k, v) -> map.putIfAbsent(k, v, seconds(ttlMillis))));
+  }
+
+  @Override
+  public Future<@Nullable V> remove(K key) {
+    return orNull(call(key, map::remove));
+  }
+
+  @Override
+  public Future<Boolean> removeIfPresent(K key, V value) {
+    return call(key, value, map::removeIfPresent);
+  }
+
+  @Override
+  public Future<@Nullable V> replace(K key, V value) {
+    return orNull(call(key, value, (k, v) -> map.replace(k, v, FOREVER)));
+  }
+
+  @Override
+  public Future<@Nullable V> replace(K key, V value, long ttlMillis) {
+    return orNull(call(key, value, (k, v) -> map.replace(k, v, seconds(ttlMillis))));
+  }
+
+  @Override
+  public Future<Boolean> replaceIfPresent(K key, V oldValue, V newValue) {
+    Bytes expected = encode(oldValue);
+    return call(key, newValue, (k, v) -> map.replaceIfPresent(k, expected, v, FOREVER));
+  }
+
+  @Override
+  public Future<Boolean> replaceIfPresent(K key, V oldValue, V newValue, long ttlMillis) {
+    Bytes expected = encode(oldValue);
+    return call(key, newValue, (k, v) -> map.replaceIfPresent(k, expected, v, seconds(ttlMillis)));
+  }
+
+  @Override
+  public Future<Void> clear() {
+    return calls.future(map::clear).mapEmpty();
+  }
+
+  @Override
+  public Future<Integer> size() {
+    return calls.future(map::size);
+  }
+
+  @Override
+  public Future<Set<K>> keys() {
+    return calls.future(map::keys);
+  }
+
+  @Override
+  public Future<List<V>> values() {
+    return calls.future(() -> new ArrayList<>(map.entries(0).values()));
+  }
+
+  @Override
+  public Future<Map<K, V>> entries() {
+    return calls.future(() -> map.entries(0));
+  }
+
+  private <T> Future<T> call(K key, Function<Bytes, T> call) {
+    Bytes encoded = encode(key);
+    return calls.future(() -> call.apply(encoded));
+  }
+
+  private <T> Future<T> call(K key, V value, BiFunction<Bytes, Bytes, T> call) {
+    Bytes encoded = encode(value);
+    return call(key, k -> call.apply(k, encoded));
+  }
+
+  // The function of Future.map may return null, which its signature does not say to NullAway.
+  @SuppressWarnings("NullAway")
+  private Future<@Nullable V> orNull(Future<Optional<V>> result) {
+    return result.map(value -> value.orElse(null));
+  }
+
+  private static long seconds(long ttlMillis) {
+    if (ttlMillis <= 0) {
+      throw new IllegalArgumentException("ttl must be positive: " + ttlMillis + " ms");
+    }
+    return Math.ceilDiv(ttlMillis, TimeUnit.SECONDS.toMillis(1));
+  }
+}

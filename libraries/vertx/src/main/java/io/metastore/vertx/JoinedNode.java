@@ -1,0 +1,116 @@
+package io.metastore.vertx;
+
+import io.metastore.api.Compare;
+import io.metastore.api.Delete;
+import io.metastore.api.InstanceRegistry;
+import io.metastore.api.Keys;
+import io.metastore.api.Metastore;
+import io.metastore.api.PrefixCache;
+import io.metastore.api.Txn;
+import io.vertx.core.Vertx;
+import io.vertx.core.shareddata.AsyncMap;
+import io.vertx.core.shareddata.Counter;
+import io.vertx.core.spi.cluster.NodeListener;
+import io.vertx.core.spi.cluster.RegistrationListener;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The parts of a node from its join until it leaves. Thread-safe. */
+final class JoinedNode implements AutoCloseable {
+  /** Synchronous map in which Vert.x keeps the verticles that fail over, by their nodes. */
+  private static final String FAILOVER_MAP = "__vertx.haInfo";
+
+  /** Number of queues for changes of counters. Counters share them by the hash of their names. */
+  private static final int COUNTER_QUEUES = 64;
+
+  private final Metastore store;
+  private final NodeKeys keys;
+  private final InstanceRegistry.Registration registration;
+  private final PrefixCache live;
+  private final NodeView view;
+  private final Subscriptions subscriptions;
+  private final StoreCalls calls;
+  private final ClusterLocks locks;
+  private final List<Semaphore> counterTurns =
+      Stream.generate(() -> new Semaphore(1, true)).limit(COUNTER_QUEUES).toList();
+
+  /** Joins, and blocks for that. After a failure, nothing is left running. */
+  JoinedNode(
+      Vertx vertx,
+      Metastore whole,
+      String id,
+      Duration ttl,
+      Supplier<NodeListener> nodeListener,
+      Supplier<RegistrationListener> consumerListener) {
+    store = whole.namespace(KeyLayout.ROOT);
+    // The store outlives a cluster whose nodes were all killed. Their verticles must not return.
+    store.txn(
+        Txn.when(Compare.createRevision(Keys.prefix(KeyLayout.NODES)).equalTo(0L))
+            .then(Delete.of(Keys.prefix(StoredMap.prefix(KeyLayout.SYNC_MAPS, FAILOVER_MAP)))));
+    keys = new NodeKeys(store);
+    registration = store.registry(KeyLayout.NODES).withTtl(ttl).register(id, "", keys::moveTo);
+    try {
+      live = store.cache(Keys.prefix(KeyLayout.LIVE), ttl);
+    } catch (RuntimeException e) {
+      registration.close();
+      throw e;
+    }
+    keys.start();
+    view = new NodeView(live, nodeListener);
+    subscriptions = new Subscriptions(store, live, id, keys, consumerListener);
+    live.addListener(subscriptions);
+    live.addListener(view);
+    calls = new StoreCalls(vertx);
+    locks = new ClusterLocks(store, ttl, calls);
+  }
+
+  List<String> nodes() {
+    return view.nodes();
+  }
+
+  Subscriptions subscriptions() {
+    return subscriptions;
+  }
+
+  StoreCalls calls() {
+    return calls;
+  }
+
+  ClusterLocks locks() {
+    return locks;
+  }
+
+  <K, V> AsyncMap<K, V> asyncMap(String name) {
+    return new ClusterAsyncMap<>(new StoredMap<>(store, KeyLayout.MAPS, name), calls);
+  }
+
+  <K, V> Map<K, V> syncMap(String name) {
+    // Vert.x takes an entry without a node for that of a dead node. So during an event, it must not
+    // see the entries of nodes that have joined after the event.
+    return new ClusterSyncMap<>(
+        new StoredMap<>(store, KeyLayout.SYNC_MAPS, name),
+        name.equals(FAILOVER_MAP) ? NodeView::eventRevision : () -> 0);
+  }
+
+  Counter counter(String name) {
+    return new ClusterCounter(
+        store.counter(KeyLayout.COUNTERS + KeyLayout.escape(name)),
+        calls,
+        counterTurns.get(Math.floorMod(name.hashCode(), COUNTER_QUEUES)));
+  }
+
+  /** Leaves, and blocks for that. If the store does not answer, the keys end by their TTL. */
+  @Override
+  public void close() {
+    live.close();
+    view.close();
+    keys.close();
+    locks.close();
+    registration.close();
+    calls.close();
+  }
+}

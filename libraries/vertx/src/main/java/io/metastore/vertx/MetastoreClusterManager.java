@@ -1,0 +1,300 @@
+package io.metastore.vertx;
+
+import io.metastore.api.Metastore;
+import io.metastore.api.error.UnavailableException;
+import io.metastore.api.error.UnknownOutcomeException;
+import io.vertx.core.Completable;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.shareddata.AsyncMap;
+import io.vertx.core.shareddata.Counter;
+import io.vertx.core.shareddata.Lock;
+import io.vertx.core.spi.cluster.ClusterManager;
+import io.vertx.core.spi.cluster.NodeInfo;
+import io.vertx.core.spi.cluster.NodeListener;
+import io.vertx.core.spi.cluster.RegistrationInfo;
+import io.vertx.core.spi.cluster.RegistrationListener;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Cluster manager for Vert.x 5 that keeps nodes, consumers, maps, locks and counters in a store: an
+ * embedded one, MetaStore's servers, or etcd. Its keys begin with {@code /vertx/}.
+ *
+ * <p>{@code Vertx.clusteredVertx} finds this class by itself. A program that has a store already
+ * passes it:
+ *
+ * <pre>{@code
+ * Vertx.builder().withClusterManager(new MetastoreClusterManager(store)).buildClustered();
+ * }</pre>
+ *
+ * <p>Each Vert.x instance needs a manager of its own. Thread-safe. No method blocks; only the
+ * synchronous maps do. Futures fail with the exceptions of {@link Metastore}.
+ */
+public final class MetastoreClusterManager implements ClusterManager {
+  private static final System.Logger LOG =
+      System.getLogger(MetastoreClusterManager.class.getName());
+  private static final Duration JOIN_PAUSE = Duration.ofMillis(200);
+
+  private final String nodeId = UUID.randomUUID().toString();
+  private final @Nullable Metastore given;
+  private final Duration givenTtl;
+  // Held during a whole join or leave.
+  private final ReentrantLock lifecycle = new ReentrantLock();
+  // Guarded by lifecycle: the store that this manager has opened, and so must close.
+  private @Nullable Metastore opened;
+  // Written under lifecycle, like the next field.
+  private volatile @Nullable JoinedNode node;
+  private volatile @Nullable String peerHost;
+  // Vert.x sets the remaining fields while it starts.
+  private volatile @Nullable Vertx vertx;
+  private volatile @Nullable NodeInfo nodeInfo;
+  private volatile RegistrationListener consumerListener = new RegistrationListener() {};
+  private volatile NodeListener nodeListener =
+      new NodeListener() {
+        @Override
+        public void nodeAdded(String id) {}
+
+        @Override
+        public void nodeLeft(String id) {}
+      };
+
+  /**
+   * Creates a manager that opens the store of the properties {@code vertx.metastore.*} when it
+   * joins, and closes that store when it leaves.
+   */
+  public MetastoreClusterManager() {
+    given = null;
+    givenTtl = ClusterSettings.TTL;
+  }
+
+  /**
+   * Creates a manager that uses the program's store, and reads no properties. The program closes
+   * the store after Vert.x. Clusters that share a store each need a {@link Metastore#namespace}.
+   */
+  public MetastoreClusterManager(Metastore store) {
+    this(store, ClusterSettings.TTL);
+  }
+
+  /**
+   * Like {@link #MetastoreClusterManager(Metastore)}, with another TTL than 10 seconds.
+   *
+   * @param ttl time for which a dead node stays in the cluster and keeps its locks
+   * @throws IllegalArgumentException if the TTL is less than a second
+   */
+  public MetastoreClusterManager(Metastore store, Duration ttl) {
+    if (ttl.toSeconds() < 1) {
+      throw new IllegalArgumentException("ttl must be at least a second: " + ttl);
+    }
+    given = Objects.requireNonNull(store, "store");
+    givenTtl = ttl;
+  }
+
+  @Override
+  public void init(Vertx instance) {
+    if (vertx != null) {
+      throw new IllegalStateException("each Vert.x instance needs a cluster manager of its own");
+    }
+    vertx = instance;
+  }
+
+  @Override
+  public void join(Completable<Void> promise) {
+    Vertx instance = Objects.requireNonNull(vertx, "init must be called before join");
+    Context context = instance.getOrCreateContext();
+    inBackground(
+        () -> enter(instance),
+        (nothing, failure) -> context.runOnContext(now -> promise.complete(null, failure)));
+  }
+
+  private void enter(Vertx instance) {
+    if (node != null) {
+      return;
+    }
+    if (given != null) {
+      node = enter(instance, given, givenTtl, ClusterSettings.JOIN_TIMEOUT);
+      return;
+    }
+    ClusterSettings settings = ClusterSettings.read();
+    Duration ttl = settings.ttl();
+    Duration timeout = settings.joinTimeout();
+    Metastore store = settings.open();
+    try {
+      peerHost = settings.peerHost().orElse(null);
+      node = enter(instance, store, ttl, timeout);
+      opened = store;
+    } catch (RuntimeException | Error e) {
+      store.close();
+      throw e;
+    }
+  }
+
+  /** Tries until the store answers: the first member of an embedded cluster waits for a second. */
+  private JoinedNode enter(Vertx instance, Metastore store, Duration ttl, Duration timeout) {
+    long start = System.nanoTime();
+    for (boolean first = true; ; first = false) {
+      try {
+        return new JoinedNode(
+            instance, store, nodeId, ttl, () -> nodeListener, () -> consumerListener);
+      } catch (UnavailableException | UnknownOutcomeException e) {
+        if (System.nanoTime() - start > timeout.toNanos()) {
+          throw e;
+        }
+        if (first) {
+          LOG.log(Level.WARNING, "Vert.x waits for the store: {0}", e.getMessage());
+        }
+        LockSupport.parkNanos(JOIN_PAUSE.toNanos());
+      }
+    }
+  }
+
+  @Override
+  public void leave(Completable<Void> promise) {
+    // Not completed on a context: Vert.x may wait for the result on an event loop.
+    inBackground(this::exit, promise);
+  }
+
+  private void exit() {
+    JoinedNode leaving = node;
+    Metastore store = opened;
+    node = null;
+    opened = null;
+    try (store) {
+      if (leaving != null) {
+        leaving.close();
+      }
+    }
+  }
+
+  private void inBackground(Runnable step, Completable<Void> done) {
+    // No daemon thread: main may have returned, and Vert.x starts its own threads only when needed.
+    Thread.ofPlatform().daemon(false).name("metastore-vertx-node").start(() -> run(step, done));
+  }
+
+  private void run(Runnable step, Completable<Void> done) {
+    Throwable failure = null;
+    lifecycle.lock();
+    try {
+      step.run();
+    } catch (RuntimeException | Error e) {
+      failure = e;
+    } finally {
+      lifecycle.unlock();
+    }
+    done.complete(null, failure);
+  }
+
+  /** Runs an action that completes the promise, or fails the promise outside a cluster. */
+  private void ifJoined(Completable<?> promise, Consumer<JoinedNode> action) {
+    JoinedNode joined = node;
+    if (joined == null) {
+      promise.fail(StoreCalls.notJoined());
+    } else {
+      action.accept(joined);
+    }
+  }
+
+  @Override
+  public boolean isActive() {
+    return node != null;
+  }
+
+  @Override
+  public String getNodeId() {
+    return nodeId;
+  }
+
+  @Override
+  public List<String> getNodes() {
+    JoinedNode joined = node;
+    return joined == null ? List.of() : joined.nodes();
+  }
+
+  @Override
+  public void nodeListener(NodeListener listener) {
+    nodeListener = Objects.requireNonNull(listener, "listener");
+  }
+
+  /** Returns the host of an embedded member's peer URL, as the default for the event bus. */
+  @Override
+  public @Nullable String clusterHost() {
+    return peerHost;
+  }
+
+  @Override
+  public void setNodeInfo(NodeInfo info, Completable<Void> promise) {
+    nodeInfo = info;
+    ifJoined(promise, joined -> joined.subscriptions().publish(info, promise));
+  }
+
+  @Override
+  public @Nullable NodeInfo getNodeInfo() {
+    return nodeInfo;
+  }
+
+  @Override
+  public void getNodeInfo(String id, Completable<NodeInfo> promise) {
+    ifJoined(
+        promise, joined -> joined.calls().start(() -> joined.subscriptions().info(id), promise));
+  }
+
+  @Override
+  public void registrationListener(RegistrationListener listener) {
+    consumerListener = Objects.requireNonNull(listener, "listener");
+  }
+
+  @Override
+  public void addRegistration(String address, RegistrationInfo info, Completable<Void> promise) {
+    ifJoined(promise, joined -> joined.subscriptions().add(address, info, promise));
+  }
+
+  @Override
+  public void removeRegistration(String address, RegistrationInfo info, Completable<Void> promise) {
+    JoinedNode joined = node;
+    if (joined == null) {
+      // The consumers have left together with the node.
+      promise.succeed();
+    } else {
+      joined.subscriptions().remove(address, info, promise);
+    }
+  }
+
+  @Override
+  public void getRegistrations(String address, Completable<List<RegistrationInfo>> promise) {
+    ifJoined(
+        promise,
+        joined -> joined.calls().start(() -> joined.subscriptions().consumers(address), promise));
+  }
+
+  @Override
+  public <K, V> void getAsyncMap(String name, Completable<AsyncMap<K, V>> promise) {
+    ifJoined(promise, joined -> promise.succeed(joined.asyncMap(name)));
+  }
+
+  @Override
+  public <K, V> Map<K, V> getSyncMap(String name) {
+    JoinedNode joined = node;
+    if (joined == null) {
+      throw StoreCalls.notJoined();
+    }
+    return joined.syncMap(name);
+  }
+
+  @Override
+  public void getLockWithTimeout(String name, long timeoutMillis, Completable<Lock> promise) {
+    ifJoined(promise, joined -> joined.locks().acquire(name, timeoutMillis, promise));
+  }
+
+  @Override
+  public void getCounter(String name, Completable<Counter> promise) {
+    ifJoined(promise, joined -> promise.succeed(joined.counter(name)));
+  }
+}

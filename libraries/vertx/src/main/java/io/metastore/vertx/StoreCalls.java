@@ -1,0 +1,118 @@
+package io.metastore.vertx;
+
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.RefusedException;
+import io.metastore.api.error.UnavailableException;
+import io.vertx.core.Completable;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxException;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/** Runner of blocking calls for callers that must not block. Thread-safe. */
+final class StoreCalls implements AutoCloseable {
+  /** Further calls of maps wait here, because the store would refuse a large burst. */
+  private static final int IN_FLIGHT_MAX = 256;
+
+  /** Longest wait for a turn. It limits the calls that pile up during an outage. */
+  private static final Duration TURN_MAX = Duration.ofSeconds(30);
+
+  private static final Duration CLOSE_MAX = Duration.ofSeconds(10);
+
+  private final Vertx vertx;
+  private final Semaphore inFlight = new Semaphore(IN_FLIGHT_MAX, true);
+  // Not Vert.x's worker threads, which a few waiters for a lock would use up.
+  private final ExecutorService threads =
+      Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("metastore-vertx").factory());
+
+  StoreCalls(Vertx vertx) {
+    this.vertx = vertx;
+  }
+
+  /** Returns the failure of a call on a node that has not joined, or has left. */
+  static RefusedException notJoined() {
+    return new RefusedException(ErrorCode.STOPPED, "this Vert.x node is not in a cluster");
+  }
+
+  /** Starts a call, and reports its result on the call's thread. */
+  <T> void start(Callable<T> call, Completable<T> done) {
+    try {
+      threads.execute(() -> run(call, done));
+    } catch (RejectedExecutionException e) {
+      done.fail(notJoined());
+    }
+  }
+
+  private static <T> void run(Callable<T> call, Completable<T> done) {
+    T result;
+    try {
+      result = call.call();
+    } catch (InterruptedException e) {
+      done.fail(new VertxException("the node has left the cluster during the call", e));
+      return;
+    } catch (Exception | Error e) {
+      done.fail(e);
+      return;
+    }
+    done.succeed(result);
+  }
+
+  /** Starts a call whose future completes on the caller's context. */
+  <T> Future<T> future(Callable<T> call) {
+    return future(inFlight, call);
+  }
+
+  /** Like {@link #future(Callable)}, for a call that needs one of these permits. */
+  <T> Future<T> future(Semaphore turns, Callable<T> call) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    Future<T> future = Future.fromCompletionStage(result, vertx.getOrCreateContext());
+    start(
+        () -> inTurn(turns, call),
+        (value, failure) -> {
+          if (failure == null) {
+            result.complete(value);
+          } else {
+            result.completeExceptionally(failure);
+          }
+        });
+    return future;
+  }
+
+  private static <T> T inTurn(Semaphore turns, Callable<T> call) throws Exception {
+    if (!turns.tryAcquire(TURN_MAX.toSeconds(), TimeUnit.SECONDS)) {
+      throw new UnavailableException(
+          ErrorCode.REQUEST_TOO_MANY_REQUESTS,
+          "the call was not sent: it has waited " + TURN_MAX.toSeconds() + " s for earlier calls");
+    }
+    try {
+      return call.call();
+    } finally {
+      turns.release();
+    }
+  }
+
+  @Override
+  public void close() {
+    drain(threads);
+  }
+
+  /** Refuses new tasks, waits some seconds for those under way, and interrupts the rest. */
+  static void drain(ExecutorService threads) {
+    threads.shutdown();
+    try {
+      if (threads.awaitTermination(CLOSE_MAX.toSeconds(), TimeUnit.SECONDS)) {
+        return;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    threads.shutdownNow();
+  }
+}

@@ -1,0 +1,142 @@
+package io.metastore.vertx;
+
+import io.metastore.api.KeyValue;
+import io.metastore.api.Keys;
+import io.metastore.api.Metastore;
+import io.metastore.api.PrefixCache;
+import io.metastore.api.Range;
+import io.metastore.api.WatchEvent;
+import io.metastore.api.error.UnavailableException;
+import io.metastore.api.error.UnknownOutcomeException;
+import io.vertx.core.Completable;
+import io.vertx.core.VertxException;
+import io.vertx.core.json.JsonObject;
+import io.vertx.core.spi.cluster.NodeInfo;
+import io.vertx.core.spi.cluster.RegistrationInfo;
+import io.vertx.core.spi.cluster.RegistrationListener;
+import io.vertx.core.spi.cluster.RegistrationUpdateEvent;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * What the event bus needs to send a message: the consumers of an address, and the host and port of
+ * their nodes. During an outage of the store, the answers come from the cache. Thread-safe.
+ */
+final class Subscriptions implements PrefixCache.Listener {
+  private static final String LOCAL = "local";
+  private static final Pattern CONSUMER =
+      Pattern.compile(KeyLayout.CONSUMERS + "(?<address>[^/]*)/(?<node>[^/]+)/(?<seq>-?\\d+)");
+
+  private final Metastore store;
+  private final PrefixCache live;
+  private final String nodeId;
+  private final NodeKeys own;
+  private final Supplier<RegistrationListener> listener;
+
+  Subscriptions(
+      Metastore store,
+      PrefixCache live,
+      String nodeId,
+      NodeKeys own,
+      Supplier<RegistrationListener> listener) {
+    this.store = store;
+    this.live = live;
+    this.nodeId = nodeId;
+    this.own = own;
+    this.listener = listener;
+  }
+
+  void publish(NodeInfo info, Completable<Void> done) {
+    JsonObject json =
+        new JsonObject()
+            .put("host", info.host())
+            .put("port", info.port())
+            .put("metadata", info.metadata());
+    own.put(KeyLayout.ADDRESSES + nodeId, json.encode(), done);
+  }
+
+  /** Returns the host and port of a node. Blocks if the cache does not have them yet. */
+  NodeInfo info(String node) {
+    String key = KeyLayout.ADDRESSES + node;
+    KeyValue entry =
+        live.get(key)
+            .or(() -> store.get(key))
+            .orElseThrow(() -> new VertxException(node + " is not a node of the cluster", true));
+    JsonObject json = new JsonObject(entry.valueText());
+    return new NodeInfo(
+        json.getString("host"), json.getInteger("port"), json.getJsonObject("metadata"));
+  }
+
+  void add(String address, RegistrationInfo consumer, Completable<Void> done) {
+    own.put(key(address, consumer), consumer.localOnly() ? LOCAL : "", done);
+  }
+
+  void remove(String address, RegistrationInfo consumer, Completable<Void> done) {
+    own.remove(key(address, consumer), done);
+  }
+
+  /** Reads the consumers of an address, and blocks for that. */
+  List<RegistrationInfo> consumers(String address) {
+    String prefix = prefix(address);
+    if (!live.isInTouch()) {
+      return parse(live.entries(prefix));
+    }
+    try {
+      // Not the cache: a consumer whose registration has completed must get the first message.
+      return parse(store.range(Range.of(Keys.prefix(prefix))).entries());
+    } catch (UnavailableException | UnknownOutcomeException e) {
+      return parse(live.entries(prefix));
+    }
+  }
+
+  @Override
+  public void changed(PrefixCache.Change change) {
+    Set<String> addresses = new LinkedHashSet<>();
+    for (WatchEvent event : change.events()) {
+      String key = event.key().utf8();
+      Matcher consumer = CONSUMER.matcher(key);
+      boolean isConsumer = consumer.matches();
+      if (isConsumer) {
+        addresses.add(KeyLayout.unescape(consumer.group("address")));
+      }
+      if (isConsumer
+          ? consumer.group("node").equals(nodeId)
+          : key.equals(KeyLayout.ADDRESSES + nodeId)) {
+        own.observed(key, event instanceof WatchEvent.Stored);
+      }
+    }
+    RegistrationListener bus = listener.get();
+    for (String address : addresses) {
+      if (bus.wantsUpdatesFor(address)) {
+        bus.registrationsUpdated(
+            new RegistrationUpdateEvent(address, parse(live.entries(prefix(address)))));
+      }
+    }
+  }
+
+  private static String prefix(String address) {
+    return KeyLayout.CONSUMERS + KeyLayout.escape(address) + "/";
+  }
+
+  private static String key(String address, RegistrationInfo consumer) {
+    return prefix(address) + consumer.nodeId() + "/" + consumer.seq();
+  }
+
+  private static List<RegistrationInfo> parse(List<KeyValue> entries) {
+    List<RegistrationInfo> consumers = new ArrayList<>();
+    for (KeyValue entry : entries) {
+      Matcher key = CONSUMER.matcher(entry.keyText());
+      if (key.matches()) {
+        boolean local = entry.valueText().equals(LOCAL);
+        consumers.add(
+            new RegistrationInfo(key.group("node"), Long.parseLong(key.group("seq")), local));
+      }
+    }
+    return consumers;
+  }
+}

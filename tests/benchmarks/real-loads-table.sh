@@ -1,88 +1,133 @@
-# The table of real-loads.sh, which sources this file. It is made from the files
-# WORK/results/SERVER/ROW.FIGURE, which have a number for each round.
+# The results and the table of real-loads.sh, which sources this file. Both files have a line of headings, and tabs
+# between their columns. Their lines are in the order of the measurements.
 # shellcheck shell=bash
 # shellcheck disable=SC2154  # real-loads.sh and servers.sh set the variables
 
-# The median of a figure; nothing if it was never measured.
-figure() { # server row figure
-  if [ -s "$results/$1/$2.$3" ]; then median <"$results/$1/$2.$3"; fi
+figures=$results/figures.tsv
+failures=$results/failures.tsv
+
+record() { # server row round figure value
+  printf '%s\t%s\t%s\t%s\t%s\n' "$@" >>"$figures"
 }
 
-# A cell for each server, and the ratio of the last to the first.
-cells() { # row figure digits
-  local server number first last
-  for server in "${servers[@]}"; do
-    number=$(figure "$server" "$1" "$2")
-    if [ -n "$number" ]; then printf " %.$3f" "$number"; else printf ' none'; fi
-    if [ -e "$results/$server/$1.failed" ]; then printf ' (failed)'; fi
-    printf ' |'
+failed() { # server row reason
+  say "FAILED: $1, $2: $3"
+  printf '%s\t%s\t%s\n' "$@" >>"$failures"
+}
+
+# Removes what earlier runs have measured for the servers and rows of this one.
+forget_results() {
+  local file server
+  [ -s "$figures" ] || record server row round figure value
+  [ -s "$failures" ] || printf 'server\trow\treason\n' >"$failures"
+  for file in "$figures" "$failures"; do
+    awk -F '\t' -v servers=" ${servers[*]} " -v rows=" ${rows[*]} " \
+      '!(index(servers, " " $1 " ") && index(rows, " " $2 " "))' "$file" >"$file.new"
+    mv "$file.new" "$file"
   done
-  first=$(figure "${servers[0]}" "$1" "$2")
-  last=$(figure "${servers[-1]}" "$1" "$2")
-  awk -v first="$first" -v last="$last" \
-    'BEGIN { if (first + 0 > 0 && last != "") printf " %.2f |", last / first; else printf " |" }'
+  for server in "${servers[@]}"; do
+    mkdir -p "$results/$server"
+    rm -f "$WORK/server-$server"-m*.log
+  done
 }
 
-line() { # label row figure digits [cpu]
-  local server number cpu=''
-  if [ $# = 5 ]; then
-    for server in "${servers[@]}"; do
-      number=$(figure "$server" "$2" cpu)
-      cpu+="${cpu:+ / }$(if [ -n "$number" ]; then rounded "$number" 3; else echo none; fi)"
-    done
-  fi
-  echo "| $1 |$(cells "$2" "$3" "$4") ${cpu:+$cpu }|"
+# The values of a figure, one for each round. With another server, their ratios to its values of the same rounds.
+values() { # server row figure [other]
+  awk -F '\t' -v server="$1" -v row="$2" -v figure="$3" -v other="${4:-}" '
+    $2 == row && $4 == figure && $1 == server { own[$3] = $5 }
+    $2 == row && $4 == figure && $1 == other { base[$3] = $5 }
+    END {
+      for (round in own) {
+        if (other == "") print own[round]
+        else if (base[round] > 0) print own[round] / base[round]
+      }
+    }' "$figures"
 }
 
-lines() { # row
-  local kind=${1#far-} n=${1#*:} far=''
-  if [[ $1 == far-* ]]; then far="${ROUND_TRIP/%ms/ ms} between members, "; fi
-  case ${kind%:*} in
-    start)
-      line "$n puts/s at random times, the first $START_DURATION s after a start: p50, ms" "$1" p50 2 cpu
-      line "the same: p99, ms" "$1" p99 1
-      line "the same: resident memory, MB" "$1" memory 0
-      line "the same: from the start until all members are healthy, s" "$1" ready 1
-      ;;
+# The median of these values; nothing if there are none.
+cell() { # digits server row figure [other]
+  local all
+  all=$(values "${@:2}")
+  if [ -n "$all" ]; then rounded "$(median <<<"$all")" "$1"; fi
+}
+
+extremes() { # digits server row figure
+  values "${@:2}" | sort -g | awk -v format="%.$1f to %.$1f" 'NR == 1 { low = $1 } { high = $1 } END { if (NR) printf format, low, high }'
+}
+
+reasons() { # server row
+  [ ! -f "$failures" ] || awk -F '\t' -v server="$1" -v row="$2" '$1 == server && $2 == row { print $3 }' "$failures"
+}
+
+# A line for each server. The first figure of a row comes with the costs.
+lines() { # label row figure digits [costs]
+  local label=$1 server number other
+  for server in "${servers[@]}"; do
+    number=$(cell "$4" "$server" "$2" "$3")
+    printf '| %s | %s | %s' "$label" "$server" "${number:-none}"
+    if [ -n "$(reasons "$server" "$2")" ]; then printf ' (failed)'; fi
+    printf ' | %s |' "$(extremes "$4" "$server" "$2" "$3")"
+    for other in "${servers[0]}" ${BASELINE:+"$BASELINE"}; do printf ' %s |' "$(cell 2 "$server" "$2" "$3" "$other")"; done
+    if [ $# = 5 ]; then
+      echo " $(cell 3 "$server" "$2" cpu) | $(cell 1 "$server" "$2" switches) | $(cell 0 "$server" "$2" memory) |"
+    else
+      echo ' | | |'
+    fi
+    label=''
+  done
+}
+
+row_lines() { # row
+  local n=${1#*:} with=''
+  if [[ $1 == tls-* ]]; then with='mutual TLS, '; fi
+  if [[ $1 == *new-* ]]; then with+='new members, '; fi
+  if [[ $1 == *far-* ]]; then with+="${ROUND_TRIP/%ms/ ms} between members, "; fi
+  case $(kind "$1") in
     random)
-      line "$far$n puts/s at random times: p50, ms" "$1" p50 2 cpu
-      line "the same: p99, ms" "$1" p99 1
+      lines "$with$n puts/s at random times: p50, ms" "$1" p50 2 costs
+      lines "the same: p99, ms" "$1" p99 1
       ;;
     mix)
-      line "$far$n clients mix gets and puts: requests per s" "$1" rate 0 cpu
-      line "the same: p50 of the put, ms" "$1" p50 2
-      line "the same: p50 of the get, ms" "$1" get-p50 2
+      lines "$with$n clients mix gets and puts: p50 of the put, ms" "$1" p50 2 costs
+      lines "the same: p50 of the get, ms" "$1" get-p50 2
+      lines "the same: requests per s" "$1" rate 0
       ;;
-    cas) line "$far$n clients compare and put, with watches: per s" "$1" rate 0 cpu ;;
-    put) line "$far$n clients only put: per s" "$1" rate 0 cpu ;;
-    large) line "puts and gets of $((LARGE_SIZE / 1024)) KiB, $n at a time: per s" "$1" rate 0 cpu ;;
-    connect) line "connect, get and close, $n at a time: per s" "$1" rate 0 cpu ;;
+    cas) lines "$with$n clients compare and put, with watches: per s" "$1" rate 0 costs ;;
+    put | get) lines "$with$n clients only $(kind "$1"): per s" "$1" rate 0 costs ;;
+    large) lines "${with}puts and gets of $((LARGE_SIZE / 1024)) KiB, $n at a time: per s" "$1" rate 0 costs ;;
+    connect) lines "${with}connect, get and close, $n at a time: per s" "$1" rate 0 costs ;;
+    start)
+      lines "${with}from the start until all members are healthy, s" "$1" seconds 1 costs
+      lines "the same: CPU time, s" "$1" cpu-seconds 1
+      ;;
     kube)
-      line "kube-apiserver on one new member, $n ConfigMaps of 4 KiB by 8 clients: per s" "$1" rate 0
-      line "the same: the store's CPU time, s" "$1" seconds 1
+      lines "${with}kube-apiserver on one new member, $n ConfigMaps of 4 KiB by 8 clients: per s" "$1" rate 0
+      lines "the same: the store's CPU time, s" "$1" cpu-seconds 1
       ;;
-    kill) line "first put after \`kill -9\` of the leader, ms" "$1" millis 0 ;;
-    silent) line "first put after the leader falls silent, ms" "$1" millis 0 ;;
-    stop) line "longest pause at an orderly stop of the leader, ms" "$1" millis 0 ;;
-    idle) line "an idle member, % of a CPU" "$1" percent 2 ;;
+    kill) lines "${with}first put after \`kill -9\` of the leader, ms" "$1" millis 0 ;;
+    silent) lines "${with}first put after the leader falls silent, ms" "$1" millis 0 ;;
+    stop) lines "${with}longest pause at an orderly stop of the leader, ms" "$1" millis 0 ;;
+    idle) lines "${with}an idle member, % of a CPU" "$1" percent 2 costs ;;
   esac
 }
 
 # Prints the table and the failures. Fails if there are any.
 table() {
-  local row server status=0
-  echo "$(machine). Members: $MEMBERS${TLS:+, with mutual TLS}. Rounds: $ROUNDS. Mix: \`$MIX\`. Compare and put: \`$CAS\`."
+  local row server reason status=0
+  [ -f "$figures" ] || refuse "there are no results in $figures"
+  echo "$(machine). Members: $MEMBERS. Target: $TARGET. Rounds: $ROUNDS. Mix: \`$MIX\`. Compare and put: \`$CAS\`."
   echo
-  echo "| load |$(printf ' %s |' "${servers[@]}") ratio | CPU ms per request |"
-  echo "|---|$(printf -- '--:|%.0s' "${servers[@]}")--:|--:|"
-  for row in "${rows[@]}"; do lines "$row"; done
-  if [ -n "$(rows_like 'random|mix|cas|put')" ]; then line "resident memory after the loads, MB" loaded memory 0; fi
+  echo "| load | server | median | range | to ${servers[0]} |${BASELINE:+ to $BASELINE |}" \
+    "CPU ms per request | switches per request | resident MB |"
+  echo "|---|---|--:|--:|--:|${BASELINE:+--:|}--:|--:|--:|"
+  for row in "${rows[@]}"; do row_lines "$row"; done
   for row in "${rows[@]}"; do
     for server in "${servers[@]}"; do
-      [ -e "$results/$server/$row.failed" ] || continue
-      [ $status = 1 ] || printf '\nFailed, and not in the medians:\n\n'
-      sed "s/^/- $row, /" "$results/$server/$row.failed"
-      status=1
+      while read -r reason; do
+        [ $status = 1 ] || printf '\nFailed, and not in the medians:\n\n'
+        echo "- $row, $server: $reason"
+        status=1
+      done < <(reasons "$server" "$row")
     done
   done
   return $status

@@ -4,6 +4,7 @@
 #
 # Settings, all from the environment:
 #   SERVER_<name>  the command that starts a server and takes etcd's flags
+#   OPTIONS_<name> further options for the JVM of that server
 #   BENCH          the load generator (bin/metastore bench)
 #   WORK           where data and results go; on the disk you mean to measure (a new folder in TMPDIR).
 #                  Results stay in WORK/results.
@@ -77,7 +78,7 @@ certificates() {
 
 # A member runs in a process group of its own, since a launcher may put a child in its place.
 launch() { # name member
-  local command=SERVER_$1 m cluster=() secure=()
+  local command=SERVER_$1 options=OPTIONS_$1 m cluster=() secure=()
   if healthy "$2"; then
     say "something answers on port $(client_port "$2") already: stop it, or set PORT"
     exit 1
@@ -91,7 +92,7 @@ launch() { # name member
       --listen-metrics-urls "http://127.0.0.1:$(metrics_port "$2")")
   fi
   # shellcheck disable=SC2086  # the command is meant to be split into words
-  setsid ${!command} --name "m$2" \
+  METASTORE_JAVA_OPTS="${METASTORE_JAVA_OPTS-} ${!options-}" setsid ${!command} --name "m$2" \
     --data-dir "$WORK/data-$1/m$2" \
     --listen-client-urls "$(endpoints "$2")" \
     --advertise-client-urls "$(endpoints "$2")" \
@@ -147,7 +148,8 @@ await_member() { # name member
       say "server $1 does not answer on port $(client_port "$2"), see $WORK/server-$1-m$2.log"
       exit 1
     fi
-    sleep 0.01
+    # More frequent questions would take processor time from the start.
+    sleep 0.05
   done
 }
 
@@ -232,6 +234,21 @@ server_stat() { # [member]
 server_cpu() { # [member]
   server_stat "$@" | awk -v hz="$(getconf CLK_TCK)" \
     '{ ticks += $12 + $13 } END { printf "%.2f", ticks / hz }'
+}
+
+# A line for each of their threads: its file in /proc, and its context switches so far.
+thread_switches() {
+  local process
+  for process in $({ cat /proc/[0-9]*/stat 2>/dev/null || true; } | sed 's/ (.*) / /' |
+    awk -v groups=" ${groups[*]} " 'index(groups, " " $4 " ") { print $1 }'); do
+    grep -sH ctxt_switches /proc/"$process"/task/*/status || true
+  done | awk -F : '{ sum[$1] += $3 } END { for (thread in sum) print thread, sum[thread] }'
+}
+
+# Context switches since an output of thread_switches. Linux does not show those of threads that have ended.
+switches_since() { # output
+  awk 'NR == FNR { before[$1] = $2; next } { sum += $2 - before[$1] } END { print sum + 0 }' \
+    <(echo "$1") <(thread_switches)
 }
 
 # Bytes of memory that they have resident.

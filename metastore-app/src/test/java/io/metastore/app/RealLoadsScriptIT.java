@@ -5,32 +5,42 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.testkit.Installed;
 import io.metastore.testkit.network.FreePorts;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests of {@code tests/benchmarks/real-loads.sh}. Its server is one member of etcd, which starts
- * fastest.
- */
+/** Tests of {@code tests/benchmarks/real-loads.sh}, mostly with etcd, which starts fastest. */
 @Tag("benchmarks")
 final class RealLoadsScriptIT {
   private static final Path ETCD = Path.of("/usr/bin/etcd");
   private static final String SCRIPT =
       Path.of("../tests/benchmarks/real-loads.sh").toAbsolutePath().toString();
 
-  /** Ports of the script for one server. */
-  private static final int PORTS = 20;
+  private static final String FAST_ETCD = ETCD + " --heartbeat-interval 10 --election-timeout 100";
+
+  /** Ports of the script for two servers. */
+  private static final int PORTS = 40;
+
+  /** Cells of a server that is the first one: median, range, ratio, CPU time and switches. */
+  private static final String MEASURED =
+      "[^|]*\\| etcd \\| [0-9.]+ \\| [0-9. to]+ \\| 1.00 \\| [0-9.]+ \\| [0-9.]+ \\|";
 
   @TempDir private Path folder;
 
+  private Path work() {
+    return folder.resolve("a folder");
+  }
+
   private Command script(String... settings) throws Exception {
     Map<String, String> environment = new HashMap<>();
-    environment.put("WORK", folder.resolve("a folder").toString());
+    environment.put("WORK", work().toString());
     environment.put("BENCH", String.join(" ", Command.metastore("bench")));
     for (String setting : settings) {
       int equals = setting.indexOf('=');
@@ -57,15 +67,15 @@ final class RealLoadsScriptIT {
     Command run =
         script(
             "SERVERS=etcd",
-            "SERVER_etcd=" + ETCD + " --heartbeat-interval 10 --election-timeout 100",
+            "SERVER_etcd=" + FAST_ETCD,
             "PORT=" + firstOfConsecutivePorts(),
             "MEMBERS=1",
             "ROUNDS=1",
-            "ROWS=far-mix:2000000 far-mix:8 far-cas:8 far-random:100 large:1 connect:1 kube:20",
+            "ROWS=tls-far-mix:2000000 tls-far-mix:8 tls-far-cas:8 tls-start tls-new-random:100"
+                + " tls-new-large:1 tls-new-connect:1 tls-kube:20",
             "KUBE_APISERVER=" + Programs.require("kube-apiserver"),
             "WARMUP=0",
             "KEYS=50",
-            "FAR_WARMUP=0",
             "SETTLE=0",
             "REST=0",
             "DURATION=0.2",
@@ -74,17 +84,81 @@ final class RealLoadsScriptIT {
     assertEquals(1, run.exitCode(), run::toString);
     for (String row :
         new String[] {
-          " 8 clients mix", " 8 clients compare", " 100 puts/s", "512 KiB", "connect, get"
+          " 8 clients mix", " 8 clients compare", " 100 puts/s", "300 KiB", "connect, get"
         }) {
-      Pattern measured = Pattern.compile(row + "[^|]*\\| [0-9.]+ \\| 1.00 \\| [0-9.]+ \\|");
+      Pattern measured = Pattern.compile("mutual TLS,[^|]*" + row + MEASURED);
       assertTrue(measured.matcher(run.output()).find(), run::toString);
     }
     assertTrue(
         Pattern.compile("20 ConfigMaps.* 1.00 ").matcher(run.output()).find(), run::toString);
-    assertTrue(run.output().contains("requests per s | none (failed) |"), run::toString);
+    assertTrue(Pattern.compile("healthy, s .* 1.00 ").matcher(run.output()).find(), run::toString);
+    assertTrue(run.output().contains("requests per s | etcd | none (failed) |"), run::toString);
     assertTrue(
         run.output()
-            .contains("- far-mix:2000000, etcd: round 1: Invalid value for option '--clients'"),
+            .contains("- tls-far-mix:2000000, etcd: round 1: Invalid value for option '--clients'"),
+        run::toString);
+  }
+
+  @Test
+  void twoClustersTakeTurnsAndOneHasOptionsOfItsOwn() throws Exception {
+    Installed.require(ETCD, "etcd-server");
+    Command run =
+        script(
+            "SERVERS=etcd tuned",
+            "SERVER_etcd=" + ETCD,
+            "SERVER_rocksdb=" + String.join(" ", Command.metastore("serve")),
+            "OPTIONS_tuned=-XshowSettings:properties -Dchosen=yes",
+            "PORT=" + firstOfConsecutivePorts(),
+            "ROUNDS=2",
+            "ROWS=put:8 get:8",
+            "WARMUP=0.2",
+            "WARMUP_LOADS=put:8",
+            "KEYS=50",
+            "SETTLE=0",
+            "DURATION=0.2");
+
+    assertEquals(0, run.exitCode(), run::toString);
+    List<String[]> switches =
+        Files.readAllLines(work().resolve("results/figures.tsv")).stream()
+            .map(line -> line.split("\t", -1))
+            .filter(columns -> columns[3].equals("switches"))
+            .toList();
+    assertEquals(
+        "etcd put:8 1, tuned put:8 1, etcd get:8 1, tuned get:8 1, "
+            + "tuned put:8 2, etcd put:8 2, tuned get:8 2, etcd get:8 2",
+        switches.stream()
+            .map(columns -> String.join(" ", columns[0], columns[1], columns[2]))
+            .collect(Collectors.joining(", ")));
+    assertTrue(switches.stream().allMatch(columns -> Double.parseDouble(columns[4]) > 0));
+    assertTrue(Pattern.compile("only put" + MEASURED).matcher(run.output()).find(), run::toString);
+    assertTrue(Files.readString(work().resolve("server-tuned-m3.log")).contains("chosen = yes"));
+  }
+
+  @Test
+  void aRatioIsTheMedianOfTheRatiosWithinEachRound() throws Exception {
+    Files.writeString(
+        Files.createDirectories(work().resolve("results")).resolve("figures.tsv"),
+        """
+        etcd put:8 1 rate 100
+        etcd put:8 2 rate 200
+        etcd put:8 3 rate 400
+        old put:8 1 rate 600
+        old put:8 3 rate 2000
+        new put:8 1 rate 300
+        new put:8 2 rate 220
+        new put:8 3 rate 800
+        new put:8 1 cpu 0.5
+        new put:8 1 switches 7
+        new put:8 1 memory 90
+        """
+            .replace(' ', '\t'));
+
+    Command run = script("TABLE_ONLY=1", "SERVERS=etcd old new", "BASELINE=old", "ROWS=put:8");
+
+    assertEquals(0, run.exitCode(), run::toString);
+    assertTrue(run.output().contains("| range | to etcd | to old |"), run::toString);
+    assertTrue(
+        run.output().contains("| new | 300 | 220 to 800 | 2.00 | 0.45 | 0.500 | 7.0 | 90 |"),
         run::toString);
   }
 

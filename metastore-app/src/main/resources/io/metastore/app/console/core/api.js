@@ -81,7 +81,7 @@ export async function send(url, options = {}) {
   if (response.ok) return response;
   const isJson = response.headers.get('content-type')?.includes('json');
   const problem = isJson ? await response.json() : { detail: await response.text() };
-  throw new Refusal(response.status, problem.detail || problem.message || response.statusText);
+  throw new Refusal(response.status, problem.detail || problem.message || `Status ${response.status}`);
 }
 
 /** @param {Response} response @returns {Promise<any>} */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Method, target and headers of a request over HTTP/2, as HTTP/1.1 would have them.
  *
- * @param bytes length of the target and the headers
+ * @param bytes memory of the target and the headers
  * @param refusal response to a request that is malformed or too long; null for a valid request
  */
 record Http2Head(
@@ -22,6 +22,9 @@ record Http2Head(
 
   /** A colon and a space stand between the name and the value of a header. */
   private static final int SEPARATOR_BYTES = 2;
+
+  /** Memory of the objects of one header, without its text. */
+  private static final int HEADER_OBJECT_BYTES = 128;
 
   static Http2Head of(Http2Headers received) {
     String method = received.method() == null ? "" : received.method().toString();
@@ -38,10 +41,10 @@ record Http2Head(
       for (Map.Entry<String, String> header : headers) {
         bytes += header.getKey().length() + SEPARATOR_BYTES + header.getValue().length();
       }
+      int memory = target.length() + bytes + headers.size() * HEADER_OBJECT_BYTES;
       return bytes + method.length() > HttpConnections.HEADER_BYTES_MAX
           ? refused(method, Refusals.LONG_HEADERS)
-          : new Http2Head(
-              HttpMethod.valueOf(method).name(), target, headers, bytes + target.length(), null);
+          : new Http2Head(HttpMethod.valueOf(method).name(), target, headers, memory, null);
     } catch (IllegalArgumentException illegalCharacter) {
       return refused(method, Refusals.MALFORMED);
     }

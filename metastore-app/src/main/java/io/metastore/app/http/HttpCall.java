@@ -96,7 +96,10 @@ public final class HttpCall {
         : authorization;
   }
 
-  /** Returns the body. The caller may keep the array, but must not change it. */
+  /**
+   * Returns the body; empty once the response has begun. The caller may keep the array, but must
+   * not change it.
+   */
   public byte[] body() {
     return body;
   }

@@ -212,6 +212,8 @@ public final class HttpExchange {
       throw new IllegalStateException("second response to " + call.target());
     }
     begun = true;
+    // Nothing counts the body any more, and a client may leave thousands of responses unread.
+    var unused = call.takeBody();
     return !ended;
   }
 

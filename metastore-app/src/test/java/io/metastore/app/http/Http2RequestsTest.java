@@ -22,6 +22,8 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,6 +36,7 @@ final class Http2RequestsTest {
 
   private final Queue<String> events = new ConcurrentLinkedQueue<>();
   private final CompletableFuture<HttpStream> stream = new CompletableFuture<>();
+  private final CompletableFuture<HttpCall> kept = new CompletableFuture<>();
   private int number;
   private HttpPort port;
   private Http2Client client;
@@ -51,6 +54,11 @@ final class Http2RequestsTest {
                 exchange -> exchange.reply(HttpReply.text(200, "" + exchange.call().body().length)),
                 "/large",
                 exchange -> exchange.reply(HttpReply.text(200, "a".repeat(MEMORY_BYTES))),
+                "/kept",
+                exchange -> {
+                  kept.complete(exchange.call());
+                  exchange.reply(HttpReply.text(400, "refused"));
+                },
                 "/stream",
                 this::beginStream));
     number = FreePorts.next();
@@ -173,6 +181,17 @@ final class Http2RequestsTest {
   }
 
   @Test
+  void shortHeadersCountWithTheirObjects() throws Exception {
+    String[] headers =
+        IntStream.range(0, 1500)
+            .boxed()
+            .flatMap(i -> Stream.of("h" + i, ""))
+            .toArray(String[]::new);
+    assertEquals(200, client.get("/stream", headers).status());
+    assertEquals(0, client.get("/stream", headers).status(), "refused");
+  }
+
+  @Test
   void aClientThatLeavesResponsesUnreadMaySendNoMoreRequests() throws Exception {
     client.window(0);
     Call unread = client.get("/large");
@@ -180,6 +199,13 @@ final class Http2RequestsTest {
     client.window(1 << 20);
     assertEquals(MEMORY_BYTES + 1, unread.readAllBytes().length);
     assertServed();
+  }
+
+  @Test
+  void anUnreadResponseDoesNotKeepTheBodyOfItsRequest() throws Exception {
+    client.window(0);
+    assertEquals(400, client.send("PUT", "/kept", new byte[BODY_BYTES_MAX]).status());
+    assertEquals(0, kept.get().body().length);
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.vertx.core.spi.cluster.NodeInfo;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import io.vertx.core.spi.cluster.RegistrationListener;
 import io.vertx.core.spi.cluster.RegistrationUpdateEvent;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,6 +30,7 @@ import java.util.regex.Pattern;
  */
 final class Subscriptions implements PrefixCache.Listener {
   private static final String LOCAL = "local";
+  private static final Duration CONTACT_CHECK = Duration.ofSeconds(1);
   private static final Pattern CONSUMER =
       Pattern.compile(KeyLayout.CONSUMERS + "(?<address>[^/]*)/(?<node>[^/]+)/(?<seq>-?\\d+)");
 
@@ -81,17 +83,30 @@ final class Subscriptions implements PrefixCache.Listener {
   }
 
   /** Reads the consumers of an address, and blocks for that. */
-  List<RegistrationInfo> consumers(String address) {
+  List<RegistrationInfo> consumers(String address) throws InterruptedException {
     String prefix = prefix(address);
     if (!live.isInTouch()) {
       return parse(live.entries(prefix));
     }
     try {
       // Not the cache: a consumer whose registration has completed must get the first message.
-      return parse(store.range(Range.of(Keys.prefix(prefix))).entries());
+      return parse(onceCached(store.range(Range.of(Keys.prefix(prefix))).entries()));
     } catch (UnavailableException | UnknownOutcomeException e) {
       return parse(live.entries(prefix));
     }
+  }
+
+  /**
+   * Waits until the cache has caught up with some entries, and returns those that it has. Vert.x
+   * replaces them by each later update from the cache, which therefore must not be older.
+   */
+  private List<KeyValue> onceCached(List<KeyValue> entries) throws InterruptedException {
+    long newest = entries.stream().mapToLong(KeyValue::modRevision).max().orElse(0);
+    boolean reached = false;
+    while (!reached && live.isInTouch()) {
+      reached = live.awaitRevision(newest, CONTACT_CHECK);
+    }
+    return entries.stream().filter(entry -> live.get(entry.key()).isPresent()).toList();
   }
 
   @Override

@@ -31,6 +31,9 @@ import io.vertx.core.shareddata.Counter;
 import io.vertx.core.shareddata.Lock;
 import io.vertx.core.spi.cluster.NodeInfo;
 import io.vertx.core.spi.cluster.NodeListener;
+import io.vertx.core.spi.cluster.RegistrationInfo;
+import io.vertx.core.spi.cluster.RegistrationListener;
+import io.vertx.core.spi.cluster.RegistrationUpdateEvent;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -41,6 +44,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -161,6 +165,32 @@ final class FaultsIT {
                 .map(KeyValue::key)
                 .toList()
                 .equals(List.of(kept.key())));
+  }
+
+  /** Vert.x replaces what it has read by each later update, and would forget a consumer. */
+  @Test
+  void noUpdateIsOlderThanTheConsumersThatASenderHasRead(Metastore store) {
+    Node node = nodes.start(store);
+    Promise<List<RegistrationInfo>> read = Promise.promise();
+    CompletableFuture<Void> lag = new CompletableFuture<>();
+    CompletableFuture<Boolean> readBeforeOlderUpdate = new CompletableFuture<>();
+    RegistrationListener slow =
+        new RegistrationListener() {
+          @Override
+          public void registrationsUpdated(RegistrationUpdateEvent event) {
+            lag.join();
+            readBeforeOlderUpdate.complete(read.future().isComplete());
+          }
+        };
+    node.manager().registrationListener(slow);
+    node.answer("address");
+    node.answer("address");
+
+    node.manager().getRegistrations("address", read);
+    read.future().timeout(300, TimeUnit.MILLISECONDS).onComplete(end -> lag.complete(null));
+
+    assertFalse(await(Future.fromCompletionStage(readBeforeOlderUpdate)));
+    assertEquals(2, await(read.future()).size());
   }
 
   @Test

@@ -77,7 +77,7 @@ final class Acquisition {
     } finally {
       if (!acquired) {
         // The job does not run, so this may undo a write whose outcome is unknown.
-        discardLeases(0);
+        despiteInterrupt(() -> discardLeases(0));
       }
     }
   }
@@ -90,13 +90,19 @@ final class Acquisition {
 
   /** Frees the lock when its period has the given age, or now if the period is older. */
   void release(Duration atLeast) {
-    // The job may have been interrupted, which would cancel the calls.
-    boolean interrupted = Thread.interrupted();
     try {
-      repeat("released", attempt -> shorten(atLeast));
+      despiteInterrupt(() -> repeat("released", attempt -> shorten(atLeast)));
     } catch (LockException e) {
       // Not thrown, because ShedLock would report it in place of the job's own result.
       LOG.warn("{} The lock ends after lockAtMostFor.", e.getMessage());
+    }
+  }
+
+  /** Runs a clean-up on a thread whose interrupt would cancel the calls. Keeps the interrupt. */
+  private static void despiteInterrupt(Runnable cleanUp) {
+    boolean interrupted = Thread.interrupted();
+    try {
+      cleanUp.run();
     } finally {
       if (interrupted) {
         Thread.currentThread().interrupt();

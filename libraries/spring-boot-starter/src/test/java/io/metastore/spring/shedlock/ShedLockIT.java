@@ -282,6 +282,21 @@ final class ShedLockIT {
   }
 
   @Test
+  void interruptedAcquisitionLeavesTheLockFree() {
+    String name = newName();
+    Metastore interrupted =
+        serverWith(
+            txn -> {
+              assertTrue(server.txn(txn).succeeded());
+              Thread.currentThread().interrupt();
+              throw MetastoreException.of(ErrorCode.CANCELED);
+            });
+    assertThrows(LockException.class, Instance.of(interrupted, name)::isRefused);
+    assertTrue(Thread.interrupted());
+    assertFalse(Instance.of(server, name).isRefused());
+  }
+
+  @Test
   void delayedWriteNeitherRunsTheJobAgainNorBlocksTheLock() {
     String name = newName();
     List<Txn> delayed = new ArrayList<>();

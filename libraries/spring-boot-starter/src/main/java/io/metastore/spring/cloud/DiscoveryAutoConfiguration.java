@@ -5,6 +5,8 @@ import io.metastore.spring.store.DiscoveryProperties;
 import io.metastore.spring.store.InstanceProperties;
 import io.metastore.spring.store.StarterEnabled;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -14,6 +16,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandi
 import org.springframework.cloud.client.ConditionalOnBlockingDiscoveryEnabled;
 import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
 import org.springframework.cloud.client.ConditionalOnReactiveDiscoveryEnabled;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
@@ -51,6 +55,16 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
   AutoServiceRegistration.class
 })
 public final class DiscoveryAutoConfiguration {
+  /** Names of our discovery clients, and of those that Spring Cloud gives every application. */
+  private static final Set<String> CHEAP_CLIENTS =
+      Set.of(
+          "metastoreDiscoveryClient",
+          "metastoreReactiveDiscoveryClient",
+          "simpleDiscoveryClient",
+          "simpleReactiveDiscoveryClient",
+          "compositeDiscoveryClient",
+          "reactiveCompositeDiscoveryClient");
+
   private final ConfigurableEnvironment environment;
   private final DiscoveryProperties properties;
 
@@ -61,16 +75,22 @@ public final class DiscoveryAutoConfiguration {
 
   /**
    * Shortens the default time of the load balancer's cache. With its own 35 s, an instance would
-   * get calls long after it has left. Lookups are cheap, because they do not call the store.
+   * get calls long after it has left. Lookups are cheap, because they do not call the store. The
+   * cache stays as it is for another discovery client, whose lookups may each call a server.
    */
   @Bean
   static BeanFactoryPostProcessor metastoreLoadBalancerDefaults(
       ConfigurableEnvironment environment) {
     Map<String, Object> defaults = Map.of("spring.cloud.loadbalancer.cache.ttl", "100ms");
-    return beans ->
+    return beans -> {
+      if (Stream.of(DiscoveryClient.class, ReactiveDiscoveryClient.class)
+          .flatMap(type -> Stream.of(beans.getBeanNamesForType(type, true, false)))
+          .allMatch(CHEAP_CLIENTS::contains)) {
         environment
             .getPropertySources()
             .addLast(new MapPropertySource("defaults of MetaStore's discovery", defaults));
+      }
+    };
   }
 
   @Bean

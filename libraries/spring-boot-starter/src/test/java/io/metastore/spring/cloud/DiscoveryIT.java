@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,6 +42,7 @@ import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import org.springframework.cloud.client.discovery.composite.CompositeDiscoveryClient;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
@@ -152,6 +154,23 @@ final class DiscoveryIT {
     @Bean
     AutoServiceRegistration other() {
       return new AutoServiceRegistration() {};
+    }
+  }
+
+  /** Application that also looks elsewhere but does not register there, as on Kubernetes. */
+  static class WithOtherDiscovery extends Plain {
+    @Bean
+    DiscoveryClient other() {
+      return new CompositeDiscoveryClient(new ArrayList<>());
+    }
+  }
+
+  @Test
+  void anotherDiscoveryClientKeepsTheCacheOfTheLoadBalancer(TestStore test) {
+    try (ConfigurableApplicationContext context =
+        run(WithOtherDiscovery.class, "metastore.remote.endpoints=" + test.endpoint())) {
+      assertTrue(context.containsBean("metastoreDiscoveryClient"));
+      assertNull(context.getEnvironment().getProperty("spring.cloud.loadbalancer.cache.ttl"));
     }
   }
 

@@ -45,6 +45,10 @@ record Round(
     int volumeBytes =
         members == 1 ? ABOVE_HEAP_BYTES : CLUSTER_BYTES.get(index / 2 % CLUSTER_BYTES.size());
     Shape.Kind large = LARGE.get(index % LARGE.size());
+    if (large == Shape.Kind.LONG_KEYS) {
+      // Deleting keys costs each member time for each byte, and the members share one machine.
+      volumeBytes = Math.min(volumeBytes, ABOVE_HEAP_BYTES / members);
+    }
     List<Flags> first = flags(decks, "first", members);
     Flags widest = Collections.max(first, Comparator.comparingInt(Flags::requestBytesMax));
     List<Workload> workloads =

@@ -87,7 +87,7 @@ final class SettingsIT {
       assertTrue(server.output().contains("(memory engine)"), server.output());
       List<String> log = server.log();
       assertEquals(1, log.size(), () -> "the file's log level counts: " + log);
-      assertTrue(log.getFirst().contains("ETCD_MAX_REQUEST_BYTES=10000 counts"), log::toString);
+      assertTrue(log.getFirst().contains("ETCD_MAX_REQUEST_BYTES=10000 overrides"), log::toString);
       client.put("a", "x".repeat(5000));
       Status status =
           assertThrows(StatusRuntimeException.class, () -> client.put("a", "x".repeat(20_000)))

@@ -161,7 +161,7 @@ record StallFault(Length length, String disk, boolean leader) implements FaultRu
   }
 
   private static long stalledSeconds(ProcessCluster cluster) throws Exception {
-    String[] words = readiness(cluster).split(" since ", 2);
+    String[] words = readiness(cluster).split(" has stalled for ", 2);
     return words.length < 2 ? 0 : Long.parseLong(words[1].split(" ", 2)[0]);
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.metastore.api.Metastore;
 import io.metastore.testkit.Await;
+import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.test.core.Repeat;
 import io.vertx.tests.eventbus.ClusteredEventBusTest;
@@ -145,6 +146,14 @@ abstract class VertxSuite {
   }
 
   public static final class Nodes extends NodeInfoTest {
+    /** The tests read the list of nodes at once, but a node learns of another one from a watch. */
+    @Override
+    protected void startNodes(int count) {
+      super.startNodes(count);
+      ClusterManager first = ((VertxInternal) vertices[0]).clusterManager();
+      assertWaitUntil(() -> first.getNodes().size() == count);
+    }
+
     @Override
     protected ClusterManager getClusterManager() {
       return manager();

@@ -37,22 +37,14 @@ final class KeyFacade {
     this.txnOpsMax = settings.txnOpsMax();
   }
 
-  CompletableFuture<RangeResponse> range(RangeRequest request, Duration timeout) {
+  CompletableFuture<OpenResponse<RangeResponse>> range(
+      RangeRequest request, Duration timeout, ListPath.Form form) {
     try {
       Requests.check(request);
     } catch (MetastoreException e) {
       return CompletableFuture.failedFuture(e);
     }
-    return reads.range(request, timeout);
-  }
-
-  CompletableFuture<OpenResponse<RangeResponse>> openRange(RangeRequest request, Duration timeout) {
-    try {
-      Requests.check(request);
-    } catch (MetastoreException e) {
-      return CompletableFuture.failedFuture(e);
-    }
-    return lists.range(request, timeout);
+    return lists.range(request, timeout, form);
   }
 
   KeyStream rangeStream(RangeRequest request, Duration timeout) {
@@ -63,76 +55,47 @@ final class KeyFacade {
     }
     return request.getSortTarget() == RangeRequest.SortTarget.KEY
         ? reads.rangeStream(request, timeout)
-        : new SortedKeyStream(() -> lists.range(request, timeout));
+        : new SortedKeyStream(() -> lists.range(request, timeout, ListPath.Form.PIECES));
   }
 
-  CompletableFuture<PutResponse> put(PutRequest request, Duration timeout) {
-    if (request.getPrevKv()) {
-      return lists.put(request, timeout).thenCompose(ListPath::whole);
-    }
-    return writes.put(request, timeout);
-  }
-
-  CompletableFuture<OpenResponse<PutResponse>> openPut(PutRequest request, Duration timeout) {
+  CompletableFuture<OpenResponse<PutResponse>> put(PutRequest request, Duration timeout) {
     return request.getPrevKv()
         ? lists.put(request, timeout)
-        : writes.put(request, timeout).thenApply(OpenResponse::of);
+        : writes.put(request, timeout, OpenResponse::of);
   }
 
-  CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request, Duration timeout) {
+  CompletableFuture<OpenResponse<DeleteRangeResponse>> deleteRange(
+      DeleteRangeRequest request, Duration timeout, ListPath.Form form) {
     if (request.getPrevKv()) {
-      return lists.delete(request, timeout, lists.inMemory()).thenCompose(ListPath::whole);
+      return lists.delete(request, timeout, form);
     }
     return writes.propose(
         () -> Requests.check(request),
         Proposal.newBuilder().setDeleteRange(request),
         timeout,
         DeleteRangeResponse.Builder.class,
-        response -> response.setHeader(writes.complete(response.getHeader())).build());
+        done -> OpenResponse.of(done.setHeader(writes.complete(done.getHeader())).build()));
   }
 
-  CompletableFuture<OpenResponse<DeleteRangeResponse>> openDeleteRange(
-      DeleteRangeRequest request, Duration timeout) {
-    return request.getPrevKv()
-        ? lists.delete(request, timeout, lists.inPieces())
-        : deleteRange(request, timeout).thenApply(OpenResponse::of);
-  }
-
-  CompletableFuture<TxnResponse> txn(TxnRequest request, Duration timeout) {
-    if (!Txns.isReadOnly(request)) {
-      return returnsRecords(request)
-          ? lists.write(request, timeout, lists.inMemory()).thenCompose(ListPath::whole)
-          : propose(request, timeout);
+  CompletableFuture<OpenResponse<TxnResponse>> txn(
+      TxnRequest request, Duration timeout, ListPath.Form form) {
+    if (Txns.isReadOnly(request)) {
+      try {
+        TxnRequests.check(request, txnOpsMax);
+      } catch (MetastoreException e) {
+        return CompletableFuture.failedFuture(e);
+      }
+      return lists.read(request, timeout, form);
     }
-    try {
-      TxnRequests.check(request, txnOpsMax);
-    } catch (MetastoreException e) {
-      return CompletableFuture.failedFuture(e);
+    if (returnsRecords(request)) {
+      return lists.write(request, timeout, form);
     }
-    return reads.txn(request, timeout);
-  }
-
-  CompletableFuture<OpenResponse<TxnResponse>> openTxn(TxnRequest request, Duration timeout) {
-    if (!Txns.isReadOnly(request)) {
-      return returnsRecords(request)
-          ? lists.write(request, timeout, lists.inPieces())
-          : propose(request, timeout).thenApply(OpenResponse::of);
-    }
-    try {
-      TxnRequests.check(request, txnOpsMax);
-    } catch (MetastoreException e) {
-      return CompletableFuture.failedFuture(e);
-    }
-    return lists.read(request, timeout);
-  }
-
-  private CompletableFuture<TxnResponse> propose(TxnRequest request, Duration timeout) {
     return writes.propose(
         () -> TxnRequests.check(request, txnOpsMax),
         Proposal.newBuilder().setTxn(request),
         timeout,
         TxnResponse.Builder.class,
-        response -> response.setHeader(writes.complete(response.getHeader())).build());
+        done -> OpenResponse.of(done.setHeader(writes.complete(done.getHeader())).build()));
   }
 
   private static boolean returnsRecords(TxnRequest request) {

@@ -15,6 +15,7 @@ import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.ResponseOp;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
+import io.metastore.core.mvcc.range.RangeCollector;
 import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.reply.OpenResponse;
 import io.metastore.core.reply.ReplyCollector;
@@ -54,42 +55,55 @@ final class ListPath {
     this.settings = settings;
   }
 
+  /** Form in which the caller takes a reply. */
+  enum Form {
+    /** Pieces, for a client on the network. */
+    PIECES,
+    /** One message in memory, which has a lower limit. */
+    WHOLE
+  }
+
   /**
    * Limits for the reply to a write.
    *
    * @param measured limit before the write is proposed
    * @param sent limit after it was applied
    */
-  record Limits(ReplyLimit measured, ReplyLimit sent) {}
+  private record Limits(ReplyLimit measured, ReplyLimit sent) {}
 
-  /** Returns the limits for replies that are sent in pieces. */
-  Limits inPieces() {
-    ReplyLimit limit = ReplyLimit.ofEncoding(replies.replyBytesMax());
-    return new Limits(limit, limit);
-  }
-
-  /** Returns the limits for replies that become one message. */
-  Limits inMemory() {
+  private Limits limits(Form form) {
+    if (form == Form.PIECES) {
+      return new Limits(inPieces(), inPieces());
+    }
     long sent = Math.min(2 * settings.replyBytesMax(), replies.replyBytesMax());
     return new Limits(ReplyLimit.ofMemory(sent / 2), ReplyLimit.ofMemory(sent));
   }
 
+  private ReplyLimit inPieces() {
+    return ReplyLimit.ofEncoding(replies.replyBytesMax());
+  }
+
   /** Reads keys. The request must have been checked. */
-  CompletableFuture<OpenResponse<RangeResponse>> range(RangeRequest request, Duration timeout) {
-    return collect(
-        (collector, result) ->
-            reads
-                .range(request, timeout, collector)
-                .thenCompose(outline -> collector.finish(outline, inPieces().sent())));
+  CompletableFuture<OpenResponse<RangeResponse>> range(
+      RangeRequest request, Duration timeout, Form form) {
+    return read(form, ranges -> reads.range(request, timeout, ranges));
   }
 
   /** Runs a transaction that only reads. The request must have been checked. */
-  CompletableFuture<OpenResponse<TxnResponse>> read(TxnRequest request, Duration timeout) {
+  CompletableFuture<OpenResponse<TxnResponse>> read(
+      TxnRequest request, Duration timeout, Form form) {
+    return read(form, ranges -> reads.txn(request, timeout, ranges));
+  }
+
+  private <R extends Message> CompletableFuture<OpenResponse<R>> read(
+      Form form, Function<RangeCollector, CompletableFuture<R>> read) {
+    if (form == Form.WHOLE) {
+      // A list in pieces is read twice, to measure it and to send it. A whole list is read once.
+      return read.apply(reads.whole()).thenApply(OpenResponse::of);
+    }
     return collect(
         (collector, result) ->
-            reads
-                .txn(request, timeout, collector)
-                .thenCompose(outline -> collector.finish(outline, inPieces().sent())));
+            read.apply(collector).thenCompose(outline -> collector.finish(outline, inPieces())));
   }
 
   /** Checks and proposes a put that returns the record that it replaces. */
@@ -98,13 +112,13 @@ final class ListPath {
         (collector, result) ->
             writes
                 .collectingWith(collector)
-                .put(request, timeout)
-                .thenCompose(outline -> finishExecuted(collector, outline, inPieces().sent())));
+                .put(request, timeout, Function.identity())
+                .thenCompose(outline -> finishExecuted(collector, outline, inPieces())));
   }
 
   /** Checks and proposes a delete that returns its keys. */
   CompletableFuture<OpenResponse<DeleteRangeResponse>> delete(
-      DeleteRangeRequest request, Duration timeout, Limits limits) {
+      DeleteRangeRequest request, Duration timeout, Form form) {
     return write(
         new Write<>(
             RequestOp.newBuilder().setRequestDeleteRange(request).build(),
@@ -114,12 +128,12 @@ final class ListPath {
               return response.toBuilder().setHeader(writes.complete(response.getHeader())).build();
             }),
         timeout,
-        limits);
+        limits(form));
   }
 
   /** Checks and proposes a transaction. */
   CompletableFuture<OpenResponse<TxnResponse>> write(
-      TxnRequest request, Duration timeout, Limits limits) {
+      TxnRequest request, Duration timeout, Form form) {
     return write(
         new Write<>(
             RequestOp.newBuilder().setRequestTxn(request).build(),
@@ -129,7 +143,7 @@ final class ListPath {
               return response.toBuilder().setHeader(writes.complete(response.getHeader())).build();
             }),
         timeout,
-        limits);
+        limits(form));
   }
 
   /**
@@ -275,8 +289,12 @@ final class ListPath {
                     : failure));
   }
 
-  /** Reads the response to a write into memory, and closes it. */
+  /** Reads a response into memory, and closes it. Only that of a write can lack records. */
   static <R extends Message> CompletableFuture<R> whole(OpenResponse<R> response) {
+    if (response.isWhole()) {
+      response.close();
+      return CompletableFuture.completedFuture(response.outline());
+    }
     return executed(response.whole().whenComplete((whole, failure) -> response.close()));
   }
 

@@ -78,11 +78,6 @@ final class ReadPath {
     this.replyBytesMax = replyBytesMax;
   }
 
-  /** Reads keys into one message. The request must have been checked. */
-  CompletableFuture<RangeResponse> range(RangeRequest request, Duration timeout) {
-    return range(request, timeout, whole());
-  }
-
   /** Reads keys with a collector. The request must have been checked. */
   CompletableFuture<RangeResponse> range(
       RangeRequest request, Duration timeout, RangeCollector ranges) {
@@ -140,11 +135,6 @@ final class ReadPath {
     return reserves || requests.size() <= 1;
   }
 
-  /** Runs a transaction that only reads, into one message. The request must have been checked. */
-  CompletableFuture<TxnResponse> txn(TxnRequest request, Duration timeout) {
-    return txn(request, timeout, whole());
-  }
-
   /** Runs a transaction that only reads, with a collector. The request must have been checked. */
   CompletableFuture<TxnResponse> txn(TxnRequest request, Duration timeout, RangeCollector ranges) {
     if (views.isDistrusted()) {
@@ -156,7 +146,7 @@ final class ReadPath {
   }
 
   /** Returns a collector that refuses a reply above the limit. */
-  private RangeCollector whole() {
+  RangeCollector whole() {
     ReplyRoom room = replyRoom();
     return (state, request) -> {
       RangeResponse.Builder response = RangeReader.range(state, request, room);

@@ -198,47 +198,47 @@ public final class ReplicatedStore implements MetadataStore {
 
   @Override
   public CompletableFuture<RangeResponse> range(RangeRequest request, Duration timeout) {
-    return keys.range(request, timeout);
+    return keys.range(request, timeout, ListPath.Form.WHOLE).thenCompose(ListPath::whole);
   }
 
   @Override
   public CompletableFuture<OpenResponse<RangeResponse>> openRange(
       RangeRequest request, Duration timeout) {
-    return keys.openRange(request, timeout);
+    return keys.range(request, timeout, ListPath.Form.PIECES);
   }
 
   @Override
   public CompletableFuture<OpenResponse<DeleteRangeResponse>> openDeleteRange(
       DeleteRangeRequest request, Duration timeout) {
-    return keys.openDeleteRange(request, timeout);
+    return keys.deleteRange(request, timeout, ListPath.Form.PIECES);
   }
 
   @Override
   public CompletableFuture<OpenResponse<TxnResponse>> openTxn(
       TxnRequest request, Duration timeout) {
-    return keys.openTxn(request, timeout);
+    return keys.txn(request, timeout, ListPath.Form.PIECES);
   }
 
   @Override
   public CompletableFuture<PutResponse> put(PutRequest request, Duration timeout) {
-    return keys.put(request, timeout);
+    return keys.put(request, timeout).thenCompose(ListPath::whole);
   }
 
   @Override
   public CompletableFuture<OpenResponse<PutResponse>> openPut(
       PutRequest request, Duration timeout) {
-    return keys.openPut(request, timeout);
+    return keys.put(request, timeout);
   }
 
   @Override
   public CompletableFuture<DeleteRangeResponse> deleteRange(
       DeleteRangeRequest request, Duration timeout) {
-    return keys.deleteRange(request, timeout);
+    return keys.deleteRange(request, timeout, ListPath.Form.WHOLE).thenCompose(ListPath::whole);
   }
 
   @Override
   public CompletableFuture<TxnResponse> txn(TxnRequest request, Duration timeout) {
-    return keys.txn(request, timeout);
+    return keys.txn(request, timeout, ListPath.Form.WHOLE).thenCompose(ListPath::whole);
   }
 
   @Override

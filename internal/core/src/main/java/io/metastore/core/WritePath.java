@@ -120,14 +120,15 @@ final class WritePath {
                 });
   }
 
-  /** Checks and proposes a put. */
-  CompletableFuture<PutResponse> put(PutRequest request, Duration timeout) {
+  /** Checks and proposes a put, and passes its response through a function. */
+  <R> CompletableFuture<R> put(
+      PutRequest request, Duration timeout, Function<PutResponse, R> then) {
     return propose(
         () -> Requests.check(request),
         Proposal.newBuilder().setPut(request),
         timeout,
         PutResponse.Builder.class,
-        response -> response.setHeader(complete(response.getHeader())).build());
+        response -> then.apply(response.setHeader(complete(response.getHeader())).build()));
   }
 
   private static MetastoreException refusal(ErrorCode code) {

@@ -36,7 +36,8 @@ public final class OpenResponse<R extends Message> implements AutoCloseable {
   private final @Nullable ReplyCollector owner;
   private final List<DeferredList> lists;
   private final long countedBytes;
-  private final long size;
+  // A whole response is measured on demand, because a caller in this process needs no size.
+  private final long sizeWithLists;
 
   OpenResponse(
       R collected, @Nullable ReplyCollector owner, List<DeferredList> lists, long countedBytes) {
@@ -44,10 +45,7 @@ public final class OpenResponse<R extends Message> implements AutoCloseable {
     this.owner = owner;
     this.lists = lists;
     this.countedBytes = countedBytes;
-    this.size =
-        lists.isEmpty()
-            ? outline.getSerializedSize()
-            : Outlines.size(Outlines.encoding(outline, lists));
+    this.sizeWithLists = lists.isEmpty() ? 0 : Outlines.size(Outlines.encoding(outline, lists));
   }
 
   /** Returns a whole response that holds nothing. */
@@ -72,11 +70,15 @@ public final class OpenResponse<R extends Message> implements AutoCloseable {
 
   /** Returns the encoded size of the whole response. */
   public int size() {
-    return Math.toIntExact(size);
+    return Math.toIntExact(encodedBytes());
+  }
+
+  private long encodedBytes() {
+    return isWhole() ? outline.getSerializedSize() : sizeWithLists;
   }
 
   long size(ReplyLimit limit) {
-    return limit.size(size, lists.stream().mapToLong(DeferredList::records).sum());
+    return limit.size(encodedBytes(), lists.stream().mapToLong(DeferredList::records).sum());
   }
 
   /** Returns the size of the part of the outline whose memory the store does not limit. */

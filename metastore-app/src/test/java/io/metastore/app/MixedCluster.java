@@ -86,6 +86,8 @@ final class MixedCluster implements AutoCloseable {
         (folder, port, flags) -> ServerProcess.launchRelease(release, folder, port, flags),
         "--initial-cluster-state=" + (joined.contains(member) ? "existing" : "new"),
         "--bcrypt-cost=4",
+        // Earlier releases request and grant read leases, and this build ignores the flag.
+        "--read-leases=true",
         // For a busy machine.
         "--election-timeout=2500",
         "--request-timeout=20000");

@@ -8,7 +8,6 @@ import com.google.protobuf.ByteString;
 import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
-import io.metastore.raft.log.ReadLeases;
 import io.metastore.raft.ratis.ReadIndexes;
 import io.metastore.raft.ratis.read.Confirmation;
 import io.metastore.raft.ratis.read.LeaderReads;
@@ -20,20 +19,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Linearizable reads at members that do not know of the last write yet. */
 class StaleReadIT {
   @TempDir private Path temp;
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aReplacedLeaderAnswersNoReadFromItsOldData(boolean readLeases) throws Exception {
-    try (TestCluster cluster =
-        readLeases
-            ? TestCluster.startWithReadLeases(temp, "memory", 3)
-            : TestCluster.start(temp, "memory", 3)) {
+  @Test
+  void aReplacedLeaderAnswersNoReadFromItsOldData() throws Exception {
+    try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
       for (int round = 0; round < 2; round++) {
         String leader = cluster.leader();
         Node replaced = cluster.node(leader);
@@ -58,8 +51,7 @@ class StaleReadIT {
 
   @Test
   void aLeaderWithoutSendersToAQuorumRefusesAReadAtOnce() throws Exception {
-    var noLeases = new ReadLeases(false, () -> 0, () -> 0);
-    var reads = new LeaderReads(new EntrySenders(), id -> new CompletableFuture<>(), noLeases);
+    var reads = new LeaderReads(new EntrySenders(), id -> new CompletableFuture<>());
     try (TestCluster cluster = TestCluster.start(temp, "memory", 2)) {
       // Either may lead. The other one refuses for another reason.
       TestCluster.until(
@@ -70,7 +62,7 @@ class StaleReadIT {
   }
 
   private static String refusal(LeaderReads reads, Node node) {
-    var own = new Confirmation(node.consensus().memberId(), node.consensus().term(), false);
+    var own = new Confirmation(node.consensus().memberId(), node.consensus().term());
     return reads
         .next(((RaftNode) node).parts().ratis.division(), own, () -> false)
         .handle((index, failure) -> String.valueOf(failure))
@@ -124,45 +116,29 @@ class StaleReadIT {
     }
   }
 
+  /** A member of 0.2.0 relies on this for its read lease. A slow machine only adds to the time. */
   @Test
-  void aReadLeaseEndsBeforeAWriteIsAcknowledged() throws Exception {
-    try (TestCluster cluster = TestCluster.startWithReadLeases(temp, "memory", 3)) {
-      for (int round = 0; round < 60; round++) {
-        String name = cluster.leader();
-        RaftNode leader = (RaftNode) cluster.node(name);
-        RaftNode holder = round % 3 == 0 ? leader : (RaftNode) cluster.node(cluster.other(name));
+  void aNewLeaderCommitsNothingUntilEarlierReadLeasesHaveRunOut() throws Exception {
+    try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
+      for (int round = 0; round < 10; round++) {
+        RaftNode old = (RaftNode) cluster.node(cluster.leader());
+        long began = System.nanoTime();
+        long term =
+            cluster.nodes().stream().mapToLong(node -> node.consensus().term()).max().orElseThrow();
         TestCluster.until(
-            "a lease",
-            () ->
-                ReadIndexes.lease(leader.parts().ratis, holder.parts().ratis)
-                    || !leader.consensus().isLeader());
-        Nodes.put(leader, "key", "v" + round);
-        assertFalse(holder.parts().log.isUpToDate(), "round " + round);
-      }
-    }
-  }
-
-  @Test
-  void aWriteWaitsForTheReadLeaseOfAFollowerThatIsCutOff() throws Exception {
-    try (TestCluster cluster = TestCluster.startWithReadLeases(temp, "memory", 3)) {
-      for (int round = 0; round < 3; round++) {
-        String name = cluster.leader();
-        RaftNode leader = (RaftNode) cluster.node(name);
-        String follower = cluster.other(name);
-        RaftNode holder = (RaftNode) cluster.node(follower);
-        Nodes.put(holder, "key", "old");
-        TestCluster.until(
-            "a lease",
-            () ->
-                ReadIndexes.lease(leader.parts().ratis, holder.parts().ratis)
-                    || !leader.consensus().isLeader());
-        cluster.isolate(holder);
-        Nodes.put(leader, "key", "new");
-        assertFalse(holder.parts().log.isUpToDate(), "round " + round);
-        // So that the leader connects anew.
-        cluster.stop(follower);
-        cluster.heal();
-        cluster.start(follower);
+            "a later term",
+            () -> {
+              cluster.nodes().stream()
+                  .filter(node -> node.consensus().isLeader() && node.consensus().term() <= term)
+                  .forEach(
+                      node ->
+                          ((RaftNode) node).parts().membership.transferLeadership(Nodes.TIMEOUT));
+              return old.consensus().term() > term;
+            });
+        // Only a leader that has committed an entry of its term confirms a read.
+        Nodes.read(() -> read(old));
+        Duration took = Duration.ofNanos(System.nanoTime() - began);
+        assertTrue(took.toMillis() >= 25, "round " + round + " took " + took);
       }
     }
   }

@@ -59,7 +59,6 @@ public final class TestCluster implements AutoCloseable {
   private final Duration heartbeat;
   private final Duration election;
   private MaintenanceOptions maintenance = MaintenanceOptions.none();
-  private RaftLogOptions log = RaftLogOptions.DEFAULT;
 
   TestCluster(Path directory, String engine) {
     this(directory, engine, HEARTBEAT, ELECTION);
@@ -75,14 +74,6 @@ public final class TestCluster implements AutoCloseable {
   /** Starts a new cluster and waits until each member is ready. */
   public static TestCluster start(Path directory, String engine, int members) throws Exception {
     return start(new TestCluster(directory, engine), members);
-  }
-
-  /** Starts a new cluster whose members hold and grant read leases. */
-  static TestCluster startWithReadLeases(Path directory, String engine, int members)
-      throws Exception {
-    TestCluster cluster = new TestCluster(directory, engine);
-    cluster.log = new RaftLogOptions(Optional.empty(), true, true);
-    return start(cluster, members);
   }
 
   /** Starts a new cluster with a long election timeout, for a test that an election would spoil. */
@@ -256,7 +247,7 @@ public final class TestCluster implements AutoCloseable {
             List.of(peerUrl(name)),
             List.of(URI.create("http://client-of-" + name + ":2379")),
             Optional.empty(),
-            log),
+            RaftLogOptions.DEFAULT),
         new EngineOptions(provider, Map.of()),
         cluster,
         TuningOptions.DEFAULTS.withElections(heartbeat, election),

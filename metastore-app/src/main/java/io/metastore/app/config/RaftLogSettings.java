@@ -30,15 +30,7 @@ final class RaftLogSettings {
           "Acknowledge writes before they are on the disk. For tests only: a crash of the machine"
               + " loses data.");
 
-  static final Setting<Boolean> READ_LEASES =
-      new Setting<>(
-          "read-leases",
-          CLUSTER,
-          Setting.BOOLEAN,
-          Boolean.toString(RaftLogOptions.DEFAULT.readLeases()),
-          Parsers.bool(),
-          "Let a member answer linearizable reads for up to 20 ms without asking the others. Unsafe"
-              + " where a machine can be frozen together with its clocks.");
+  static final Setting<Boolean> READ_LEASES = withoutEffect("read-leases");
 
   static final Setting<String> PEER_TRANSPORT =
       new Setting<>(
@@ -50,15 +42,7 @@ final class RaftLogSettings {
           "Transport between the members: builtin, or grpc for that of Apache Ratis. All members"
               + " need the same.");
 
-  // It does not turn on read leases, because they rely on the clocks in another way.
-  static final Setting<Boolean> READ_LEADER_LEASE =
-      new Setting<>(
-          "read-leader-lease",
-          CLUSTER,
-          Setting.BOOLEAN,
-          "false",
-          Parsers.bool(),
-          "Deprecated, without effect; see --read-leases.");
+  static final Setting<Boolean> READ_LEADER_LEASE = withoutEffect("read-leader-lease");
 
   static final List<Setting<?>> ALL =
       List.of(WAL_DIR, UNSAFE_NO_FSYNC, READ_LEASES, PEER_TRANSPORT, READ_LEADER_LEASE);
@@ -69,4 +53,9 @@ final class RaftLogSettings {
           + " acknowledged writes are lost, and this member may refuse to start";
 
   private RaftLogSettings() {}
+
+  private static Setting<Boolean> withoutEffect(String name) {
+    return new Setting<>(
+        name, CLUSTER, Setting.BOOLEAN, "false", Parsers.bool(), "Deprecated, without effect.");
+  }
 }

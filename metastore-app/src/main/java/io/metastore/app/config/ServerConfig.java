@@ -218,7 +218,7 @@ public record ServerConfig(
             ? Optional.of(Resolution.absolute(found.get(RaftLogSettings.WAL_DIR)))
             : Optional.empty(),
         !found.get(RaftLogSettings.UNSAFE_NO_FSYNC),
-        found.get(RaftLogSettings.READ_LEASES),
+        /* readLeases= */ false,
         found.get(RaftLogSettings.PEER_TRANSPORT));
   }
 
@@ -299,10 +299,10 @@ public record ServerConfig(
       warnings.add(
           found.value(RaftLogSettings.UNSAFE_NO_FSYNC).spelled() + ": " + RaftLogSettings.UNSAFE);
     }
-    if (found.get(RaftLogSettings.READ_LEADER_LEASE)) {
-      warnings.add(
-          found.value(RaftLogSettings.READ_LEADER_LEASE).spelled()
-              + " is deprecated and has no effect; see --read-leases");
+    for (var lease : List.of(RaftLogSettings.READ_LEASES, RaftLogSettings.READ_LEADER_LEASE)) {
+      if (found.get(lease)) {
+        warnings.add(found.value(lease).spelled() + " is deprecated and has no effect");
+      }
     }
     Value retention = found.value(Settings.AUTO_COMPACTION_RETENTION);
     if (found.get(Settings.AUTO_COMPACTION_MODE) == CompactionMode.REVISION

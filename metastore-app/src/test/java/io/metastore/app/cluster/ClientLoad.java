@@ -161,7 +161,7 @@ final class ClientLoad {
     }
   }
 
-  /** Reads without a pause, so that the member takes read leases. */
+  /** Reads without a pause, so that a fault often meets a read. */
   private void readInARow(String client, MemberClient member, String key) {
     int reads = 0;
     while (reads < READS_IN_A_ROW && isRead(client, member, key)) {

@@ -243,8 +243,6 @@ final class ProcessCluster implements AutoCloseable {
       processes.launch(name, ServerProcess::launchEtcd, arguments.toArray(String[]::new));
       return;
     }
-    // Members with and without read leases, so that the faults meet both ways to read.
-    arguments.addFirst("--read-leases=" + !name.endsWith("3"));
     Map<String, String> variables = new HashMap<>(environment);
     variables.put(
         "METASTORE_JAVA_OPTS",

@@ -56,9 +56,6 @@ final class ServerConfigTest {
     return Files.writeString(folder.resolve("metastore.yaml"), text);
   }
 
-  /**
-   * With the leader lease, a deposed leader can return old data. Therefore it is off by default.
-   */
   @Test
   void clusterIsThatOfAnEmbeddedNodeUnlessSaidOtherwise() throws Exception {
     ClusterOptions cluster = config(Map.of()).cluster();
@@ -427,9 +424,11 @@ final class ServerConfigTest {
   }
 
   @Test
-  void readLeasesAreOffUnlessTurnedOn() throws Exception {
-    assertFalse(config(Map.of()).engine().log().readLeases());
-    assertTrue(config(Map.of(), "read-leases=true").engine().log().readLeases());
+  void readLeasesAreAcceptedWithAWarningAndNoEffect() throws Exception {
+    ServerConfig config = config(Map.of(), "read-leases=true");
+    assertEquals(RaftLogOptions.DEFAULT, config.engine().log());
+    assertEquals(
+        List.of("--read-leases=true is deprecated and has no effect"), config.remarks().warnings());
   }
 
   @Test
@@ -437,8 +436,7 @@ final class ServerConfigTest {
     ServerConfig config = config(Map.of("METASTORE_READ_LEADER_LEASE", "true"));
     assertEquals(RaftLogOptions.DEFAULT, config.engine().log());
     assertEquals(
-        List.of(
-            "METASTORE_READ_LEADER_LEASE=true is deprecated and has no effect; see --read-leases"),
+        List.of("METASTORE_READ_LEADER_LEASE=true is deprecated and has no effect"),
         config.remarks().warnings());
     assertEquals(List.of(), config(Map.of(), "read-leader-lease=false").remarks().warnings());
   }

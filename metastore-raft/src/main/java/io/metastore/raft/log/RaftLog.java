@@ -45,12 +45,6 @@ public interface RaftLog {
   CompletableFuture<Void> readIndex();
 
   /**
-   * Returns true if this member holds a {@linkplain ReadLeases read lease}, and so knows without
-   * asking that it has applied every acknowledged write.
-   */
-  boolean isUpToDate();
-
-  /**
    * Returns true if an entry can be committed now, as far as this member knows: there is a leader,
    * and if it is this member, it has heard from a majority within an election timeout.
    */

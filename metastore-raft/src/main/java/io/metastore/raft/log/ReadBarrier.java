@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A round asks the leader for the read index once. It must begin after a read arrives, so all
  * reads that arrive during a round share the next one. The only voter of a cluster needs rounds
- * too, because a learner may apply a write, and acknowledge it, before the voter. Only a member
- * with a {@linkplain ReadLeases read lease} needs none.
+ * too, because a learner may apply a write, and acknowledge it, before the voter.
  *
  * <p>There is no task for that, because each hand-over between threads costs more than a read. The
  * first caller begins a round, at the end of its {@link Burst}, and the thread with its outcome
@@ -46,8 +45,6 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
 
   /** Number of reads whose replies leave together. Each read may have to wait for the disk. */
   private static final int BURST_READS_MAX = 32;
-
-  private static final CompletableFuture<Void> PASSED = CompletableFuture.completedFuture(null);
 
   private record Caller(CompletableFuture<Void> passed, long startedNanos, long timeoutNanos) {
     boolean isLate(long nowNanos) {
@@ -119,9 +116,6 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
 
   @Override
   public CompletableFuture<Void> await(Duration limit) {
-    if (log.isUpToDate()) {
-      return PASSED;
-    }
     Caller caller =
         new Caller(
             new CompletableFuture<>(), System.nanoTime(), TimeUnit.NANOSECONDS.convert(limit));
@@ -196,7 +190,7 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
       return;
     }
     CompletableFuture<Void> unused =
-        PASSED
+        CompletableFuture.completedFuture(null)
             .thenCompose(now -> log.readIndex())
             .whenComplete(
                 (passed, failure) -> {

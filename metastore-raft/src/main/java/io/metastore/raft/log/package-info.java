@@ -10,9 +10,8 @@
  * </pre>
  *
  * <p>One task makes the entries and, on the leader, appends them. Another fails proposals whose
- * deadline has passed. The read barrier has no task: it goes on where the log has answered. With
- * {@link io.metastore.raft.log.ReadLeases} a read skips it. Any thread may call, and no call of a
- * client blocks.
+ * deadline has passed. The read barrier has no task: it goes on where the log has answered. Any
+ * thread may call, and no call of a client blocks.
  *
  * <p>This package uses no other one of the module.
  */

@@ -96,6 +96,7 @@ public record MemberOptions(
   }
 
   /** Returns the same options with another transport between members, by its name. */
+  @SuppressWarnings("deprecation") // copies the option without effect, too
   public MemberOptions withPeerTransport(String transport) {
     return new MemberOptions(
         name,

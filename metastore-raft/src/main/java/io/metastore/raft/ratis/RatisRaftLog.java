@@ -8,7 +8,6 @@ import io.metastore.raft.log.Followers;
 import io.metastore.raft.log.RaftLog;
 import io.metastore.raft.log.RaftLog.RetryableException;
 import io.metastore.raft.log.ReadIndex;
-import io.metastore.raft.log.ReadLeases;
 import io.metastore.raft.log.Trigger;
 import io.metastore.raft.ratis.GroupAppender.Appended;
 import io.metastore.raft.ratis.peer.RatisIds;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
@@ -160,9 +158,7 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
     if (leader == null) {
       return noLeader();
     }
-    ReadLeases.Round round = ratis.leases().begin();
-    long term = info.getCurrentTerm();
-    Confirmation own = new Confirmation(ratis.identity().memberId(), term, round.wantsLease());
+    Confirmation own = new Confirmation(ratis.identity().memberId(), info.getCurrentTerm());
     CompletableFuture<ReadIndex> asked =
         leader.equals(ratis.peerId())
             ? ratis
@@ -170,14 +166,13 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
                 .reads()
                 .next(ratis.division(), own, () -> backlog().bytes() > 0 || trigger().hasBatch())
             : links.readIndex(leader, own);
-    return unwrapped(asked.thenCompose(answer -> catchUp(round, term, answer)));
+    return unwrapped(asked.thenCompose(this::catchUp));
   }
 
-  private CompletableFuture<Void> catchUp(ReadLeases.Round round, long term, ReadIndex answer) {
+  private CompletableFuture<Void> catchUp(ReadIndex answer) {
     CompletableFuture<Void> applied = applied(answer.index());
     // The reads that follow must not hold up the apply thread.
-    Executor reads = applied.isDone() ? Runnable::run : timer;
-    return applied.thenRunAsync(() -> ratis.leases().end(round, term, answer), reads);
+    return applied.isDone() ? applied : applied.thenRunAsync(() -> {}, timer);
   }
 
   @Override
@@ -244,11 +239,6 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
   /** Waits until the store has all entries up to an index. Fails if the node stops before. */
   public CompletableFuture<Void> applied(long index) {
     return ratis.applied().await(index);
-  }
-
-  @Override
-  public boolean isUpToDate() {
-    return ratis.leases().isHeld();
   }
 
   @Override

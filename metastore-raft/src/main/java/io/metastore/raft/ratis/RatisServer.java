@@ -10,7 +10,6 @@ import io.metastore.raft.incarnation.PeerVersions;
 import io.metastore.raft.incarnation.Removals;
 import io.metastore.raft.log.Followers;
 import io.metastore.raft.log.LogListener;
-import io.metastore.raft.log.ReadLeases;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.file.LogFiles;
@@ -76,7 +75,6 @@ public final class RatisServer implements AutoCloseable {
   private final LocalPeer localPeer;
   private final WatchedDisk logDisk;
   private final BooleanSupplier electable;
-  private final ReadLeases leases;
   private final boolean alone;
   private final LocalMember.EarlierRuns earlierRuns;
   // Null until the start.
@@ -108,9 +106,6 @@ public final class RatisServer implements AutoCloseable {
     this.electable = electable;
     this.alone = alone;
     this.earlierRuns = LocalMember.EarlierRuns.of(directory);
-    this.leases =
-        new ReadLeases(
-            options.member().log().readLeases(), System::nanoTime, System::currentTimeMillis);
   }
 
   /**
@@ -155,7 +150,6 @@ public final class RatisServer implements AutoCloseable {
                         localPeer,
                         member,
                         electable,
-                        leases,
                         options.metrics(),
                         new PeerTiming(timer, options.tuning().heartbeatInterval(), silenceMax())),
                     new PeerServer.Receivers(
@@ -257,10 +251,6 @@ public final class RatisServer implements AutoCloseable {
   /** Returns the size of the entries that this member has received and not applied. */
   public Backlog backlog() {
     return peers().receivers().unapplied().backlog(division().getInfo().getLastAppliedIndex());
-  }
-
-  ReadLeases leases() {
-    return leases;
   }
 
   /** Returns false while this member is known to lack entries that it may have confirmed. */

@@ -160,7 +160,7 @@ final class Clients {
             .<Outcome>map(found -> outcome(found.getKvsList(), key))
             .orElse(new Outcome.Failed(result.failure())));
     result.value().ifPresent(found -> requireFresh(run, found.getHeader().getRevision(), seen));
-    if (result.value().isPresent() && !stage.plan.readLeases()) {
+    if (result.value().isPresent()) {
       requireQuorum(run, frames);
     }
   }

@@ -92,7 +92,7 @@ final class Member {
             List.of(url()),
             List.of(URI.create("http://client-of-" + name + ":2379")),
             Optional.empty(),
-            new RaftLogOptions(Optional.empty(), true, stage.plan.readLeases())),
+            RaftLogOptions.DEFAULT),
         new EngineOptions(Nodes.provider("memory"), Map.of()),
         cluster.orElseThrow(),
         TuningOptions.DEFAULTS.withElections(

@@ -32,7 +32,6 @@ public final class FakeRaftLog implements RaftLog {
   private final BlockingQueue<Submission> submissions = new LinkedBlockingQueue<>();
   private final BlockingQueue<CompletableFuture<Void>> rounds = new LinkedBlockingQueue<>();
   private final Trigger trigger = new Trigger();
-  volatile boolean leased;
   volatile long leader = 2;
   volatile @Nullable Thread submitter;
   volatile CompletableFuture<Void> leaderChange = new CompletableFuture<>();
@@ -91,11 +90,6 @@ public final class FakeRaftLog implements RaftLog {
     CompletableFuture<Void> round = new CompletableFuture<>();
     rounds.add(round);
     return round;
-  }
-
-  @Override
-  public boolean isUpToDate() {
-    return leased;
   }
 
   @Override

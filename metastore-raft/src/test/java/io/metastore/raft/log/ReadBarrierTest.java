@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
@@ -45,13 +44,6 @@ final class ReadBarrierTest {
             ExecutionException.class,
             () -> caller.get(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
     return assertInstanceOf(MetastoreException.class, thrown.getCause()).code();
-  }
-
-  @Test
-  void aMemberWithAReadLeasePassesAtOnce() {
-    log.leased = true;
-    assertTrue(barrier(1, LONG).await().isDone());
-    assertEquals(0, log.roundsLeft());
   }
 
   @Test

@@ -8,7 +8,6 @@ import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.incarnation.Incarnation;
 import io.metastore.raft.incarnation.PeerVersions;
 import io.metastore.raft.incarnation.Removals;
-import io.metastore.raft.log.ReadLeases;
 import io.metastore.raft.ratis.peer.LocalMember;
 import io.metastore.raft.ratis.peer.PeerSettings;
 import io.metastore.raft.ratis.peer.PeerTiming;
@@ -266,7 +265,6 @@ public final class LoneFollower implements AutoCloseable {
             new PeerVersions(() -> version.record(), outdated::complete),
             failure -> {}),
         () -> electable,
-        new ReadLeases(false, () -> 0, () -> 0),
         new NodeMetrics() {
           @Override
           public void peerReceiveFailed(long member) {

@@ -1,7 +1,6 @@
 package io.metastore.raft.ratis;
 
 import io.metastore.raft.log.ReadIndex;
-import io.metastore.raft.log.ReadLeases;
 import io.metastore.raft.ratis.read.Confirmation;
 import java.util.concurrent.CompletableFuture;
 
@@ -10,7 +9,7 @@ public final class ReadIndexes {
   private ReadIndexes() {}
 
   /**
-   * Asks a leader for the read index and a read lease, as another member does.
+   * Asks a leader for the read index, as another member does.
    *
    * @param asker id of the other member
    * @param term latest term that the other member knows
@@ -19,27 +18,6 @@ public final class ReadIndexes {
     return leader
         .peers()
         .reads()
-        .next(leader.division(), new Confirmation(asker, term, true), () -> false);
-  }
-
-  /**
-   * Takes a read lease from the leader, as a member does that reads often. True if it is granted.
-   */
-  public static boolean lease(RatisServer leader, RatisServer holder) {
-    ReadLeases.Round round = holder.leases().begin();
-    long term = holder.division().getInfo().getCurrentTerm();
-    return ask(leader, holder.identity().memberId(), term)
-        .thenCompose(
-            answer ->
-                holder
-                    .applied()
-                    .await(answer.index())
-                    .thenApply(
-                        applied -> {
-                          holder.leases().end(round, term, answer);
-                          return answer.leased();
-                        }))
-        .exceptionally(deposed -> false)
-        .join();
+        .next(leader.division(), new Confirmation(asker, term), () -> false);
   }
 }

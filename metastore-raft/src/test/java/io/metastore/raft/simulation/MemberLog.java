@@ -6,8 +6,6 @@ import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.raft.apply.ApplyLoop;
 import io.metastore.raft.log.RaftLog;
-import io.metastore.raft.log.ReadIndex;
-import io.metastore.raft.log.ReadLeases;
 import io.metastore.raft.log.Trigger;
 import io.metastore.raft.ratis.LogParts;
 import io.metastore.raft.simulation.Scheduler.Task;
@@ -29,8 +27,6 @@ final class MemberLog implements RaftLog {
   private final LogParts parts;
   private final long id;
 
-  // With a wall clock that stands still, and so ends no lease.
-  private final ReadLeases leases = new ReadLeases(true, Hooks::nanoTime, () -> 0);
   private int leader = NOBODY;
   private long term;
   private @Nullable Reign reign;
@@ -71,11 +67,7 @@ final class MemberLog implements RaftLog {
 
   @Override
   public CompletableFuture<Void> readIndex() {
-    ReadLeases.Round round = leases.begin();
-    long known = term;
-    return atLeader(log -> log.confirmedIndex(member, known, round.wantsLease()))
-        .thenCompose(
-            answer -> parts.await(answer.index()).thenRun(() -> leases.end(round, known, answer)));
+    return atLeader(MemberLog::confirmedIndex).thenCompose(parts::await);
   }
 
   private <T> CompletableFuture<T> atLeader(Function<MemberLog, CompletableFuture<T>> request) {
@@ -109,38 +101,25 @@ final class MemberLog implements RaftLog {
         : cluster.append(mine, new Reign.Entry(mine.term, group, List.of()));
   }
 
-  private CompletableFuture<ReadIndex> confirmedIndex(int asker, long known, boolean wantsLease) {
+  private CompletableFuture<Long> confirmedIndex() {
     Reign mine = reign;
     if (mine == null || !isReady(mine)) {
       return refused("not the leader");
     }
     long index = committed;
-    boolean leasable = wantsLease && known == mine.term;
-    return cluster
-        .replication
-        .confirm(mine, machine)
-        .thenApply(
-            leads ->
-                new ReadIndex(
-                    index, leasable && (asker == member || leases.grant(asker, known, index))));
+    return cluster.replication.confirm(mine, machine).thenApply(leads -> index);
   }
 
-  /** Sends the log up to an index to a follower, and waits. Returns true if its copy counts. */
-  boolean send(Reign by, int follower, long index) {
-    leases.lead(by.term);
-    leases.see(by.term, index);
+  /** Sends entries to a follower, and waits. Returns true if its copy counts. */
+  boolean send(int follower) {
     try {
-      Hooks.get(cluster.network.ask(member, machine, follower, to -> to.log.store(by, index)));
-      leases.awaitHolders(follower, by.term, index);
+      Hooks.get(
+          cluster.network.ask(
+              member, machine, follower, to -> CompletableFuture.completedFuture(true)));
       return true;
     } catch (ExecutionException | InterruptedException e) {
       return false;
     }
-  }
-
-  private CompletableFuture<Void> store(Reign by, long index) {
-    leases.see(by.term, index);
-    return CompletableFuture.completedFuture(null);
   }
 
   /** Returns the reign in which this member believes to lead; null if it follows. */
@@ -262,11 +241,6 @@ final class MemberLog implements RaftLog {
   @Override
   public Trigger trigger() {
     return parts.trigger();
-  }
-
-  @Override
-  public boolean isUpToDate() {
-    return leases.isHeld();
   }
 
   @Override

@@ -128,7 +128,7 @@ final class Replication {
     cluster.network.tell(
         by.leader,
         leader -> {
-          if (leader.log.send(by, follower, index)) {
+          if (leader.log.send(follower)) {
             by.stored[follower] = Math.max(by.stored[follower], index);
             commit(by, index);
           } else {

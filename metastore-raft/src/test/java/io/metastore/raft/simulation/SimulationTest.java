@@ -82,14 +82,6 @@ class SimulationTest {
 
   @Test
   @Tag("long")
-  void aReadLeaseThatOutlastsAWriteIsFound() {
-    String found =
-        find(new Planted("io.metastore.raft.log.ReadLeases", "ReadLeases$Position.isAfter", false));
-    assertTrue(found.contains("reads are linearizable"), found);
-  }
-
-  @Test
-  @Tag("long")
   void aRemovedMemberThatLeavesTooEarlyIsFound() {
     String found =
         find(

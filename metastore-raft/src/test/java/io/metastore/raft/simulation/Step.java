@@ -24,7 +24,7 @@ record Step(int number, Kind kind, int client, int member, int key, int pauseMil
     /** A put with a value that fills a log entry. */
     LARGE_PUT,
     GET,
-    /** Reads one after the other, for which a member takes read leases. */
+    /** Reads one after the other. */
     GETS,
     /** A serializable read, which may be old. */
     LOOK,

@@ -4,11 +4,10 @@
  * <p>The classes of the product run as they are, from the façade to the log: {@link
  * io.metastore.core.ReplicatedStore}, {@link io.metastore.raft.log.Proposer}, {@link
  * io.metastore.raft.log.ReadBarrier}, {@link io.metastore.raft.apply.ApplyLoop}, the state machine,
- * the leases, the read leases and the membership. {@link
- * io.metastore.raft.simulation.SimulatedClasses} loads a second copy of them, in which locks,
- * waits, tasks and clocks are those of the {@link io.metastore.raft.simulation.Scheduler}. The
- * scheduler also interrupts a task between two accesses to shared fields. A seed decides
- * everything, so it repeats a run exactly.
+ * the leases and the membership. {@link io.metastore.raft.simulation.SimulatedClasses} loads a
+ * second copy of them, in which locks, waits, tasks and clocks are those of the {@link
+ * io.metastore.raft.simulation.Scheduler}. The scheduler also interrupts a task between two
+ * accesses to shared fields. A seed decides everything, so it repeats a run exactly.
  *
  * <pre>
  *   Program ─▶ Client ─▶ Member: the product's classes ─▶ MemberLog ─▶ Cluster: what Raft promises

@@ -1,7 +1,6 @@
 package io.metastore.raft.ratis.peer;
 
 import io.metastore.core.consensus.NodeMetrics;
-import io.metastore.raft.log.ReadLeases;
 import io.metastore.raft.transport.LocalPeer;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -18,7 +17,6 @@ public record PeerSettings(
     LocalPeer own,
     LocalMember member,
     BooleanSupplier electable,
-    ReadLeases leases,
     NodeMetrics metrics,
     PeerTiming timing) {
   public List<SocketAddress> listen() {

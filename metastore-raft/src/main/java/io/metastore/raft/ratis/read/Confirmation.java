@@ -10,21 +10,20 @@ import org.apache.ratis.protocol.RaftPeerId;
  *
  * @param member id of the member
  * @param term latest term that the member knew after the read had arrived
- * @param wantsLease true if the member asks for a read lease
  */
-public record Confirmation(long member, long term, boolean wantsLease) {
+public record Confirmation(long member, long term) {
   /** Returns the confirmation in the body of a request. */
   public static Confirmation parse(byte[] body) {
     ByteBuffer fields = ByteBuffer.wrap(body);
-    return new Confirmation(fields.getLong(), fields.getLong(), fields.get() != 0);
+    return new Confirmation(fields.getLong(), fields.getLong());
   }
 
+  /**
+   * Returns the body of a request. Its last byte is reserved and must be 0: up to release 0.2.0, a
+   * leader takes any other value for the request of a read lease.
+   */
   public byte[] encoded() {
-    return ByteBuffer.allocate(2 * Long.BYTES + 1)
-        .putLong(member)
-        .putLong(term)
-        .put((byte) (wantsLease ? 1 : 0))
-        .array();
+    return ByteBuffer.allocate(2 * Long.BYTES + 1).putLong(member).putLong(term).array();
   }
 
   RaftPeerId peer() {

@@ -2,7 +2,6 @@ package io.metastore.raft.ratis.read;
 
 import io.metastore.raft.log.RaftLog.RetryableException;
 import io.metastore.raft.log.ReadIndex;
-import io.metastore.raft.log.ReadLeases;
 import io.metastore.raft.ratis.replication.EntrySender;
 import io.metastore.raft.ratis.replication.EntrySenders;
 import java.util.ArrayList;
@@ -33,7 +32,6 @@ import org.apache.ratis.server.RaftServer;
  */
 public final class LeaderReads {
   private final Function<RaftPeerId, CompletableFuture<Long>> latestTerm;
-  private final ReadLeases leases;
   private final EntrySenders senders;
 
   /**
@@ -42,12 +40,9 @@ public final class LeaderReads {
    * @param latestTerm asks another member for the latest term that it knows
    */
   public LeaderReads(
-      EntrySenders senders,
-      Function<RaftPeerId, CompletableFuture<Long>> latestTerm,
-      ReadLeases leases) {
+      EntrySenders senders, Function<RaftPeerId, CompletableFuture<Long>> latestTerm) {
     this.senders = senders;
     this.latestTerm = latestTerm;
-    this.leases = leases;
   }
 
   /**
@@ -74,29 +69,11 @@ public final class LeaderReads {
     if (asker.term() <= term) {
       confirmed.add(asker.peer());
     }
-    boolean leasable = asker.wantsLease() && asker.term() == term && needsFollowers(configuration);
     CompletableFuture<Void> majority =
         isMajority(configuration, confirmed)
             ? CompletableFuture.completedFuture(null)
             : ask(configuration, confirmed, term, entriesFollow);
-    return majority.thenApply(
-        leads -> new ReadIndex(committed, leasable && grant(division.getId(), asker, committed)));
-  }
-
-  /** Returns true if the next entry, whatever it is, needs a follower's copy to be committed. */
-  private static boolean needsFollowers(RaftConfiguration configuration) {
-    return configuration.getPreviousPeers().isEmpty() && configuration.getCurrentPeers().size() > 1;
-  }
-
-  /** Grants a read lease, but not to a follower that lacks entries: writes would wait for it. */
-  private boolean grant(RaftPeerId self, Confirmation asker, long index) {
-    if (asker.peer().equals(self)) {
-      return true; // the leader sees each entry first, so no write waits for it
-    }
-    EntrySender sender = senders.to(asker.peer()).orElse(null);
-    return sender != null
-        && sender.getFollower().getMatchIndex() >= index
-        && leases.grant(asker.member(), asker.term(), index);
+    return majority.thenApply(leads -> new ReadIndex(committed));
   }
 
   /**

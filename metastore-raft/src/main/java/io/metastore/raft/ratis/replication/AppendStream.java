@@ -1,8 +1,6 @@
 package io.metastore.raft.ratis.replication;
 
-import io.metastore.raft.log.ReadLeases;
 import io.metastore.raft.log.Window;
-import io.metastore.raft.ratis.peer.RatisIds;
 import io.metastore.raft.transport.RequestKind;
 import io.metastore.raft.transport.SharedConnection;
 import java.io.IOException;
@@ -48,7 +46,6 @@ final class AppendStream {
   private final FollowerInfo follower;
   private final AppendRequests requests;
   private final SharedConnection connection;
-  private final ReadLeases leases;
   // Never held while waiting for the monitor of Ratis' server.
   private final ReentrantLock lock = new ReentrantLock();
   // True if the owner of the lock must look for something to send.
@@ -61,13 +58,11 @@ final class AppendStream {
   private long toldCommitted = RaftLog.INVALID_LOG_INDEX;
   private boolean pipelined;
 
-  AppendStream(
-      EntrySender sender, AppendRequests requests, SharedConnection connection, ReadLeases leases) {
+  AppendStream(EntrySender sender, AppendRequests requests, SharedConnection connection) {
     this.sender = sender;
     this.follower = sender.getFollower();
     this.requests = requests;
     this.connection = connection;
-    this.leases = leases;
     this.next = follower.getNextIndex();
   }
 
@@ -142,7 +137,6 @@ final class AppendStream {
     next += request.getEntriesCount();
     toldCommitted = Math.max(toldCommitted, request.getLeaderCommit());
     follower.updateLastRpcSendTime(false);
-    leases.see(request.getLeaderTerm(), next - 1);
     byte[] encoded = request.toByteArray();
     Sent sent = new Sent(first, encoded.length, window.add(encoded.length), sender.confirmations());
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
@@ -197,7 +191,7 @@ final class AppendStream {
       return;
     }
     long match = reply.getMatchIndex();
-    leases.awaitHolders(RatisIds.member(follower.getId()), requests.term(), match);
+    sender.awaitEarlierReadLeases();
     boolean further;
     lock.lock();
     try {

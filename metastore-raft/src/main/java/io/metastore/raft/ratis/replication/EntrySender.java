@@ -1,6 +1,7 @@
 package io.metastore.raft.ratis.replication;
 
 import io.metastore.core.message.ConfirmedEntries;
+import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.log.RaftLog.RetryableException;
@@ -55,6 +56,11 @@ public final class EntrySender extends LogAppenderBase {
   /** Interval at which entries beyond the {@link SendLimit} are tried again. */
   private static final Duration LIMIT_INTERVAL = Duration.ofMillis(5);
 
+  /** Time in which the read leases of all earlier terms run out. Older members rely on it. */
+  private static final Duration READ_LEASE_MAX = Duration.ofMillis(25);
+
+  // Ratis creates a sender only after this member has won its election.
+  private final long createdNanos = System.nanoTime();
   private final Peers peers;
   private final EntrySenders senders;
   private final long term;
@@ -90,7 +96,6 @@ public final class EntrySender extends LogAppenderBase {
 
   @Override
   public void start() {
-    peers.settings().leases().lead(term);
     senders.add(this);
     super.start();
     heartbeats.start();
@@ -141,8 +146,7 @@ public final class EntrySender extends LogAppenderBase {
   }
 
   private AppendStream.End runStream() throws IOException, InterruptedException {
-    AppendStream running =
-        new AppendStream(this, requests, connection(), peers.settings().leases());
+    AppendStream running = new AppendStream(this, requests, connection());
     try {
       // Before others can send: the first entries may have to be read from the disk.
       running.send();
@@ -172,6 +176,15 @@ public final class EntrySender extends LogAppenderBase {
           getFollower().setNextIndex(getNextIndexForInconsistency(first, reply.getNextIndex()));
       case SUCCESS, UNRECOGNIZED -> throw new IOException("unknown result of " + this);
     }
+  }
+
+  /**
+   * Called before the follower's copy of an entry counts for the majority. A member of release
+   * 0.2.0 or earlier may hold a read lease from an earlier leader. That member answers reads
+   * without asking anybody, and relies on every new leader to commit nothing at first (ADR 44).
+   */
+  void awaitEarlierReadLeases() throws InterruptedException {
+    TaskScope.pause(READ_LEASE_MAX.toNanos() - (System.nanoTime() - createdNanos));
   }
 
   /** Returns true if the follower's answers must not count, because it has lost its data. */

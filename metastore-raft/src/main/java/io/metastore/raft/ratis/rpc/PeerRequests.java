@@ -177,9 +177,6 @@ public final class PeerRequests {
     gate.check(from, request.getServerRequest());
     settings.metrics().peerReceived(from.member(), body.length);
     long term = request.getLeaderTerm();
-    if (request.getEntriesCount() > 0) {
-      settings.leases().see(term, request.getEntriesList().getLast().getIndex());
-    }
     CompletableFuture<AppendEntriesReplyProto> reply;
     try {
       RaftServer.Division division = peers.division();

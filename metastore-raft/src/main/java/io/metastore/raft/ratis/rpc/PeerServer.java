@@ -108,7 +108,7 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
     this.server = server;
     this.settings = settings;
     this.receivers = receivers;
-    this.reads = new LeaderReads(senders, this::latestTerm, settings.leases());
+    this.reads = new LeaderReads(senders, this::latestTerm);
     LocalMember member = settings.member();
     this.lock = new TermLock(settings.silenceMax());
     this.localLog = new RatisLocalLog(this, lock);

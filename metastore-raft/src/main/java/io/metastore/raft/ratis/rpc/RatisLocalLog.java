@@ -133,8 +133,7 @@ final class RatisLocalLog implements LocalLog {
     try {
       // Only a leader answers. The latest possible term keeps this member out of its majority.
       var unused =
-          member.ask(
-              RequestKind.READ_INDEX, new Confirmation(self, Long.MAX_VALUE, false).encoded());
+          member.ask(RequestKind.READ_INDEX, new Confirmation(self, Long.MAX_VALUE).encoded());
       PeerRequest question =
           PeerRequest.newBuilder()
               .setMembers(PeerNothing.getDefaultInstance())

@@ -51,7 +51,7 @@ class PeerGateTest {
               .setLeaderTerm(5)
               .build()
               .toByteArray();
-      case READ_INDEX -> new Confirmation(2, 5, false).encoded();
+      case READ_INDEX -> new Confirmation(2, 5).encoded();
       case PROPOSAL, TERM -> new byte[0];
       case QUESTION -> PeerRequest.newBuilder().setLeaseRenew(1).build().toByteArray();
     };

@@ -3,17 +3,13 @@ package io.metastore.raft;
 import io.metastore.core.task.Carriers;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
-import io.metastore.raft.directory.StoreFolders;
-import io.metastore.raft.join.ClusterProbe;
+import io.metastore.raft.apply.ApplyLoop;
 import io.metastore.raft.lifecycle.CloseSequence;
 import io.metastore.raft.lifecycle.EndReason;
-import io.metastore.raft.lifecycle.LeaderHandover;
-import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.RemovedException;
 import io.metastore.raft.options.StartException;
-import io.metastore.raft.snapshot.SnapshotInstaller;
-import io.metastore.raft.snapshot.StoreReplacement;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,7 +24,7 @@ import org.slf4j.LoggerFactory;
  *        │             on the leader, hands the entries of all members to Ratis
  *        │                 │  Ratis: log, replication, commit
  *        ├─ commit     ◀───┘  applies the queued commits, publishes them, answers the callers
- *        ├─ …          {@link BackgroundTasks}
+ *        ├─ …          the tasks that are not on the way of a write
  *        └─ shutdown   waits for close() or the first failure, then closes all parts in order
  * </pre>
  *
@@ -38,7 +34,11 @@ final class Lifecycle {
   private static final Logger LOG = LoggerFactory.getLogger(Lifecycle.class);
 
   private final String name;
-  private final NodeParts parts;
+  private final Path directory;
+  private final Replication replication;
+  private final ApplyLoop applyLoop;
+  private final StoreUpkeep upkeep;
+  private final ClientServices clients;
   private final CloseSequence closing;
   private final TaskScope scope;
   private final CompletableFuture<Void> stopRequested = new CompletableFuture<>();
@@ -51,9 +51,20 @@ final class Lifecycle {
    *
    * @param closing has the steps for what is open already: timer, store and directory
    */
-  Lifecycle(NodeParts parts, CloseSequence closing) {
-    this.name = parts.options.member().name();
-    this.parts = parts;
+  Lifecycle(
+      String name,
+      Path directory,
+      Replication replication,
+      ApplyLoop applyLoop,
+      StoreUpkeep upkeep,
+      ClientServices clients,
+      CloseSequence closing) {
+    this.name = name;
+    this.directory = directory;
+    this.replication = replication;
+    this.applyLoop = applyLoop;
+    this.upkeep = upkeep;
+    this.clients = clients;
     this.closing = closing;
     this.scope = TaskScope.open(name, this::fail);
   }
@@ -61,23 +72,21 @@ final class Lifecycle {
   /**
    * Starts the log and the stages. If this throws, the caller runs the close sequence.
    *
+   * @param forkTasks forks the tasks that are not on the way of a write
    * @param running called when all run, and before a failure can close them
    */
-  void start(ClusterProbe probe, OwnReport report, Runnable running)
+  void start(NodeLogListener listener, Runnable forkTasks, Runnable running)
       throws IOException, StartException {
-    StoreReplacement replacement = newReplacement();
-    NodeLogListener listener = new NodeLogListener(parts, report, replacement, this::fail);
     planShutdown(listener);
-    var unused = parts.timerFailure.thenAccept(this::fail);
     CompletableFuture<Boolean> started = new CompletableFuture<>();
     try {
       scope.fork("shutdown", () -> shutdown(started));
-      scope.fork("commit", parts.applyLoop::run);
-      listener.startLog();
+      scope.fork("commit", applyLoop::run);
+      replication.startLog(applyLoop, upkeep.flusher(), listener);
       try {
-        scope.fork("proposal-sweeper", parts.proposer.sweeper());
-        scope.fork("propose", () -> parts.proposer.run(parts.timer));
-        BackgroundTasks.start(scope, parts, replacement, probe, this::fail);
+        scope.fork("proposal-sweeper", replication.proposer().sweeper());
+        scope.fork("propose", replication::propose);
+        forkTasks.run();
       } catch (IllegalStateException e) {
         // A failure on the replayed log cancels the scope. That ends the member, not its start.
         if (scope.failure().isEmpty()) {
@@ -91,38 +100,37 @@ final class Lifecycle {
     }
   }
 
-  /** Adds the steps of the shutdown, which run from the last line to the first. */
+  /** Plans the steps of the shutdown, in the order in which they run. */
   private void planShutdown(NodeLogListener listener) {
-    closing.add("flush", parts.flusher::flushAtClose);
-    closing.add("snapshots", parts.storeSnapshots::close);
-    closing.add("scans", parts.readers::close);
-    closing.add("snapshots for clients", parts.snapshots::close);
-    closing.add("tasks", scope);
-    closing.add("log", this::closeLog);
-    if (parts.archiver != null) {
-      closing.add("archive", parts.archiver::finish);
-    }
-    closing.add("commit stream", parts.applyLoop::close);
-    closing.add("read barrier", parts::closeBarriers);
-    closing.add("proposer", parts.proposer::close);
-    closing.add("members", parts.membership::close);
-    closing.add("watch streams", parts.watches::close);
-    closing.add(
+    closing.plan(
         "leadership",
         () -> {
           listener.closing();
-          LeaderHandover.run(
-              parts.ratis, parts.log, parts.membership, parts.barrier, NodeParts.DRAIN_MAX);
+          replication.handOver();
         });
+    closing.plan("watch streams", clients.watches()::close);
+    closing.plan("members", replication.membership()::close);
+    closing.plan("proposer", replication.proposer()::close);
+    closing.plan("read barrier", replication::closeBarriers);
+    closing.plan("commit stream", applyLoop::close);
+    replication.archiver().ifPresent(archiver -> closing.plan("archive", archiver::finish));
+    closing.plan("log", this::closeLog);
+    closing.plan("tasks", scope);
+    closing.plan("snapshots for clients", upkeep.clientSnapshots()::close);
+    closing.plan("scans", clients.readers()::close);
+    closing.plan("snapshots", upkeep.peerSnapshots()::close);
+    closing.plan("flush", upkeep.flusher()::flushAtClose);
+    // Then follows what the start has opened, the last part first: an unfinished snapshot, the
+    // timer, the state machine, the engine and the directory.
   }
 
   /** The one way out for errors, of the scope's tasks and of Ratis' threads. Does not wait. */
-  private void fail(Throwable cause) {
+  void fail(Throwable cause) {
     boolean first = outcomeDecided.compareAndSet(false, true);
     try {
-      EndReason reason = EndReason.of(cause, parts.directory.path());
+      EndReason reason = EndReason.of(cause, directory);
       if (!(cause instanceof RemovedException)) {
-        parts.proposer.abandon(reason.forClients());
+        replication.proposer().abandon(reason.forClients());
       }
       if (first) {
         reason.log(name); // before the outcome, at which a server's process ends
@@ -158,7 +166,7 @@ final class Lifecycle {
     if (outcomeDecided.compareAndSet(false, true)) {
       outcome.complete(null);
     }
-    parts.ratis.close();
+    replication.ratis().close();
   }
 
   /**
@@ -179,22 +187,8 @@ final class Lifecycle {
     return stopRequested.isDone();
   }
 
-  private StoreReplacement newReplacement() throws IOException, StartException {
-    EngineOptions engine = parts.options.engine();
-    StoreFolders folders = parts.directory.folders();
-    SnapshotInstaller installer =
-        new SnapshotInstaller(
-            parts::askForSnapshot,
-            folders,
-            engine.provider(),
-            engine.settings(),
-            parts.memory,
-            parts.metrics());
-    closing.add("snapshot", installer::discard);
-    var followers =
-        new StoreReplacement.Parts(
-            parts.engine, parts.stateMachine, parts.compactor, parts.flusher);
-    return new StoreReplacement(installer, folders.current(), followers, parts.applyLoop, scope);
+  TaskScope scope() {
+    return scope;
   }
 
   /** See {@link Node#terminated}. */

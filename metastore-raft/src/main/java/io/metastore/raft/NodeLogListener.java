@@ -9,9 +9,7 @@ import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.log.LogListener;
 import io.metastore.raft.membership.Membership;
 import io.metastore.raft.options.NodeOptions;
-import io.metastore.raft.options.PeerUrls;
 import io.metastore.raft.options.StartException;
-import io.metastore.raft.ratis.RatisStateMachine;
 import io.metastore.raft.ratis.file.LogFiles;
 import io.metastore.raft.snapshot.StoreReplacement;
 import io.metastore.raft.transport.PeerAddress;
@@ -33,7 +31,7 @@ final class NodeLogListener implements LogListener {
   private final Membership membership;
   private final PeerService service;
   private final StoreReplacement replacement;
-  private final NodeParts parts;
+  private final Runnable leadershipChanged;
   private final Consumer<Throwable> failed;
   private volatile boolean closing;
 
@@ -43,25 +41,20 @@ final class NodeLogListener implements LogListener {
    * @param failed receives each failure that must stop the node
    */
   NodeLogListener(
-      NodeParts parts, OwnReport report, StoreReplacement replacement, Consumer<Throwable> failed) {
-    this.parts = parts;
-    this.options = parts.options;
-    this.directory = parts.directory;
-    this.membership = parts.membership;
-    this.service = PeerService.of(parts, report);
+      NodeOptions options,
+      DataDirectory directory,
+      Membership membership,
+      PeerService service,
+      StoreReplacement replacement,
+      Runnable leadershipChanged,
+      Consumer<Throwable> failed) {
+    this.options = options;
+    this.directory = directory;
+    this.membership = membership;
+    this.service = service;
     this.replacement = replacement;
+    this.leadershipChanged = leadershipChanged;
     this.failed = failed;
-  }
-
-  /** Starts Ratis with this listener. Commits begin to arrive before this returns. */
-  void startLog() throws IOException, StartException {
-    parts.ratis.start(
-        PeerUrls.address(options.member().advertisePeerUrls()),
-        new RatisStateMachine(
-            parts.applyLoop, parts.views.state(), parts.flusher::flushed, this, parts.log),
-        parts.log::append,
-        this::answer,
-        parts.timer);
   }
 
   /** Called when the node closes. From then on the end of the log is not a failure. */
@@ -99,7 +92,7 @@ final class NodeLogListener implements LogListener {
 
   @Override
   public void leadershipChanged() {
-    parts.leaseExpirer.wake();
+    leadershipChanged.run();
   }
 
   @Override

@@ -1,6 +1,9 @@
 package io.metastore.raft;
 
+import io.metastore.core.ReplicatedStore;
+import io.metastore.core.apply.PublishedStore;
 import io.metastore.core.message.MemberReport;
+import io.metastore.raft.disk.MemberDisks;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -18,15 +21,16 @@ public final class OwnReport {
   }
 
   /** Returns the report of a node. */
-  static OwnReport of(NodeParts parts) {
+  static OwnReport of(
+      ReplicatedStore store, MemberDisks disks, PublishedStore views, Executor reading) {
     return new OwnReport(
         () ->
             MemberReport.newBuilder()
-                .setStatus(parts.store.status())
-                .setDiskTrouble(parts.disks.trouble().orElse(""))
-                .setCorrupt(parts.views.isDistrusted())
+                .setStatus(store.status())
+                .setDiskTrouble(disks.trouble().orElse(""))
+                .setCorrupt(views.isDistrusted())
                 .build(),
-        parts.timer);
+        reading);
   }
 
   /** Returns a report without content. */

@@ -4,7 +4,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.apply.StateMachine;
-import io.metastore.core.lease.LeasePeers;
 import io.metastore.core.lease.LeaseRenewer;
 import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.MoveLeaderRequest;
@@ -60,19 +59,6 @@ final class PeerService {
     this.leases = leases;
     this.membership = membership;
     this.snapshots = snapshots;
-  }
-
-  /** Returns the service of a member. */
-  static PeerService of(NodeParts parts, OwnReport report) {
-    return new PeerService(
-        new LeaseRenewer(
-            parts.consensus, parts.leaseExpirer, LeasePeers.NONE, parts.timer, parts.metrics()),
-        parts.membership,
-        parts.storeSnapshots,
-        parts.stateMachine,
-        parts.hashes,
-        parts.tables,
-        report);
   }
 
   /** Answers an encoded {@link PeerRequest} with an encoded {@link PeerResponse}. */

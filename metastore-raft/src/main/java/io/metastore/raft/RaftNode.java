@@ -1,22 +1,35 @@
 package io.metastore.raft;
 
-import io.metastore.api.error.MetastoreException;
+import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageSizes;
 import io.metastore.core.MetadataStore;
+import io.metastore.core.apply.ApplyListeners;
+import io.metastore.core.apply.PublishedStore;
+import io.metastore.core.apply.StateMachine;
 import io.metastore.core.auth.AuthStore;
 import io.metastore.core.consensus.Backlog;
+import io.metastore.core.consensus.Consensus;
 import io.metastore.core.consensus.ConsensusStatus;
+import io.metastore.core.lease.LeasePeers;
+import io.metastore.core.lease.LeaseRenewer;
 import io.metastore.core.member.ClusterStore;
 import io.metastore.core.member.Upgrades;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.mvcc.StoreState;
+import io.metastore.core.task.ScopeTimer;
+import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
+import io.metastore.raft.apply.ApplyLoop;
+import io.metastore.raft.apply.LogRetention;
+import io.metastore.raft.apply.ReplaceableEngine;
 import io.metastore.raft.bootstrap.LocalPeers;
 import io.metastore.raft.bootstrap.StartingDirectory;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.directory.NodeStorage;
+import io.metastore.raft.disk.MemberDisks;
 import io.metastore.raft.join.ClusterProbe;
 import io.metastore.raft.lifecycle.CloseSequence;
 import io.metastore.raft.lifecycle.ReplayReport;
@@ -24,6 +37,7 @@ import io.metastore.raft.maintenance.VersionGuard;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.NodeOptionsCheck;
 import io.metastore.raft.options.StartException;
+import io.metastore.raft.snapshot.StoreReplacement;
 import io.metastore.raft.testing.TestHooks;
 import io.metastore.raft.transport.Greeting;
 import io.metastore.raft.transport.LocalPeer;
@@ -32,21 +46,19 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Running member. {@link NodeParts} creates its parts, and its {@link Lifecycle} runs and closes
- * them.
+ * Running member. It opens the store, and connects {@link Replication}, {@link StoreUpkeep} and
+ * {@link ClientServices} by the state machine. Its {@link Lifecycle} runs and closes them.
  *
  * <p>Thread-safe.
  */
@@ -57,15 +69,59 @@ final class RaftNode implements Node, TestHooks {
   private static final Duration CLOSE_STEP_MAX = Duration.ofSeconds(10);
 
   private final NodeOptions options;
-  private final NodeParts parts;
-  private final Lifecycle lifecycle;
+  private final DataDirectory directory;
+  private final MemoryBudget memory;
+  private final MemberDisks disks;
+  private final ReplaceableEngine engine;
+  private final ClientServices clients;
+  private final StateMachine stateMachine;
   private final OwnReport report;
+  private final Lifecycle lifecycle;
 
-  private RaftNode(NodeParts parts, CloseSequence closing) {
-    this.options = parts.options;
-    this.parts = parts;
-    this.lifecycle = new Lifecycle(parts, closing);
-    this.report = OwnReport.of(parts);
+  // Only tests use these from outside.
+  final PublishedStore views;
+  final ScopeTimer timer;
+  final Replication replication;
+  final StoreUpkeep upkeep;
+  final ApplyLoop applyLoop;
+  final Guards guards;
+
+  /** Opens the store. The sequence gets a step for each part that is open, also if this fails. */
+  private RaftNode(
+      NodeOptions options, DataDirectory directory, LocalPeer localPeer, CloseSequence closing)
+      throws IOException, StartException {
+    this.options = options;
+    this.directory = directory;
+    String name = options.member().name();
+    memory = new MemoryBudget(options.tuning().memoryBytes());
+    disks = MemberDisks.of(directory);
+    StorageEngine opened = NodeStorage.open(options.engine(), directory, memory.bytes());
+    engine = new ReplaceableEngine(opened, options.metrics(), disks.store());
+    closing.add("engine", engine::close);
+    Readers readers = new Readers(options, memory, engine);
+    views = PublishedStore.open(engine, readers.disk);
+    closing.add("state machine", views::close);
+
+    // The timer has a scope of its own: the close after a failed task needs timeouts.
+    CompletableFuture<Throwable> timerFailure = new CompletableFuture<>();
+    TaskScope timerScope = TaskScope.open(name, timerFailure::complete);
+    closing.add("timer", timerScope);
+    timer = ScopeTimer.start(timerScope);
+
+    replication = new Replication(options, directory, localPeer, memory, disks, views, timer);
+    upkeep = new StoreUpkeep(options, directory, memory, engine, views, readers.replies);
+    clients =
+        new ClientServices(
+            options, memory, views, readers, replication, upkeep.maintenance(), timer);
+    ApplyListeners listeners = clients.listeners(upkeep.listeners(), this::clusterChanged);
+    stateMachine = StateMachine.of(engine, views, replication.proposer(), listeners, memory);
+    applyLoop = new ApplyLoop(stateMachine, upkeep.flusher(), options.metrics());
+    guards =
+        new Guards(options, directory, disks, views, stateMachine.digests(), replication, clients);
+    report = OwnReport.of(clients.store(), disks, views, timer);
+    lifecycle =
+        new Lifecycle(name, directory.path(), replication, applyLoop, upkeep, clients, closing);
+    var unused = timerFailure.thenAccept(lifecycle::fail);
   }
 
   /**
@@ -89,12 +145,8 @@ final class RaftNode implements Node, TestHooks {
     Greeting greeting =
         new Greeting(directory.identity().clusterId(), directory.identity().memberId());
     try {
-      NodeParts parts = new NodeParts(options, directory, unidentified.greeting(greeting), closing);
-      RaftNode node = new RaftNode(parts, closing);
-      long stored = node.parts.views.state().revision();
-      VersionGuard.start(parts.views, directory);
-      node.lifecycle.start(
-          new ClusterProbe(unidentified), node.report, () -> node.logStart(stored));
+      RaftNode node = new RaftNode(options, directory, unidentified.greeting(greeting), closing);
+      node.run(new ClusterProbe(unidentified), closing);
       return node;
     } catch (IOException | RuntimeException | StartException | Error e) {
       directory.abandon();
@@ -106,98 +158,144 @@ final class RaftNode implements Node, TestHooks {
     }
   }
 
+  private void run(ClusterProbe probe, CloseSequence closing) throws IOException, StartException {
+    long storedRevision = views.state().revision();
+    VersionGuard.start(views, directory);
+    TaskScope scope = lifecycle.scope();
+    StoreReplacement replacement =
+        upkeep.newReplacement(replication::askForSnapshot, stateMachine, applyLoop, scope, closing);
+    var listener =
+        new NodeLogListener(
+            options,
+            directory,
+            replication.membership(),
+            newPeerService(),
+            replacement,
+            clients.leaseExpirer()::wake,
+            lifecycle::fail);
+    Runnable forkTasks =
+        () -> {
+          replication.start(scope);
+          clients.start(scope);
+          LogRetention retention = replication.retention(upkeep.flusher(), engine);
+          upkeep.start(scope, applyLoop, retention, clients.store(), this::consensus);
+          guards.start(scope, engine, upkeep.flusher(), replacement, lifecycle::fail);
+          replication.membership().startProbing(scope, probe);
+        };
+    lifecycle.start(listener, forkTasks, () -> logStart(storedRevision));
+  }
+
+  private PeerService newPeerService() {
+    Consensus consensus = replication.consensus();
+    return new PeerService(
+        new LeaseRenewer(
+            consensus, clients.leaseExpirer(), LeasePeers.NONE, timer, options.metrics()),
+        replication.membership(),
+        upkeep.peerSnapshots(),
+        stateMachine,
+        guards.hashes(),
+        guards.tables(),
+        report);
+  }
+
+  private void clusterChanged() {
+    VersionGuard.changed(views, directory);
+    replication.membership().changed();
+  }
+
   private void logStart(long storedRevision) {
     LogLine.info(LOG)
         .addKeyValue("name", options.member().name())
-        .addKeyValue("member-id", MemberIds.hex(parts.directory.identity().memberId()))
-        .addKeyValue("cluster-id", MemberIds.hex(parts.directory.identity().clusterId()))
+        .addKeyValue("member-id", MemberIds.hex(directory.identity().memberId()))
+        .addKeyValue("cluster-id", MemberIds.hex(directory.identity().clusterId()))
         .addKeyValue("storage", options.engine().provider().name())
         .addKeyValue("stored-revision", storedRevision)
         .log("member started");
-    ReplayReport.log(options.member().name(), parts.log, parts.views);
-  }
-
-  /** Returns the parts of this node, for tests. */
-  NodeParts parts() {
-    return parts;
+    ReplayReport.log(options.member().name(), replication.log(), views);
   }
 
   @Override
   public MetadataStore store() {
-    return parts.store;
+    return clients.store();
   }
 
   @Override
   public AuthStore auth() {
-    return parts.auth;
+    return clients.auth();
   }
 
   @Override
   public ClusterStore cluster() {
-    return parts.membership.facade();
+    return replication.membership().facade();
   }
 
   @Override
   public Upgrades upgrades() {
-    return parts.membership.upgrades();
+    return replication.membership().upgrades();
   }
 
   @Override
   public CompletableFuture<PeerResponse> ask(long member, PeerRequest.Builder call, Duration time) {
-    return parts.peers.ask(member, call, time);
+    return replication.peers().ask(member, call, time);
   }
 
   @Override
   public ConsensusStatus consensus() {
-    return parts.log.status();
+    return replication.log().status();
   }
 
   @Override
   public Map<Long, Boolean> followers() {
-    return parts.ratis.followers().active(options.tuning().leaderMissedWithin());
+    return replication.ratis().followers().active(options.tuning().leaderMissedWithin());
   }
 
   @Override
   public Optional<String> diskTrouble() {
-    return parts.disks.trouble();
+    return disks.trouble();
   }
 
   @Override
   public StorageSizes storageSizes() {
-    return parts.engine.sizes();
+    return engine.sizes();
   }
 
   @Override
   public Map<String, Long> storageStatistics() {
-    return parts.engine.statistics();
+    return engine.statistics();
   }
 
   @Override
   public StoreStatistics storeStatistics() {
-    StoreState state = parts.views.state();
+    StoreState state = views.state();
     return new StoreStatistics(
         state.revision(),
         state.compactedRevision(),
-        parts.views.auth().revision(),
+        views.auth().revision(),
         state.keys(),
-        parts.proposer.pendingCount(),
-        StoreStatistics.Operations.of(parts.views.operations()),
-        parts.watches.statistics());
+        replication.proposer().pendingCount(),
+        StoreStatistics.Operations.of(views.operations()),
+        clients.watches().statistics());
   }
 
   @Override
   public List<Backlog> backlogs() {
-    return parts.backlogs();
+    List<Backlog> backlogs = new ArrayList<>(clients.watches().backlogs());
+    backlogs.addAll(replication.backlogs());
+    backlogs.add(applyLoop.backlog());
+    backlogs.addAll(clients.readers().replies.backlogs());
+    backlogs.add(upkeep.clientSnapshots().backlog());
+    backlogs.add(upkeep.peerSnapshots().backlog());
+    return backlogs;
   }
 
   @Override
   public long memoryBytes() {
-    return parts.memory.bytes();
+    return memory.bytes();
   }
 
   @Override
   public Map<Path, Instant> peerCertificates() {
-    return parts.ratis.localPeer().tls().map(PeerTls::expiries).orElse(Map.of());
+    return replication.ratis().localPeer().tls().map(PeerTls::expiries).orElse(Map.of());
   }
 
   @Override
@@ -207,42 +305,27 @@ final class RaftNode implements Node, TestHooks {
 
   @Override
   public void skipLeaseTime(Duration time) {
-    parts.leaseExpirer.ageLeases(time);
+    clients.leaseExpirer().ageLeases(time);
   }
 
   @Override
   public void ignore(Set<Long> members) {
-    parts.ratis.setUnheard(members);
+    replication.ratis().setUnheard(members);
   }
 
   @Override
   public boolean awaitReady(Duration timeout) throws InterruptedException {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    while (!lifecycle.isClosing() && System.nanoTime() < deadline) {
-      try {
-        long began = System.nanoTime();
-        parts.barrier.await(timeout).get(Math.max(0, deadline - began), TimeUnit.NANOSECONDS);
-        parts.catchUp.passed(began);
-        return true;
-      } catch (ExecutionException e) {
-        if (!(e.getCause() instanceof MetastoreException)) {
-          return false;
-        }
-      } catch (TimeoutException e) {
-        return false;
-      }
-    }
-    return false;
+    return replication.awaitReady(timeout, lifecycle::isClosing);
   }
 
   @Override
   public CompletableFuture<Void> whenCurrent(Duration timeout) {
-    return parts.catchUp.await(timeout);
+    return replication.catchUp().await(timeout);
   }
 
   @Override
   public CompletableFuture<Void> ready() {
-    return parts.startup.ready();
+    return replication.ready();
   }
 
   @Override

@@ -1,9 +1,8 @@
 /**
  * Member of a cluster, from its options to its end.
  *
- * <p>{@link io.metastore.raft.Node} is the public interface. {@code NodeParts} creates the parts of
- * a member in the order in which they need each other, and {@code Lifecycle} runs its stages and
- * closes it. Begin with that class.
+ * <p>{@link io.metastore.raft.Node} is the public interface. {@code RaftNode} connects the parts of
+ * a member, and {@code Lifecycle} runs its stages and closes it. Begin with that class.
  *
  * <pre>
  *   client ──▶ ReplicatedStore ──▶ log ──▶ ratis ──▶ other members

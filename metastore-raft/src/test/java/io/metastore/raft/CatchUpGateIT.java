@@ -84,9 +84,9 @@ final class CatchUpGateIT {
       }
       Nodes.put(leader, "key", "committed");
       cluster.isolate(leader);
-      long before = leader.parts().log.lastIndex();
+      long before = leader.replication.log().lastIndex();
       var unused = Nodes.putAsync(leader, "key", "not committed");
-      TestCluster.until("the entry", () -> leader.parts().log.lastIndex() > before);
+      TestCluster.until("the entry", () -> leader.replication.log().lastIndex() > before);
       stopAll(cluster);
       Node alone = cluster.start(name);
       assertEquals(ErrorCode.NO_LEADER, refusal(alone.whenCurrent(Duration.ofSeconds(8))));
@@ -104,19 +104,17 @@ final class CatchUpGateIT {
       TestCluster.until("no leader", () -> !behind.consensus().hasLeader());
       assertTrue(behind.whenCurrent(TIMEOUT).isDone(), "a member that is only cut off");
       var unused =
-          behind
-              .parts()
-              .askForSnapshot(
-                  PeerAddress.anyMemberAt(cluster.reserve("nobody").getAuthority()),
-                  PeerRequest.newBuilder().setSnapshotBegin(PeerNothing.getDefaultInstance()),
-                  TIMEOUT);
+          behind.replication.askForSnapshot(
+              PeerAddress.anyMemberAt(cluster.reserve("nobody").getAuthority()),
+              PeerRequest.newBuilder().setSnapshotBegin(PeerNothing.getDefaultInstance()),
+              TIMEOUT);
       CompletableFuture<Void> waiting = behind.whenCurrent(TIMEOUT);
       TestCluster.until("a restart would not trust the store", () -> Files.notExists(joined));
       assertFalse(waiting.isDone());
       cluster.heal();
       get(waiting);
       TestCluster.until("it has caught up again", () -> Files.exists(joined));
-      behind.parts().views.distrust(true);
+      behind.views.distrust(true);
       assertEquals(ErrorCode.CORRUPT, refusal(behind.whenCurrent(TIMEOUT)));
     }
   }
@@ -166,7 +164,7 @@ final class CatchUpGateIT {
   void theLagOfAMemberGrowsWhileItIsCutOffAndEndsWithTheNextBarrier() throws Exception {
     try (TestCluster cluster = ready()) {
       RaftNode cutOff = (RaftNode) cluster.node(cluster.follower());
-      CatchUpGate catchUp = cutOff.parts().catchUp;
+      CatchUpGate catchUp = cutOff.replication.catchUp();
       cluster.isolate(cutOff);
       TestCluster.until("a lag", () -> catchUp.lagNanos() > 0);
       cluster.heal();

@@ -43,7 +43,7 @@ final class ClosedMemberIT {
               assertInstanceOf(
                   MetastoreException.class, Failures.cause(call.exceptionNow()), name));
       // The timer has ended, so no later call can set it again.
-      assertInstanceOf(MetastoreException.class, node.parts().timer.delay(LONG).exceptionNow());
+      assertInstanceOf(MetastoreException.class, node.timer.delay(LONG).exceptionNow());
     }
   }
 
@@ -61,12 +61,10 @@ final class ClosedMemberIT {
       cluster.isolate(node);
       Map<String, CompletableFuture<?>> calls = callsThatRetry(node);
       var failed =
-          node.parts()
-              .applyLoop
-              .swapEngine(
-                  () -> {
-                    throw new IllegalStateException("of this test");
-                  });
+          node.applyLoop.swapEngine(
+              () -> {
+                throw new IllegalStateException("of this test");
+              });
       for (int i = 0; i < 2; i++) {
         closers.run(
             () -> {

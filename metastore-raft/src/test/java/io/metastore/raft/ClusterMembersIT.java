@@ -181,17 +181,17 @@ class ClusterMembersIT {
   }
 
   private static boolean keepsLeaderWhenAChangeFails(RaftNode leader) throws Exception {
-    NodeParts parts = leader.parts();
-    ClusterLog log = new RatisMembership(parts.ratis);
+    ClusterLog log = new RatisMembership(leader.replication.ratis());
     TestCluster.until(
         "it can change the members or leads no more",
-        () -> log.isLeaderReady() || !parts.log.status().isLeader());
-    long term = parts.log.status().term();
+        () -> log.isLeaderReady() || !leader.replication.log().status().isLeader());
+    long term = leader.replication.log().status().term();
     ClusterLog.Configuration now = log.configuration();
     List<Member> more = new ArrayList<>(now.members());
     more.add(Member.newBuilder().setID(99).addPeerURLs("http://127.0.0.1:1").build());
     assertThrows(IOException.class, () -> log.change(now, more));
-    return parts.log.status().isLeader() && parts.log.status().term() == term;
+    return leader.replication.log().status().isLeader()
+        && leader.replication.log().status().term() == term;
   }
 
   @Test
@@ -222,7 +222,7 @@ class ClusterMembersIT {
               put(first, "load", "v");
             }
           });
-      ClusterLog log = new RatisMembership(((RaftNode) first).parts().ratis);
+      ClusterLog log = new RatisMembership(((RaftNode) first).replication.ratis());
       ClusterLog.Configuration now = log.configuration();
       List<Member> more = new ArrayList<>(now.members());
       more.add(Member.newBuilder().setID(99).addPeerURLs("http://127.0.0.1:1").build());

@@ -167,7 +167,7 @@ class ClusterSnapshotIT {
       purge(cluster);
       var unused = ClusterMembersIT.add(first, cluster.reserve("n2"), true);
       CompletableFuture<Node> second = new CompletableFuture<>();
-      Runnable endApplying = () -> ((RaftNode) second.join()).parts().applyLoop.close();
+      Runnable endApplying = () -> ((RaftNode) second.join()).applyLoop.close();
       second.complete(cluster.join("n2", HookedProvider.restoring("memory", endApplying)));
       TestCluster.until("it has ended", () -> second.join().terminated().isDone());
       cluster.stop("n2");
@@ -205,7 +205,7 @@ class ClusterSnapshotIT {
   private static void outgrowRetention(RaftNode leader) {
     try {
       fillLog(leader);
-      Flusher flusher = leader.parts().flusher;
+      Flusher flusher = leader.upkeep.flusher();
       for (int i = 0; i <= LogRetention.FLUSHES_MAX; i++) {
         put(leader, "flush", "v" + i);
         long written = leader.consensus().committedIndex();

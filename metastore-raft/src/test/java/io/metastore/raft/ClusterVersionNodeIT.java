@@ -109,7 +109,7 @@ class ClusterVersionNodeIT {
       RaftNode node = (RaftNode) cluster.node("n1");
       get(node.ready());
       BackupHeader header;
-      try (PublishedView view = node.parts().views.acquire()) {
+      try (PublishedView view = node.views.acquire()) {
         header = new StoreSource(view, 1).header();
       }
       assertEquals(ClusterVersion.NEWEST.record(), header.getVersion());

@@ -86,7 +86,7 @@ class FailoverIT {
   }
 
   private RaftServer.Division division(String name) {
-    return node(name).parts().ratis.division();
+    return node(name).replication.ratis().division();
   }
 
   private PeerServer peers(String name) {
@@ -94,7 +94,7 @@ class FailoverIT {
   }
 
   private boolean isAdmitted(String name) {
-    return node(name).parts().ratis.isIntact();
+    return node(name).replication.ratis().isIntact();
   }
 
   private void openProxy(String name) throws IOException {
@@ -122,7 +122,7 @@ class FailoverIT {
   }
 
   private boolean hasAllLanes(String name) {
-    RatisServer ratis = node(name).parts().ratis;
+    RatisServer ratis = node(name).replication.ratis();
     return names.stream()
         .filter(other -> !other.equals(name))
         .allMatch(other -> ratis.link().isConnected(ratis.target(id(other)).orElseThrow()));
@@ -131,7 +131,7 @@ class FailoverIT {
   /** Ends the leader without a transfer, and returns its successor. */
   private String kill(long nextTerm) throws Exception {
     String dead = names.removeFirst();
-    node(dead).parts().ratis.close();
+    node(dead).replication.ratis().close();
     cluster.stop(dead);
     String next = cluster.leader();
     names.remove(next);

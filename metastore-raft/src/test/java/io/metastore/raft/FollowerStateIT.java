@@ -28,7 +28,7 @@ class FollowerStateIT {
       String leads = cluster.leader();
       Node leader = cluster.node(leads);
       RaftNode follower = (RaftNode) cluster.node(cluster.other(leads));
-      RaftServer.Division division = follower.parts().ratis.division();
+      RaftServer.Division division = follower.replication.ratis().division();
       RequestVoteRequestProto vote = voteFor(leader.consensus().memberId(), division);
       CompletableFuture<RequestVoteReplyProto> reply = new CompletableFuture<>();
       Thread.ofPlatform()

@@ -24,8 +24,8 @@ class HeartbeatIT {
 
   private static long silenceMillis(Node follower) {
     return ((RaftNode) follower)
-        .parts()
-        .ratis
+        .replication
+        .ratis()
         .division()
         .getInfo()
         .getRoleInfoProto()

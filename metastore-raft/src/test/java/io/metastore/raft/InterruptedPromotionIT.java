@@ -23,13 +23,16 @@ class InterruptedPromotionIT {
       RaftNode first = (RaftNode) cluster.node("n1");
       long learner = ClusterMembersIT.add(first, cluster.reserve("n2"), true).getID();
       assertTrue(cluster.join("n2").awaitReady(TIMEOUT));
-      RatisServer log = first.parts().ratis;
+      RatisServer log = first.replication.ratis();
       TestCluster.until("it has joined", () -> log.configuration().getPreviousPeers().isEmpty());
       cluster.stop("n2");
       // Past the leader's checks, which would notice that the learner is down.
       MemberCommand.Builder promote = MemberCommand.newBuilder().setPromote(learner);
       var unused =
-          first.parts().proposer.propose(Proposal.newBuilder().setMember(promote).build(), TIMEOUT);
+          first
+              .replication
+              .proposer()
+              .propose(Proposal.newBuilder().setMember(promote).build(), TIMEOUT);
       TestCluster.until("it has begun", () -> log.configuration().getCurrentPeers().size() == 2);
       cluster.stop("n1");
 

@@ -24,7 +24,7 @@ class LaterTermIT {
       assertTrue(learner.awaitReady(TIMEOUT));
 
       long later = leader.consensus().term() + 5;
-      Candidacy.follow(learner.parts().ratis.division(), later);
+      Candidacy.follow(learner.replication.ratis().division(), later);
       TestCluster.until("the leader has a later term", () -> leader.consensus().term() > later);
       Nodes.put(leader, "a", "v");
       assertEquals(List.of("a"), Nodes.keys(learner));

@@ -28,7 +28,7 @@ class LeaderHandoverIT {
   /** Begins a transfer whose timeout never passes. */
   private static CompletableFuture<RaftClientReply> transfer(RaftNode from, RaftNode to)
       throws IOException {
-    RaftServer.Division leader = from.parts().ratis.division();
+    RaftServer.Division leader = from.replication.ratis().division();
     return leader
         .getRaftServer()
         .transferLeadershipAsync(
@@ -37,14 +37,14 @@ class LeaderHandoverIT {
                 leader.getId(),
                 leader.getMemberId().getGroupId(),
                 1,
-                to.parts().ratis.division().getId(),
+                to.replication.ratis().division().getId(),
                 Duration.ofHours(1).toMillis()));
   }
 
   @Test
   void whatFollowsATransferDoesNotHoldTheMonitorOfRatis() throws Exception {
     try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
-      RatisServer leader = ((RaftNode) cluster.node(cluster.leader())).parts().ratis;
+      RatisServer leader = ((RaftNode) cluster.node(cluster.leader())).replication.ratis();
       long successor = cluster.node(cluster.follower()).consensus().memberId();
       // A further transfer would wait for that monitor on another thread, for ever.
       boolean holds =
@@ -70,10 +70,10 @@ class LeaderHandoverIT {
       RaftNode first = (RaftNode) cluster.node(leads);
       RaftNode stopping = (RaftNode) cluster.node(followers.getFirst());
       Node second = cluster.node(followers.getLast());
-      stopping.parts().ratis.retire();
+      stopping.replication.ratis().retire();
 
       assertFalse(get(transfer(first, stopping)).isSuccess());
-      first.parts().membership.transferLeadership(TIMEOUT);
+      first.replication.membership().transferLeadership(TIMEOUT);
       TestCluster.until("the other voter leads", () -> second.consensus().isLeader());
 
       // Alone, the last member wins no pre-vote. So only a transfer raises its term.

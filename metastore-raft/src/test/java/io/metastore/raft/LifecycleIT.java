@@ -52,8 +52,8 @@ final class LifecycleIT {
   /** Reports a failed write of the log, as Ratis does. */
   private static void failLog(Node node, IOException cause) {
     ((RaftNode) node)
-        .parts()
-        .ratis
+        .replication
+        .ratis()
         .division()
         .getStateMachine()
         .event()
@@ -99,7 +99,7 @@ final class LifecycleIT {
     Node node = start();
     IllegalStateException cause = new IllegalStateException("of this test");
     new Thread(
-            ((RaftNode) node).parts().ratis.division().getThreadGroup(),
+            ((RaftNode) node).replication.ratis().division().getThreadGroup(),
             () -> {
               throw cause;
             })

@@ -21,7 +21,7 @@ class LogBoundaryIT {
       cluster.awaitPublished();
       String away = cluster.follower();
       put(cluster.node(away), "before", "v");
-      long last = ((RaftNode) cluster.node(away)).parts().views.state().appliedIndex();
+      long last = ((RaftNode) cluster.node(away)).views.state().appliedIndex();
       cluster.stop(away);
       // The next term begins a segment of the log.
       String restarted = cluster.leader();
@@ -29,10 +29,10 @@ class LogBoundaryIT {
       put(cluster.start(restarted), "after", "v");
       for (Node node : cluster.nodes()) {
         assertEquals(List.of("after", "before"), keys(node));
-        NodeParts parts = ((RaftNode) node).parts();
-        parts.flusher.flush();
-        parts.log.purge(last);
-        assertEquals(last + 1, parts.ratis.division().getRaftLog().getStartIndex());
+        RaftNode member = (RaftNode) node;
+        member.upkeep.flusher().flush();
+        member.replication.log().purge(last);
+        assertEquals(last + 1, member.replication.ratis().division().getRaftLog().getStartIndex());
       }
 
       assertTrue(cluster.start(away).awaitReady(TIMEOUT));

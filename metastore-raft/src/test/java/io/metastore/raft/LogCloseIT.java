@@ -17,7 +17,7 @@ class LogCloseIT {
       throws Exception {
     try (TestCluster cluster = TestCluster.start(temp, "memory", 1);
         TestThreads closing = new TestThreads()) {
-      RatisServer ratis = ((RaftNode) cluster.node("n1")).parts().ratis;
+      RatisServer ratis = ((RaftNode) cluster.node("n1")).replication.ratis();
       String name = ratis.division().getMemberId() + "-cacheEviction";
       Thread eviction =
           Thread.getAllStackTraces().keySet().stream()

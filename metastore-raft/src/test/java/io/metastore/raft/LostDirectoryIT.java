@@ -188,7 +188,7 @@ class LostDirectoryIT {
 
   private static void restore(TestCluster cluster, Node source, List<String> names)
       throws Exception {
-    try (PublishedView view = ((RaftNode) source).parts().views.acquire()) {
+    try (PublishedView view = ((RaftNode) source).views.acquire()) {
       for (String name : names) {
         EngineOptions engine = new EngineOptions(Nodes.provider("memory"), Map.of());
         new MemberRestore(name, cluster.data(name), engine, cluster.founding())

@@ -140,7 +140,7 @@ class NewVoterIT {
   }
 
   private static RaftServer.Division division(Node node) {
-    return ((RaftNode) node).parts().ratis.division();
+    return ((RaftNode) node).replication.ratis().division();
   }
 
   private static RaftRpcRequestProto.Builder from(int founder, RaftServer.Division to) {

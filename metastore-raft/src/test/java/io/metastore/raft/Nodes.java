@@ -206,8 +206,8 @@ public final class Nodes {
   static boolean answers(RaftNode asker, long member) {
     PeerRequest.Builder question = PeerRequest.newBuilder().setJoin(asker.consensus().memberId());
     return asker
-        .parts()
-        .peers
+        .replication
+        .peers()
         .ask(member, question, TIMEOUT)
         .handle((answer, failure) -> failure == null)
         .join();
@@ -215,19 +215,19 @@ public final class Nodes {
 
   /** Returns the number of voters in a member's log. */
   static int voters(Node node) {
-    return ((RaftNode) node).parts().ratis.configuration().getCurrentPeers().size();
+    return ((RaftNode) node).replication.ratis().configuration().getCurrentPeers().size();
   }
 
   /** Flushes a member's engine, and purges its log up to the flushed entry. */
   public static void flushAndPurge(Node node) {
-    NodeParts parts = ((RaftNode) node).parts();
-    parts.flusher.flush();
-    parts.log.purge(parts.flusher.flushed().appliedIndex());
+    RaftNode member = (RaftNode) node;
+    member.upkeep.flusher().flush();
+    member.replication.log().purge(member.upkeep.flusher().flushed().appliedIndex());
   }
 
   /** Returns the index of the last entry in a node's store. */
   public static long storedIndex(Node node) {
-    return ((RaftNode) node).parts().views.state().appliedIndex();
+    return ((RaftNode) node).views.state().appliedIndex();
   }
 
   static List<String> keys(Node node) throws Exception {

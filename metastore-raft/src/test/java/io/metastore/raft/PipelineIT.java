@@ -47,12 +47,13 @@ class PipelineIT {
       cluster.start(name);
     }
     TestCluster.until(
-        "all are admitted", () -> NAMES.stream().allMatch(name -> parts(name).ratis.isIntact()));
+        "all are admitted",
+        () -> NAMES.stream().allMatch(name -> replication(name).ratis().isIntact()));
     TestCluster.until(
         "the first member leads",
         () ->
-            parts("n1").ratis.division().getInfo().isLeader()
-                || Candidacy.stand(parts("n1").ratis.division(), 0));
+            replication("n1").ratis().division().getInfo().isLeader()
+                || Candidacy.stand(replication("n1").ratis().division(), 0));
     cluster.awaitReady();
     cluster.awaitPublished();
     // The answer to it tells the leader that a follower takes a pipeline.
@@ -69,12 +70,12 @@ class PipelineIT {
     proxies.values().forEach(Link::close);
   }
 
-  private NodeParts parts(String name) {
-    return ((RaftNode) cluster.node(name)).parts();
+  private Replication replication(String name) {
+    return ((RaftNode) cluster.node(name)).replication;
   }
 
   private long end(String name) {
-    return parts(name).log.lastIndex();
+    return replication(name).log().lastIndex();
   }
 
   private Link proxy(String name) {
@@ -99,7 +100,7 @@ class PipelineIT {
     for (int i = 0; i < 5; i++) {
       putUntilAt("n2");
     }
-    CompletableFuture<Void> read = parts("n1").barrier.await();
+    CompletableFuture<Void> read = replication("n1").consensus().readBarrier().await();
     assertTrue(puts.stream().noneMatch(CompletableFuture::isDone));
     assertFalse(read.isDone());
 
@@ -114,9 +115,9 @@ class PipelineIT {
   @Test
   void aLeaderWithAStalledStoreForwardsProposalsWhenItFollows() throws Exception {
     // As if the store never finished a commit.
-    parts("n1").log.applying(new CompletableFuture<>());
+    replication("n1").log().applying(new CompletableFuture<>());
     CompletableFuture<?> put = Nodes.putAsync(cluster.node("n1"), "k", "");
-    parts("n1").membership.transferLeadership(Nodes.TIMEOUT);
+    replication("n1").membership().transferLeadership(Nodes.TIMEOUT);
     Nodes.get(put);
     assertEquals(List.of("first", "k"), Nodes.keys(cluster.node("n2")));
   }

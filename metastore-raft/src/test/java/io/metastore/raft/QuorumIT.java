@@ -123,7 +123,7 @@ class QuorumIT {
             "it has called",
             () ->
                 removed.terminated().isDone()
-                    || Callers.of(voter.parts().ratis.division()).contains(learner));
+                    || Callers.of(voter.replication.ratis().division()).contains(learner));
       }
       cluster.heal();
 

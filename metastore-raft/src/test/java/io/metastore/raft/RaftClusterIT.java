@@ -102,7 +102,7 @@ class RaftClusterIT {
       RaftNode leader = (RaftNode) cluster.node(cluster.leader());
       cluster.isolate(leader);
       int writes = 0;
-      while (leader.parts().ratis.division().getInfo().isLeader()) {
+      while (leader.replication.ratis().division().getInfo().isLeader()) {
         assertTrue(writes++ < Window.BATCHES_MAX, "it leads until its window is full");
         var unused = Nodes.putAsync(leader, "k", "v");
         TaskScope.pause(TestCluster.ELECTION.toNanos());

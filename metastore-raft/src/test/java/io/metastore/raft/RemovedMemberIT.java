@@ -72,7 +72,7 @@ class RemovedMemberIT {
       String removed = cluster.other(leads);
       crashWhileRemoving(cluster, leads, removed);
       RaftNode waiting = (RaftNode) cluster.start(removed);
-      awaitLeaderMissed(waiting.parts().ratis.division());
+      awaitLeaderMissed(waiting.replication.ratis().division());
       // Meanwhile it can be stopped and started again like any other member.
       cluster.stop(removed);
       get(waiting.terminated());
@@ -109,8 +109,8 @@ class RemovedMemberIT {
   /** Crashes both members of a cluster in the middle of the removal of one. */
   private void crashWhileRemoving(TestCluster cluster, String leads, String removed)
       throws Exception {
-    RaftServer.Division leader = ((RaftNode) cluster.node(leads)).parts().ratis.division();
-    RaftServer.Division gone = ((RaftNode) cluster.node(removed)).parts().ratis.division();
+    RaftServer.Division leader = ((RaftNode) cluster.node(leads)).replication.ratis().division();
+    RaftServer.Division gone = ((RaftNode) cluster.node(removed)).replication.ratis().division();
     Path copies = Files.createDirectory(temp.resolve("copies"));
     CompletableFuture<MemberRemoveResponse> removal;
     try (HeldMember half =

@@ -40,7 +40,7 @@ class StaleCopyIT {
       get(through.cluster().memberAdd(request, TIMEOUT));
       get(cluster.join(name).ready());
       for (Node node : cluster.nodes()) {
-        RatisMembership log = new RatisMembership(((RaftNode) node).parts().ratis);
+        RatisMembership log = new RatisMembership(((RaftNode) node).replication.ratis());
         TestCluster.until(
             "all vote",
             () -> Nodes.voters(node) == cluster.nodes().size() && log.configuration().settled());
@@ -122,7 +122,8 @@ class StaleCopyIT {
       }
       for (String name : names.reversed()) {
         RaftNode copy = (RaftNode) cluster.start(name);
-        TestCluster.until("it is judged", () -> copy.parts().ratis.isIntact() == name.equals("n3"));
+        TestCluster.until(
+            "it is judged", () -> copy.replication.ratis().isIntact() == name.equals("n3"));
       }
       assertFalse(cluster.node("n3").awaitReady(TestCluster.ELECTION.multipliedBy(3)));
 

@@ -64,7 +64,7 @@ class StaleReadIT {
   private static String refusal(LeaderReads reads, Node node) {
     var own = new Confirmation(node.consensus().memberId(), node.consensus().term());
     return reads
-        .next(((RaftNode) node).parts().ratis.division(), own, () -> false)
+        .next(((RaftNode) node).replication.ratis().division(), own, () -> false)
         .handle((index, failure) -> String.valueOf(failure))
         .getNow("");
   }
@@ -106,12 +106,12 @@ class StaleReadIT {
       // From now on no other member answers it.
       cluster.isolate(leader);
       long term = leader.consensus().term();
-      assertTrue(ReadIndexes.ask(leader.parts().ratis, follower, term).isDone());
-      assertTrue(ReadIndexes.ask(leader.parts().ratis, follower, term - 1).isDone());
-      assertFalse(ReadIndexes.ask(leader.parts().ratis, follower, term + 1).isDone());
-      assertFalse(ReadIndexes.ask(leader.parts().ratis, 1, term).isDone(), "not a member");
+      assertTrue(ReadIndexes.ask(leader.replication.ratis(), follower, term).isDone());
+      assertTrue(ReadIndexes.ask(leader.replication.ratis(), follower, term - 1).isDone());
+      assertFalse(ReadIndexes.ask(leader.replication.ratis(), follower, term + 1).isDone());
+      assertFalse(ReadIndexes.ask(leader.replication.ratis(), 1, term).isDone(), "not a member");
       assertFalse(
-          ReadIndexes.ask(leader.parts().ratis, leader.consensus().memberId(), term).isDone(),
+          ReadIndexes.ask(leader.replication.ratis(), leader.consensus().memberId(), term).isDone(),
           "the leader counts once");
     }
   }
@@ -132,7 +132,10 @@ class StaleReadIT {
                   .filter(node -> node.consensus().isLeader() && node.consensus().term() <= term)
                   .forEach(
                       node ->
-                          ((RaftNode) node).parts().membership.transferLeadership(Nodes.TIMEOUT));
+                          ((RaftNode) node)
+                              .replication
+                              .membership()
+                              .transferLeadership(Nodes.TIMEOUT));
               return old.consensus().term() > term;
             });
         // Only a leader that has committed an entry of its term confirms a read.

@@ -105,7 +105,7 @@ final class StoreGuardIT {
       TestCluster.until(
           "a comparison begins",
           () -> {
-            cluster.nodes().forEach(node -> ((RaftNode) node).parts().hashes.request());
+            cluster.nodes().forEach(node -> ((RaftNode) node).guards.hashes().request());
             return cluster.figures(name).differences() > 0;
           });
       awaitRebuilt(cluster, name);
@@ -187,7 +187,7 @@ final class StoreGuardIT {
   private static boolean isElected(RaftNode node) {
     ConsensusStatus status = node.consensus();
     if (status.hasLeader() && !status.isLeader()) {
-      RaftServer.Division division = node.parts().ratis.division();
+      RaftServer.Division division = node.replication.ratis().division();
       RaftRpcRequestProto.Builder header =
           RaftRpcRequestProto.newBuilder()
               .setRequestorId(RatisIds.peer(status.leaderId()).toByteString())
@@ -225,7 +225,7 @@ final class StoreGuardIT {
               Keyspace.VERSIONS)) {
         int before = cluster.figures(name).differences();
         put(cluster.node(name), "a", keyspace.name());
-        ((RaftNode) cluster.node(name)).parts().flusher.flush();
+        ((RaftNode) cluster.node(name)).upkeep.flusher().flush();
         cluster.stop(name);
         flip(engine, new StoreFolders(cluster.data(name)).current(), keyspace);
         cluster.start(name);
@@ -233,7 +233,7 @@ final class StoreGuardIT {
             "the difference in " + keyspace,
             () -> {
               if (!StoreHash.TABLES.contains(keyspace)) {
-                cluster.nodes().forEach(node -> ((RaftNode) node).parts().hashes.request());
+                cluster.nodes().forEach(node -> ((RaftNode) node).guards.hashes().request());
               }
               return cluster.figures(name).differences() > before;
             });
@@ -297,11 +297,11 @@ final class StoreGuardIT {
   /** Changes the value of a key behind the back of the state machine. */
   private static void damage(RaftNode node) throws Exception {
     WriteBatch batch = new WriteBatch();
-    try (PublishedView view = node.parts().views.acquire()) {
+    try (PublishedView view = node.views.acquire()) {
       byte[] record = view.view().get(Keyspace.CURRENT, DAMAGED).orElseThrow().clone();
       record[record.length - 1] ^= 1;
       batch.put(Keyspace.CURRENT, DAMAGED, record);
     }
-    assertTrue(get(node.parts().applyLoop.applyMaintenance(batch, () -> true)));
+    assertTrue(get(node.applyLoop.applyMaintenance(batch, () -> true)));
   }
 }

@@ -52,14 +52,14 @@ class UnflushedChangeIT {
       String leads = cluster.leader();
       String leaves = cluster.other(leads);
       RaftNode held = (RaftNode) cluster.node(ofLeader ? leads : cluster.other(leads, leaves));
-      RatisServer leader = ((RaftNode) cluster.node(leads)).parts().ratis;
-      RatisServer leaving = ((RaftNode) cluster.node(leaves)).parts().ratis;
+      RatisServer leader = ((RaftNode) cluster.node(leads)).replication.ratis();
+      RatisServer leaving = ((RaftNode) cluster.node(leaves)).replication.ratis();
       long id = cluster.node(leaves).consensus().memberId();
       ClusterLog log = new RatisMembership(leader);
       ClusterLog.Configuration all = log.configuration();
       long before = leader.division().getRaftLog().getNextIndex() - 1;
       try {
-        holdLog(held.parts().ratis, released);
+        holdLog(held.replication.ratis(), released);
         Thread.ofVirtual()
             .start(
                 new FutureTask<>(

@@ -13,9 +13,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Steps that close a node's parts. Each part adds its step when it is opened, and the last one
- * added runs first. Each step has a deadline and a log line. A step that fails or hangs is noted
- * and does not keep the later ones from running.
+ * Steps that close a node's parts. The planned steps run first, in their order. Then the parts that
+ * were added when they were opened are closed, the last one first. Each step has a deadline and a
+ * log line. A step that fails or hangs is noted and does not keep the later ones from running.
  *
  * <p>Belongs to one thread at a time.
  */
@@ -26,7 +26,8 @@ public final class CloseSequence {
 
   private final String node;
   private final Duration stepMax;
-  private final Deque<Step> steps = new ArrayDeque<>();
+  private final Deque<Step> planned = new ArrayDeque<>();
+  private final Deque<Step> opened = new ArrayDeque<>();
   private @Nullable Exception firstFailure;
   private Level level = Level.INFO;
 
@@ -47,23 +48,33 @@ public final class CloseSequence {
    * @param part name of the part, for the log
    */
   public void add(String part, TaskScope.Task action) {
-    steps.push(new Step(part, () -> runForked(part, action)));
+    opened.push(new Step(part, () -> runForked(part, action)));
   }
 
   /** Adds the step that cancels a scope. The thread that runs the steps may be one of its tasks. */
   public void add(String part, TaskScope scope) {
-    TaskScope.Task cancel =
-        () -> {
-          scope.cancel();
-          awaitEnd(part, scope);
-        };
-    steps.push(new Step(part, cancel));
+    opened.push(new Step(part, () -> cancel(part, scope)));
+  }
+
+  /** Plans a step, which runs after the steps that were planned earlier. */
+  public void plan(String part, TaskScope.Task action) {
+    planned.add(new Step(part, () -> runForked(part, action)));
+  }
+
+  /** Plans the step that cancels a scope. */
+  public void plan(String part, TaskScope scope) {
+    planned.add(new Step(part, () -> cancel(part, scope)));
+  }
+
+  private void cancel(String part, TaskScope scope) {
+    scope.cancel();
+    awaitEnd(part, scope);
   }
 
   /** Runs all steps. Returns the first failure, which has the later ones as suppressed. */
   public Optional<Exception> run() {
-    while (!steps.isEmpty()) {
-      run(steps.pop());
+    while (!planned.isEmpty() || !opened.isEmpty()) {
+      run(planned.isEmpty() ? opened.pop() : planned.pop());
     }
     return Optional.ofNullable(firstFailure);
   }

@@ -185,7 +185,7 @@ final class Probing extends ClassVisitor {
 
     @Override
     public void visitLdcInsn(Object value) {
-      if (name.equals("NodeParts.<clinit>") && value.equals(DRAIN)) {
+      if (name.equals("Replication.<clinit>") && value.equals(DRAIN)) {
         // A crashed member must be closed before its next start, which should follow soon.
         super.visitLdcInsn(SHORT_DRAIN);
       } else if (name.equals("RatisServer.start") && value.equals(UNAPPLIED)) {

@@ -46,6 +46,16 @@ final class CloseSequenceTest {
   }
 
   @Test
+  void plannedStepsRunInTheirOrderBeforeOpenedPartsAreClosed() {
+    sequence.add("earlier", () -> ran.add("earlier"));
+    sequence.plan("one", () -> ran.add("one"));
+    sequence.plan("two", () -> ran.add("two"));
+    sequence.add("later", () -> ran.add("later"));
+    assertEquals(Optional.empty(), sequence.run());
+    assertEquals(List.of("one", "two", "later", "earlier"), ran);
+  }
+
+  @Test
   void aFailingStepDoesNotKeepLaterOnesFromRunning() {
     IllegalStateException first = new IllegalStateException("first");
     IllegalStateException second = new IllegalStateException("second");

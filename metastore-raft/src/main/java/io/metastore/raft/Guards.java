@@ -1,0 +1,86 @@
+package io.metastore.raft;
+
+import io.metastore.api.storage.StorageEngine;
+import io.metastore.core.apply.PublishedStore;
+import io.metastore.core.digest.ChangeDigests;
+import io.metastore.core.task.TaskScope;
+import io.metastore.raft.apply.Flusher;
+import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.disk.MemberDisks;
+import io.metastore.raft.divergence.DivergenceCheck;
+import io.metastore.raft.divergence.TableHashes;
+import io.metastore.raft.divergence.WholeHashes;
+import io.metastore.raft.maintenance.DiskGuard;
+import io.metastore.raft.maintenance.GuardedMember;
+import io.metastore.raft.maintenance.SpaceGuard;
+import io.metastore.raft.maintenance.StoreGuard;
+import io.metastore.raft.options.DivergenceOptions;
+import io.metastore.raft.options.NodeOptions;
+import io.metastore.raft.snapshot.StoreReplacement;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+
+/** Guards of a member against a store that differs, a failed disk and a full disk. Thread-safe. */
+final class Guards {
+  private final NodeOptions options;
+  private final Path directory;
+  private final ClientServices clients;
+  private final GuardedMember member;
+  private final StoreGuard.Checks checks;
+
+  Guards(
+      NodeOptions options,
+      DataDirectory directory,
+      MemberDisks disks,
+      PublishedStore views,
+      ChangeDigests digests,
+      Replication replication,
+      ClientServices clients) {
+    this.options = options;
+    this.directory = directory.path();
+    this.clients = clients;
+    member =
+        new GuardedMember(
+            replication.ratis(),
+            replication.log(),
+            replication.membership(),
+            views,
+            clients.watches(),
+            disks,
+            options.metrics());
+    var hashes = new WholeHashes(revision -> clients.readers().hash(views, revision));
+    var tables = new TableHashes(views, digests, System::nanoTime);
+    long self = directory.identity().memberId();
+    boolean atStart = options.maintenance().divergence().atStart();
+    var check =
+        new DivergenceCheck(self, digests, hashes, tables, replication.peers()::ask, atStart);
+    checks = new StoreGuard.Checks(check, hashes, tables);
+  }
+
+  /**
+   * Forks the guards. The log must be running.
+   *
+   * @param failed receives a failure that must stop the member
+   */
+  void start(
+      TaskScope scope,
+      StorageEngine engine,
+      Flusher flusher,
+      StoreReplacement replacement,
+      Consumer<Throwable> failed) {
+    String name = options.member().name();
+    DivergenceOptions divergence = options.maintenance().divergence();
+    new StoreGuard(name, divergence, directory, member, checks, replacement, failed).start(scope);
+    new DiskGuard(name, options.tuning().electionTimeout(), member, clients.leaseExpirer())
+        .start(scope);
+    new SpaceGuard(name, member, clients.store(), engine, flusher).start(scope);
+  }
+
+  WholeHashes hashes() {
+    return checks.hashes();
+  }
+
+  TableHashes tables() {
+    return checks.tables();
+  }
+}

@@ -1,0 +1,301 @@
+package io.metastore.raft;
+
+import io.metastore.api.error.MetastoreException;
+import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryShare;
+import io.metastore.api.storage.StorageEngine;
+import io.metastore.core.apply.PublishedStore;
+import io.metastore.core.consensus.Backlog;
+import io.metastore.core.consensus.Consensus;
+import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.core.member.MemberTable;
+import io.metastore.core.message.PeerRequest;
+import io.metastore.core.message.PeerResponse;
+import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.task.ScopeTimer;
+import io.metastore.core.task.TaskScope;
+import io.metastore.raft.apply.ApplyLoop;
+import io.metastore.raft.apply.Flusher;
+import io.metastore.raft.apply.LogRetention;
+import io.metastore.raft.archive.Archiver;
+import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.disk.MemberDisks;
+import io.metastore.raft.lifecycle.CatchUpGate;
+import io.metastore.raft.lifecycle.LeaderHandover;
+import io.metastore.raft.lifecycle.Startup;
+import io.metastore.raft.log.Proposer;
+import io.metastore.raft.log.ReadBarrier;
+import io.metastore.raft.maintenance.LogDemand;
+import io.metastore.raft.membership.ClusterLog;
+import io.metastore.raft.membership.Membership;
+import io.metastore.raft.options.ArchiveOptions;
+import io.metastore.raft.options.NodeOptions;
+import io.metastore.raft.options.PeerUrls;
+import io.metastore.raft.options.StartException;
+import io.metastore.raft.options.TuningOptions;
+import io.metastore.raft.peer.ClusterClock;
+import io.metastore.raft.peer.PeerClient;
+import io.metastore.raft.peer.PeerHealthLog;
+import io.metastore.raft.ratis.RatisLogReader;
+import io.metastore.raft.ratis.RatisMembership;
+import io.metastore.raft.ratis.RatisRaftLog;
+import io.metastore.raft.ratis.RatisServer;
+import io.metastore.raft.ratis.RatisStateMachine;
+import io.metastore.raft.transport.LocalPeer;
+import io.metastore.raft.transport.PeerAddress;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A member's side of the cluster: the log, the ways to write and read through the log, and the
+ * membership. They work once {@link #startLog} has returned. Thread-safe.
+ */
+final class Replication {
+  /** Longest time that a closing member waits for running proposals and a new leader. */
+  private static final Duration DRAIN_MAX = Duration.ofMillis(1500);
+
+  /** Limits the time by which a token can outlive its TTL on a member that lags. */
+  private static final int BARRIERS_PER_TOKEN_TTL = 60;
+
+  private final NodeOptions options;
+  private final DataDirectory directory;
+  private final PublishedStore views;
+  private final ScopeTimer timer;
+  private final ClusterClock clock = new ClusterClock(InstantSource.system(), System::nanoTime);
+  private final RatisServer ratis;
+  private final RatisRaftLog log;
+  private final PeerClient peers;
+  private final Proposer proposer;
+  private final ReadBarrier barrier;
+  private final Consensus consensus;
+  private final ReadBarrier ownBarrier;
+  private final CatchUpGate catchUp;
+  private final Startup startup;
+  private final Membership membership;
+  private final @Nullable Archiver archiver;
+
+  /**
+   * Creates the parts without starting them.
+   *
+   * @param localPeer this member's end of connections to others
+   */
+  Replication(
+      NodeOptions options,
+      DataDirectory directory,
+      LocalPeer localPeer,
+      MemoryBudget memory,
+      MemberDisks disks,
+      PublishedStore views,
+      ScopeTimer timer) {
+    this.options = options;
+    this.directory = directory;
+    this.views = views;
+    this.timer = timer;
+    TuningOptions tuning = options.tuning();
+    BooleanSupplier electable = () -> disks.work() && !views.isDistrusted();
+    ratis = new RatisServer(options, directory, isAlone(), localPeer, disks.log(), electable);
+    log =
+        new RatisRaftLog(
+            ratis,
+            timer,
+            tuning.peerTimeout(),
+            tuning.electionTimeout(),
+            memory.bytes(MemoryShare.ENTRIES),
+            clock::micros);
+    peers = new PeerClient(ratis::link, ratis::address);
+    proposer = newProposer(memory);
+    barrier =
+        new ReadBarrier(
+            log, timer, Readers.WAITING_MAX, tuning.requestTimeout(), options.metrics());
+    consensus = new Consensus(proposer, barrier, log::status, clock);
+    ownBarrier = new ReadBarrier(log, timer, 1, tuning.peerTimeout(), NodeMetrics.NONE);
+    Duration share = tuning.tokenTtl().dividedBy(BARRIERS_PER_TOKEN_TTL);
+    Duration interval = Collections.max(List.of(share, tuning.electionTimeout()));
+    catchUp = new CatchUpGate(ownBarrier, views, () -> log.status().hasLeader(), timer, interval);
+    var entries = new RatisLogReader(ratis);
+    startup = new Startup(options, directory.path(), catchUp, views, log, entries, ratis::isIntact);
+    ClusterLog cluster = new RatisMembership(ratis);
+    membership =
+        new Membership(options, directory.identity(), cluster, consensus, views, peers, timer);
+    archiver = options.maintenance().archive().map(this::newArchiver).orElse(null);
+  }
+
+  /** Returns true if this member is the only one of its cluster, as far as it knows. */
+  private boolean isAlone() {
+    try (PublishedView view = views.acquire()) {
+      return directory.identity().founders().size() == 1
+          && options.cluster().initialCluster().size() == 1
+          && MemberTable.list(view.view()).size() <= 1;
+    }
+  }
+
+  private Proposer newProposer(MemoryBudget memory) {
+    // Identifies this run of the member; never 0.
+    long origin = new SecureRandom().nextLong() | 1L;
+    return new Proposer(
+        log,
+        origin,
+        options.tuning().limits().proposalQueueMax(),
+        memory.bytes(MemoryShare.PROPOSALS),
+        DRAIN_MAX,
+        options.tuning().leaderMissedWithin(),
+        options.metrics());
+  }
+
+  private Archiver newArchiver(ArchiveOptions archive) {
+    return new Archiver(
+        archive,
+        new Archiver.Source(
+            options.member().name(),
+            directory.identity().clusterId(),
+            directory.identity().memberId(),
+            directory.path(),
+            new RatisLogReader(ratis),
+            views,
+            () -> log.status().isLeader()),
+        clock,
+        options.metrics());
+  }
+
+  /** Starts Ratis. Commits begin to arrive before this returns. */
+  void startLog(ApplyLoop applyLoop, Flusher flusher, NodeLogListener listener)
+      throws IOException, StartException {
+    ratis.start(
+        PeerUrls.address(options.member().advertisePeerUrls()),
+        new RatisStateMachine(applyLoop, views.state(), flusher::flushed, listener, log),
+        log::append,
+        listener::answer,
+        timer);
+  }
+
+  /** Runs the propose stage. */
+  void propose() throws InterruptedException {
+    proposer.run(timer);
+  }
+
+  /** Forks the tasks that are not on the way of a write. The log must be running. */
+  void start(TaskScope scope) {
+    scope.fork("log-mark", directory.logMark()::writeLoop);
+    scope.fork("deposed-leaders", log::abandonDeposedLoop);
+    scope.fork("catch-up-gate", catchUp::run);
+    scope.fork("startup", startup::run);
+    ClusterLog cluster = new RatisMembership(ratis);
+    scope.fork(
+        "cluster-clock",
+        () -> clock.run(peers, () -> cluster.configuration().members(), log::status));
+    membership.start(scope);
+    long self = directory.identity().memberId();
+    new PeerHealthLog(
+            options.member().name(),
+            options.tuning().leaderMissedWithin(),
+            member -> options.metrics().peerLost(self, member))
+        .start(
+            scope,
+            () ->
+                new PeerHealthLog.Observation(
+                    log.status().leaderId(), ratis.followers().silentMillis()));
+    if (archiver != null) {
+      archiver.start(scope);
+    }
+  }
+
+  /** Returns the rule for the part of the log that the store no longer needs. */
+  LogRetention retention(Flusher flusher, StorageEngine engine) {
+    return new LogDemand(log, flusher, engine, archiver, directory.log()).retention();
+  }
+
+  /** Sends a request for a snapshot or its pieces. A store that needs one is not current. */
+  CompletableFuture<PeerResponse> askForSnapshot(
+      PeerAddress address, PeerRequest.Builder request, Duration timeout) {
+    if (request.hasSnapshotBegin()) {
+      startup.fellBehind();
+    }
+    return peers.ask(address, request, timeout);
+  }
+
+  /** See {@link Node#awaitReady}. Gives up when the member closes. */
+  boolean awaitReady(Duration timeout, BooleanSupplier closing) throws InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (!closing.getAsBoolean() && System.nanoTime() < deadline) {
+      try {
+        long began = System.nanoTime();
+        barrier.await(timeout).get(Math.max(0, deadline - began), TimeUnit.NANOSECONDS);
+        catchUp.passed(began);
+        return true;
+      } catch (ExecutionException e) {
+        if (!(e.getCause() instanceof MetastoreException)) {
+          return false;
+        }
+      } catch (TimeoutException e) {
+        return false;
+      }
+    }
+    return false;
+  }
+
+  /** See {@link Node#ready}. */
+  CompletableFuture<Void> ready() {
+    return startup.ready();
+  }
+
+  /** Keeps this member from being elected, and transfers its leadership. */
+  void handOver() throws InterruptedException {
+    LeaderHandover.run(ratis, log, membership, barrier, DRAIN_MAX);
+  }
+
+  /** Closes the read barriers, and ends the waits that depend on them. */
+  void closeBarriers() {
+    startup.close();
+    catchUp.close();
+    ownBarrier.close();
+    barrier.close();
+  }
+
+  /** Returns the sizes of the proposals and entries that wait in memory. */
+  List<Backlog> backlogs() {
+    return List.of(proposer.backlog(), log.backlog(), ratis.backlog());
+  }
+
+  Optional<Archiver> archiver() {
+    return Optional.ofNullable(archiver);
+  }
+
+  RatisServer ratis() {
+    return ratis;
+  }
+
+  RatisRaftLog log() {
+    return log;
+  }
+
+  PeerClient peers() {
+    return peers;
+  }
+
+  Proposer proposer() {
+    return proposer;
+  }
+
+  Consensus consensus() {
+    return consensus;
+  }
+
+  CatchUpGate catchUp() {
+    return catchUp;
+  }
+
+  Membership membership() {
+    return membership;
+  }
+}

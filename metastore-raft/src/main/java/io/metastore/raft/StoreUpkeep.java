@@ -1,0 +1,149 @@
+package io.metastore.raft;
+
+import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryShare;
+import io.metastore.core.MetadataStore;
+import io.metastore.core.ReplicatedStore;
+import io.metastore.core.apply.PublicationListener;
+import io.metastore.core.apply.PublishedStore;
+import io.metastore.core.apply.StateMachine;
+import io.metastore.core.backup.send.SnapshotSender;
+import io.metastore.core.compact.Compactor;
+import io.metastore.core.consensus.ConsensusStatus;
+import io.metastore.core.count.CountIndex;
+import io.metastore.core.count.CountIndexer;
+import io.metastore.core.count.CountLimits;
+import io.metastore.core.keyindex.KeyIndexer;
+import io.metastore.core.quota.ContentSize;
+import io.metastore.core.quota.Quota;
+import io.metastore.core.reply.LargeReplies;
+import io.metastore.core.task.TaskScope;
+import io.metastore.raft.apply.ApplyLoop;
+import io.metastore.raft.apply.Flusher;
+import io.metastore.raft.apply.LogRetention;
+import io.metastore.raft.apply.ReplaceableEngine;
+import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.directory.StoreFolders;
+import io.metastore.raft.lifecycle.CloseSequence;
+import io.metastore.raft.maintenance.StoreMaintenance;
+import io.metastore.raft.options.EngineOptions;
+import io.metastore.raft.options.NodeOptions;
+import io.metastore.raft.options.StartException;
+import io.metastore.raft.snapshot.SnapshotInstaller;
+import io.metastore.raft.snapshot.StoreReplacement;
+import io.metastore.raft.snapshot.StoreSnapshots;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Work of a member on its own store: flushes, compaction, indexes, the quota and snapshots.
+ * Thread-safe.
+ */
+final class StoreUpkeep {
+  private final NodeOptions options;
+  private final StoreFolders folders;
+  private final MemoryBudget memory;
+  private final ReplaceableEngine engine;
+  private final PublishedStore views;
+  private final Flusher flusher;
+  private final Compactor compactor;
+  private final CountIndexer countIndexer;
+  private final SnapshotSender clientSnapshots;
+  private final StoreSnapshots peerSnapshots;
+  private final ContentSize contents;
+  private final Quota quota;
+
+  StoreUpkeep(
+      NodeOptions options,
+      DataDirectory directory,
+      MemoryBudget memory,
+      ReplaceableEngine engine,
+      PublishedStore views,
+      LargeReplies replies) {
+    this.options = options;
+    this.folders = directory.folders();
+    this.memory = memory;
+    this.engine = engine;
+    this.views = views;
+    flusher = new Flusher(engine, views);
+    compactor = new Compactor(views::acquire, System::nanoTime, CountIndex::allowsPurge);
+    countIndexer = new CountIndexer(views::acquire, System::nanoTime, CountLimits.of(memory));
+    clientSnapshots =
+        new SnapshotSender(
+            options.member().name(),
+            views::acquire,
+            directory.identity()::clusterId,
+            directory.path(),
+            memory.bytes(MemoryShare.SNAPSHOT_SORT),
+            options.metrics());
+    peerSnapshots = new StoreSnapshots(engine, folders.snapshots(), StoreSnapshots.IDLE_MAX);
+    BooleanSupplier viewsHeld = () -> replies.holdsViews() || clientSnapshots.backlog().bytes() > 0;
+    contents = new ContentSize(views::acquire, viewsHeld, System::nanoTime);
+    long quotaBytes = options.maintenance().quotaBytes();
+    quota = new Quota(quotaBytes, () -> engine.sizes().totalBytes(), System::nanoTime, contents);
+  }
+
+  /** Returns the parts that serve the maintenance requests of clients. */
+  ReplicatedStore.Maintenance maintenance() {
+    return new ReplicatedStore.Maintenance(engine::sizes, compactor, quota, clientSnapshots);
+  }
+
+  /** Returns the parts that follow each published view. */
+  List<PublicationListener> listeners() {
+    return List.of(
+        (view, changes) -> compactor.published(view.state(), views.operations().changes()),
+        countIndexer::published);
+  }
+
+  /**
+   * Returns the means to replace the store by that of another member.
+   *
+   * @param closing gets the step that discards an unfinished transfer
+   */
+  StoreReplacement newReplacement(
+      SnapshotInstaller.Peers peers,
+      StateMachine stateMachine,
+      ApplyLoop applyLoop,
+      TaskScope scope,
+      CloseSequence closing)
+      throws IOException, StartException {
+    EngineOptions kind = options.engine();
+    SnapshotInstaller installer =
+        new SnapshotInstaller(
+            peers, folders, kind.provider(), kind.settings(), memory, options.metrics());
+    closing.add("snapshot", installer::discard);
+    var followers = new StoreReplacement.Parts(engine, stateMachine, compactor, flusher);
+    return new StoreReplacement(installer, folders.current(), followers, applyLoop, scope);
+  }
+
+  /** Forks the tasks. The log must be running. */
+  void start(
+      TaskScope scope,
+      ApplyLoop applyLoop,
+      LogRetention retention,
+      MetadataStore store,
+      Supplier<ConsensusStatus> status) {
+    peerSnapshots.start(scope);
+    flusher.start(scope, retention::flushed);
+    compactor.start(scope, applyLoop::applyMaintenance, flusher::removed);
+    countIndexer.start(scope, applyLoop::applyMaintenance);
+    new KeyIndexer(views::acquire, views.operations(), System::nanoTime)
+        .start(scope, applyLoop::applyMaintenance);
+    new StoreMaintenance(store, status, () -> views.state().revision(), quota, options.metrics())
+        .start(options.maintenance(), contents, scope);
+  }
+
+  Flusher flusher() {
+    return flusher;
+  }
+
+  SnapshotSender clientSnapshots() {
+    return clientSnapshots;
+  }
+
+  StoreSnapshots peerSnapshots() {
+    return peerSnapshots;
+  }
+}

@@ -88,48 +88,54 @@ column() { # head keys
   say "$1: done after $((SECONDS - began)) s"
 }
 
-# A time in milliseconds with about three digits, and its ratio to another time if there is one.
-cell() { # millis other
-  awk -v t="$1" -v other="$2" 'BEGIN {
-    if (t == "") { printf "failed"; exit }
-    if (t >= 1000) printf "%.2f s", t / 1000
+# A time in milliseconds, with about three digits.
+# shellcheck disable=SC2317  # line calls it by its name
+duration() { # millis
+  awk -v t="$1" 'BEGIN {
+    if (t == "") printf "failed"
+    else if (t >= 1000) printf "%.2f s", t / 1000
     else printf (t >= 100 ? "%.0f ms" : t >= 10 ? "%.1f ms" : "%.2f ms"), t
-    if (other > 0) printf (t < other / 10 ? " (%.3f ×)" : " (%.2f ×)"), t / other
   }'
 }
 
-figure() { # column field group
-  value "$results/lists-$1.json" "$2" "$3"
+# shellcheck disable=SC2317  # line calls it by its name
+time_of() { # field group column
+  value "$results/lists-$3.json" "$1" "$2"
+}
+
+# shellcheck disable=SC2317  # line calls it by its name
+memory_of() { # column
+  cat "$results/lists-$1.json.memory"
+}
+
+# shellcheck disable=SC2317  # line calls it by its name
+in_megabytes() { # bytes
+  echo "$(megabytes "$1") MB"
+}
+
+# The command prints the figure of the column that is its last argument. The format is a function too.
+line() { # label format command...
+  local i first own
+  first=$("${@:3}" 0)
+  printf '| %s | %s |' "$1" "$("$2" "$first")"
+  for ((i = 1; i < ${#columns[@]}; i++)); do
+    own=$("${@:3}" "$i")
+    printf ' %s | %s |' "$("$2" "$own")" "$(ratio "${first:+${own:+$(calculate "$own / $first")}}")"
+  done
+  echo
 }
 
 table() {
-  local list i other
-  echo "| request |$(printf ' %s |' "${columns[@]}")"
-  echo "|---|$(printf -- '--:|%.0s' "${columns[@]}")"
-  for list in ${LISTS//,/ }; do
-    printf '| %s |' "${titles[$list]}"
-    other=
-    for i in "${!columns[@]}"; do
-      printf ' %s |' "$(cell "$(figure "$i" medianMillis "$list")" "$other")"
-      other=$(figure 0 medianMillis "$list")
-    done
-    echo
-  done
+  local list
+  ratio_heads request "${columns[@]}"
+  for list in ${LISTS//,/ }; do line "${titles[$list]}" duration time_of medianMillis "$list"; done
   if [ -n "$PUTS_DURING" ]; then
-    printf '| p99 of %s puts per second without a list |' "$PUT_RATE"
-    for i in "${!columns[@]}"; do printf ' %s |' "$(cell "$(figure "$i" p99 putsWithoutList)" '')"; done
-    echo
+    line "p99 of $PUT_RATE puts per second without a list" duration time_of p99 putsWithoutList
   fi
   for list in ${PUTS_DURING//,/ }; do
-    printf '| the same during "%s", against the row without a list |' "$list"
-    for i in "${!columns[@]}"; do
-      printf ' %s |' "$(cell "$(figure "$i" p99 "putsDuring-$list")" "$(figure "$i" p99 putsWithoutList)")"
-    done
-    echo
+    line "the same during the list \`$list\`" duration time_of p99 "putsDuring-$list"
   done
-  printf '| resident memory at the end |'
-  for i in "${!columns[@]}"; do printf ' %s MB |' "$(megabytes "$(<"$results/lists-$i.json.memory")")"; done
-  echo
+  line 'resident memory at the end' in_megabytes memory_of
 }
 
 say "results go to $results, on $(stat -f -c %T "$WORK")"

@@ -3,12 +3,7 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2154  # real-loads.sh and servers.sh set the variables
 
-figures=$results/figures.tsv
 failures=$results/failures.tsv
-
-record() { # server row round figure value
-  printf '%s\t%s\t%s\t%s\t%s\n' "$@" >>"$figures"
-}
 
 failed() { # server row reason
   say "FAILED: $1, $2: $3"
@@ -31,28 +26,16 @@ forget_results() {
   done
 }
 
-# The values of a figure, one for each round. With another server, their ratios to its values of the same rounds.
-values() { # server row figure [other]
-  awk -F '\t' -v server="$1" -v row="$2" -v figure="$3" -v other="${4:-}" '
-    $2 == row && $4 == figure && $1 == server { own[$3] = $5 }
-    $2 == row && $4 == figure && $1 == other { base[$3] = $5 }
-    END {
-      for (round in own) {
-        if (other == "") print own[round]
-        else if (base[round] > 0) print own[round] / base[round]
-      }
-    }' "$figures"
+# The servers to which the table has ratios.
+references() {
+  echo "${servers[0]}"
+  if [[ -n $BASELINE && $BASELINE != "${servers[0]}" ]]; then echo "$BASELINE"; fi
 }
 
-# The median of these values; nothing if there are none.
-cell() { # digits server row figure [other]
-  local all
-  all=$(values "${@:2}")
-  if [ -n "$all" ]; then rounded "$(median <<<"$all")" "$1"; fi
-}
-
+# Two cells: the lowest and the highest value.
 extremes() { # digits server row figure
-  values "${@:2}" | sort -g | awk -v format="%.$1f to %.$1f" 'NR == 1 { low = $1 } { high = $1 } END { if (NR) printf format, low, high }'
+  values "${@:2}" | sort -g |
+    awk -v format="%.$1f | %.$1f" 'NR == 1 { low = $1 } { high = $1 } END { printf (NR ? format : "|"), low, high }'
 }
 
 reasons() { # server row
@@ -63,13 +46,13 @@ reasons() { # server row
 lines() { # label row figure digits [costs]
   local label=$1 server number other
   for server in "${servers[@]}"; do
-    number=$(cell "$4" "$server" "$2" "$3")
+    number=$(median_of "$4" "$server" "$2" "$3")
     printf '| %s | %s | %s' "$label" "$server" "${number:-none}"
     if [ -n "$(reasons "$server" "$2")" ]; then printf ' (failed)'; fi
     printf ' | %s |' "$(extremes "$4" "$server" "$2" "$3")"
-    for other in "${servers[0]}" ${BASELINE:+"$BASELINE"}; do printf ' %s |' "$(cell 2 "$server" "$2" "$3" "$other")"; done
+    for other in $(references); do printf ' %s |' "$(median_of 2 "$server" "$2" "$3" "$other")"; done
     if [ $# = 5 ]; then
-      echo " $(cell 3 "$server" "$2" cpu) | $(cell 1 "$server" "$2" switches) | $(cell 0 "$server" "$2" memory) |"
+      echo " $(median_of 3 "$server" "$2" cpu) | $(median_of 1 "$server" "$2" switches) | $(median_of 0 "$server" "$2" memory) |"
     else
       echo ' | | |'
     fi
@@ -113,13 +96,13 @@ row_lines() { # row
 
 # Prints the table and the failures. Fails if there are any.
 table() {
-  local row server reason status=0
+  local row server reason heads='' rule='' status=0
   [ -f "$figures" ] || refuse "there are no results in $figures"
   echo "$(machine). Members: $MEMBERS. Target: $TARGET. Rounds: $ROUNDS. Mix: \`$MIX\`. Compare and put: \`$CAS\`."
   echo
-  echo "| load | server | median | range | to ${servers[0]} |${BASELINE:+ to $BASELINE |}" \
-    "CPU ms per request | switches per request | resident MB |"
-  echo "|---|---|--:|--:|--:|${BASELINE:+--:|}--:|--:|--:|"
+  for server in $(references); do heads+=" to $server |" rule+='--:|'; done
+  echo "| load | server | median | lowest | highest |$heads CPU ms per request | switches per request | resident MB |"
+  echo "|---|---|--:|--:|--:|$rule--:|--:|--:|"
   for row in "${rows[@]}"; do row_lines "$row"; done
   for row in "${rows[@]}"; do
     for server in "${servers[@]}"; do

@@ -73,11 +73,6 @@ read -rd '' -a warmup_loads <<<"${WARMUP_LOADS//,/ }" || true
 load_pattern='(random|mix|cas|put|get|large|connect):[1-9][0-9]*'
 proxy='' stage=''
 
-refuse() {
-  say "$*"
-  exit 2
-}
-
 check_settings() {
   local name row
   for name in DURATION RANDOM_DURATION IDLE WARMUP SETTLE REST; do
@@ -117,8 +112,6 @@ check_servers() {
   done
   [[ -z $BASELINE || $named == *" $BASELINE "* ]] || refuse "BASELINE must be one of SERVERS, not '$BASELINE'"
 }
-
-calculate() { awk "BEGIN { printf \"%.6f\", $1 }"; }
 
 # In turns, so that no cluster has rested much longer than another when the rounds begin.
 warm_up() {

@@ -32,10 +32,19 @@ PEER_LISTEN_OFFSET=0
 
 results=$WORK/results
 mkdir -p "$results"
+figures=$results/figures.tsv
+# shellcheck source=tests/benchmarks/figures.sh
+. "$root/tests/benchmarks/figures.sh"
 # The process group of each member, from 1 on.
 groups=()
 
 say() { echo "$*" >&2; }
+
+# Ends the script because of a wrong setting.
+refuse() {
+  say "$*"
+  exit 2
+}
 
 members() { seq "$MEMBERS"; }
 
@@ -127,6 +136,11 @@ healthy() { # member
   [[ $(http_get "$1" /health | head -n 1) == *" 200 "* ]]
 }
 
+# The value of a metric that has one series, as a whole number; 0 if it is missing.
+metric() { # member name
+  http_get "$1" /metrics | awk -v name="$2" '$0 ~ "^" name "[ {]" { value = $NF } END { printf "%.0f", value }'
+}
+
 # The member that leads.
 leader() {
   local m
@@ -211,13 +225,7 @@ measure() { # file operation option...
 # Puts so many keys with values, in transactions of 100 puts.
 fill() { # keys value-size
   bench txn --txn-ops 100 --txn-gets 0 --sequential-keys --key-space "$1" --val-size "$2" \
-    --total $((($1 + 99) / 100)) --warmup 0s --clients 10 --conns $((2 * MEMBERS)) >/dev/null
-}
-
-# Gets every key once.
-read_all() { # keys
-  bench txn --txn-ops 100 --txn-gets 100 --sequential-keys --key-space "$1" \
-    --total $((($1 + 99) / 100)) --warmup 0s --clients 10 --conns $((2 * MEMBERS)) >/dev/null
+    --total $((($1 + 99) / 100)) --warmup 0s --give-up 60s --clients 10 --conns $((2 * MEMBERS)) >/dev/null
 }
 
 # The statistics of the processes of the server, or of one member, comm left out so that fields can
@@ -236,11 +244,16 @@ server_cpu() { # [member]
     '{ ticks += $12 + $13 } END { printf "%.2f", ticks / hz }'
 }
 
+# The ids of the server's processes.
+server_processes() {
+  { cat /proc/[0-9]*/stat 2>/dev/null || true; } | sed 's/ (.*) / /' |
+    awk -v groups=" ${groups[*]} " 'index(groups, " " $4 " ") { print $1 }'
+}
+
 # A line for each of their threads: its file in /proc, and its context switches so far.
 thread_switches() {
   local process
-  for process in $({ cat /proc/[0-9]*/stat 2>/dev/null || true; } | sed 's/ (.*) / /' |
-    awk -v groups=" ${groups[*]} " 'index(groups, " " $4 " ") { print $1 }'); do
+  for process in $(server_processes); do
     grep -sH ctxt_switches /proc/"$process"/task/*/status || true
   done | awk -F : '{ sum[$1] += $3 } END { for (thread in sum) print thread, sum[thread] }'
 }
@@ -253,12 +266,20 @@ switches_since() { # output
 
 # Bytes of memory that they have resident.
 server_memory() { # [member]
-  server_stat "$@" | awk -v page="$(getconf PAGESIZE)" '{ pages += $22 } END { printf "%d", pages * page }'
+  server_stat "$@" | awk -v page="$(getconf PAGESIZE)" '{ pages += $22 } END { printf "%.0f", pages * page }'
+}
+
+# The same without the pages of mapped files, which the kernel can take back.
+server_anonymous_memory() {
+  local process
+  for process in $(server_processes); do grep -s RssAnon "/proc/$process/status" || true; done |
+    awk '{ kib += $2 } END { printf "%.0f", kib * 1024 }'
 }
 
 # Bytes on the disk of a server's data.
 server_disk() { # name
-  du -sk "$WORK/data-$1" | awk '{ printf "%d", $1 * 1024 }'
+  # Files are deleted while they are measured, which is no failure.
+  { du -sk "$WORK/data-$1" 2>/dev/null || true; } | awk '{ printf "%.0f", $1 * 1024 }'
 }
 
 # A figure of a result; with a group, the one in it.
@@ -270,16 +291,20 @@ value() { # file field group
   fi
 }
 
-median() { # numbers on standard input
-  sort -g | awk '{ a[NR] = $1 } END { print NR % 2 ? a[(NR + 1) / 2] : (a[NR / 2] + a[NR / 2 + 1]) / 2 }'
-}
-
 megabytes() { # bytes
   awk -v bytes="$1" 'BEGIN { printf "%d", bytes / 1e6 }'
 }
 
-rounded() { # number digits
-  printf "%.${2:-0}f" "$1"
+# A ratio for a table, with more digits if it is small. An empty argument gives an empty cell.
+ratio() { # number
+  if [ -n "$1" ]; then awk -v r="$1" 'BEGIN { printf (r < 0.01 ? "%.4f" : r < 0.1 ? "%.3f" : "%.2f"), r }'; fi
+}
+
+# The head of a table in which each column but the first is followed by its ratio to the first.
+ratio_heads() { # head-of-the-labels column...
+  local column heads="| $1 | $2 |" rule='|---|--:|'
+  for column in "${@:3}"; do heads+=" $column | ratio |" rule+='--:|--:|'; done
+  printf '%s\n' "$heads" "$rule"
 }
 
 machine() {

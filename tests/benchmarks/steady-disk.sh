@@ -35,10 +35,6 @@ CLIENTS=${CLIENTS:-500:10}
 export ETCD_AUTO_COMPACTION_MODE=periodic ETCD_AUTO_COMPACTION_RETENTION=$RETENTION
 export ETCD_QUOTA_BACKEND_BYTES=${ETCD_QUOTA_BACKEND_BYTES:-$((8 << 30))}
 
-store_bytes() {
-  http_get 1 /metrics | awk '/^etcd_mvcc_db_total_size_in_bytes/ { bytes = $NF } END { printf "%.0f", bytes }'
-}
-
 # The largest figure of a column in each quarter of the samples, in MB.
 quarters() { # file column
   awk -v column="$2" '{ size[NR] = $column } END {
@@ -70,8 +66,7 @@ row() { # server load
   : >"$file.sizes"
   while kill -0 "$client" 2>/dev/null; do
     sleep 1
-    # Files are deleted while they are measured, which is no failure.
-    echo "$(store_bytes) $(server_disk "$1" 2>/dev/null || true)" >>"$file.sizes"
+    echo "$(metric 1 etcd_mvcc_db_total_size_in_bytes) $(server_disk "$1")" >>"$file.sizes"
   done
   if ! wait "$client"; then
     say "requests failed, see $file.json and $file.log"

@@ -28,9 +28,9 @@ final class RealLoadsScriptIT {
   /** Ports of the script for two servers. */
   private static final int PORTS = 40;
 
-  /** Cells of a server that is the first one: median, range, ratio, CPU time and switches. */
+  /** Cells of a server that is the first one: median, extremes, ratio, CPU time and switches. */
   private static final String MEASURED =
-      "[^|]*\\| etcd \\| [0-9.]+ \\| [0-9. to]+ \\| 1.00 \\| [0-9.]+ \\| [0-9.]+ \\|";
+      "[^|]*\\| etcd \\| [0-9.]+ \\| [0-9.]+ \\| [0-9.]+ \\| 1.00 \\| [0-9.]+ \\| [0-9.]+ \\|";
 
   @TempDir private Path folder;
 
@@ -156,10 +156,15 @@ final class RealLoadsScriptIT {
     Command run = script("TABLE_ONLY=1", "SERVERS=etcd old new", "BASELINE=old", "ROWS=put:8");
 
     assertEquals(0, run.exitCode(), run::toString);
-    assertTrue(run.output().contains("| range | to etcd | to old |"), run::toString);
+    assertTrue(run.output().contains("| highest | to etcd | to old |"), run::toString);
     assertTrue(
-        run.output().contains("| new | 300 | 220 to 800 | 2.00 | 0.45 | 0.500 | 7.0 | 90 |"),
+        run.output().contains("| new | 300 | 220 | 800 | 2.00 | 0.45 | 0.500 | 7.0 | 90 |"),
         run::toString);
+
+    Command once = script("TABLE_ONLY=1", "SERVERS=etcd new", "BASELINE=etcd", "ROWS=put:8");
+
+    assertTrue(once.output().contains("| highest | to etcd | CPU ms"), once::toString);
+    assertTrue(once.output().contains("| 800 | 2.00 | 0.500 |"), once::toString);
   }
 
   @Test

@@ -93,13 +93,14 @@ final class GatewayCall extends ClientCall<Message, Message> {
                 if (stream) {
                   pipeline.addLast(webSocket(), new WebSocketFrameAggregator(RESPONSE_BYTES_MAX));
                 }
+                // Before the connection exists: the listener below may miss the handshake's end.
+                pipeline.addLast(new Responses());
               }
             })
         .connect("127.0.0.1", gateway.port())
         .addListener(
             (ChannelFuture connected) -> {
               if (connected.isSuccess()) {
-                connected.channel().pipeline().addLast(new Responses());
                 if (!stream) {
                   opened(connected.channel());
                 }

@@ -190,7 +190,7 @@ final class BackupScriptsIT {
                     "snapshot", "save", "--endpoints=" + server.endpoint(), backup.toString()))
             .start();
     Await.until("the file is begun", () -> !files(folder).isEmpty());
-    save.destroyForcibly().onExit().join();
+    Command.kill(save);
     return !Files.exists(backup);
   }
 

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -70,6 +71,17 @@ public record Command(int exitCode, String output, String errors) {
             new PrintStream(output, true, UTF_8),
             new PrintStream(errors, true, UTF_8));
     return new Command(exitCode, output.toString(UTF_8), errors.toString(UTF_8));
+  }
+
+  /** Sends SIGKILL to a process, which may have ended, and waits for its end. */
+  public static void kill(Process process) {
+    // The id of a process that has ended may be in use again, and onExit would wait for its new
+    // owner.
+    if (process.isAlive()) {
+      CompletableFuture<Process> end = process.onExit();
+      process.destroyForcibly();
+      end.join();
+    }
   }
 
   /** Runs a program in a folder and waits until it ends. */

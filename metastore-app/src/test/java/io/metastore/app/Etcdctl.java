@@ -131,8 +131,7 @@ final class Etcdctl {
 
     /** Sends SIGKILL and waits until the command has ended. */
     void kill() {
-      process.destroyForcibly();
-      process.onExit().join();
+      Command.kill(process);
     }
 
     @Override

@@ -90,7 +90,7 @@ final class MigrationIT {
             .redirectErrorStream(true)
             .redirectOutput(temp.resolve("migration").toFile())
             .start();
-    open.add(() -> migration.destroyForcibly().onExit().join());
+    open.add(() -> Command.kill(migration));
     return migration;
   }
 
@@ -202,7 +202,7 @@ final class MigrationIT {
       open.add(metastore);
       awaitWrites(load);
       assertTrue(migration.isAlive(), () -> "it ended: " + migrationOutput());
-      migration.destroyForcibly().onExit().join();
+      Command.kill(migration);
       awaitWrites(load);
 
       Command moved =

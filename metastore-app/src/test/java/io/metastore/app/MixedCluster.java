@@ -256,6 +256,12 @@ final class MixedCluster implements AutoCloseable {
     return members.logs();
   }
 
+  /** Prints the logs, and the stacks of members that have never been ready. */
+  void printState() throws IOException {
+    System.out.println(logs());
+    members.printThreadsOfUnready();
+  }
+
   @Override
   public void close() {
     root.close();

@@ -62,7 +62,7 @@ final class ProxiesIT {
   void stop() {
     for (Process process : processes) {
       process.descendants().forEach(ProcessHandle::destroyForcibly);
-      process.destroyForcibly().onExit().join();
+      Command.kill(process);
     }
     member.close();
   }

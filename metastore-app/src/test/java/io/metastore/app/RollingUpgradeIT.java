@@ -80,7 +80,7 @@ final class RollingUpgradeIT {
           new Upgrade(cluster, load, previous, version).run();
         }
       } catch (Exception | AssertionError e) {
-        System.out.println(cluster.logs());
+        cluster.printState();
         throw e;
       }
     }

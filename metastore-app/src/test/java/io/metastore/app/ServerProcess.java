@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -34,6 +35,14 @@ public final class ServerProcess implements AutoCloseable {
 
   /** Longer than the default of 7 s, which a busy machine can exceed. */
   private static final String REQUEST_MILLIS_MAX = "60000";
+
+  /**
+   * Releases before 0.2.0 have one carrier thread for each processor. Virtual threads that wait for
+   * the initialisation of a class can pin them all. Later releases start more than this anyway.
+   */
+  private static final String CARRIERS = " -Djdk.virtualThreadScheduler.parallelism=32";
+
+  private static final Duration DUMP_MAX = Duration.ofSeconds(20);
 
   private final Process process;
   private final Path folder;
@@ -83,8 +92,22 @@ public final class ServerProcess implements AutoCloseable {
       // The last thing that the process does may be what is awaited.
       boolean inVain = process.waitFor(20, TimeUnit.MILLISECONDS) && !condition.call();
       if (inVain || System.nanoTime() > deadline) {
+        printThreads();
         close();
-        throw new IllegalStateException("does not " + what + ": " + output() + errors());
+        throw new IllegalStateException("does not " + what + ": " + errors() + output());
+      }
+    }
+  }
+
+  /** Makes a server that still runs add the stacks of its threads to its standard output. */
+  void printThreads() throws IOException, InterruptedException {
+    if (process.isAlive()) {
+      signal("QUIT");
+      long end = System.nanoTime() + DUMP_MAX.toNanos();
+      while (!output().contains("JNI global refs") && System.nanoTime() - end < 0) {
+        if (process.waitFor(20, TimeUnit.MILLISECONDS)) {
+          return;
+        }
       }
     }
   }
@@ -114,8 +137,10 @@ public final class ServerProcess implements AutoCloseable {
       throws IOException {
     return launch(
         List.of(release.resolve("bin/metastore").toString(), "serve"),
-        // For a distribution without a runtime.
-        Map.of("JAVA_HOME", System.getProperty("java.home")),
+        Map.of(
+            // For a distribution without a runtime.
+            "JAVA_HOME", System.getProperty("java.home"),
+            "METASTORE_JAVA_OPTS", JAVA_OPTIONS + CARRIERS),
         folder,
         clientPort,
         flags);
@@ -249,11 +274,6 @@ public final class ServerProcess implements AutoCloseable {
 
   @Override
   public void close() {
-    process.destroyForcibly();
-    // The id of a process that has ended may be in use again, and onExit would wait for its new
-    // owner.
-    if (process.isAlive()) {
-      process.onExit().join();
-    }
+    Command.kill(process);
   }
 }

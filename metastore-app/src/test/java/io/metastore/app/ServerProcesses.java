@@ -160,16 +160,37 @@ public final class ServerProcesses implements AutoCloseable {
 
   /** Waits until {@code /readyz} of a member without TLS succeeds. Fails if the member ends. */
   public void awaitReady(String name) {
-    Await.until(
-        name + " is ready",
-        () -> {
-          assertTrue(process(name).isAlive(), name + " has ended");
-          try {
-            return TestServer.http(clientPort(name), "GET", "/readyz").status() == 200;
-          } catch (IOException | RuntimeException e) {
-            return false; // It does not listen yet.
-          }
-        });
+    try {
+      Await.until(name + " is ready", () -> isReady(name));
+    } catch (AssertionError e) {
+      printThreadsOfUnready();
+      throw e;
+    }
+  }
+
+  private boolean isReady(String name) {
+    assertTrue(process(name).isAlive(), name + " has ended");
+    try {
+      return TestServer.http(clientPort(name), "GET", "/readyz").status() == 200;
+    } catch (IOException | RuntimeException e) {
+      return false; // It does not listen yet.
+    }
+  }
+
+  /** Prints the stacks of each running member that has never been ready. */
+  void printThreadsOfUnready() {
+    for (String name : running()) {
+      try {
+        if (!process(name).errors().contains("ready to serve client requests")) {
+          process(name).printThreads();
+          System.out.println("--- threads of " + name + "\n" + process(name).output());
+        }
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
   }
 
   /** Stops a member with SIGTERM. It must end with exit code 0. */

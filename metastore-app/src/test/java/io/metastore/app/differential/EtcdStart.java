@@ -3,6 +3,7 @@ package io.metastore.app.differential;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.metastore.app.Command;
 import io.metastore.testkit.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -59,8 +60,7 @@ final class EtcdStart {
             return answered[0] || !process.isAlive();
           });
     } finally {
-      process.destroyForcibly();
-      process.onExit().join();
+      Command.kill(process);
     }
     return answered[0] ? Optional.of(logged(log)) : Optional.empty();
   }

@@ -121,7 +121,6 @@ public final class ApiServer implements AutoCloseable {
 
   @Override
   public void close() {
-    process.destroyForcibly();
-    process.onExit().join();
+    Command.kill(process);
   }
 }

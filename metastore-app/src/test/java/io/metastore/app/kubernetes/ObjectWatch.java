@@ -1,5 +1,6 @@
 package io.metastore.app.kubernetes;
 
+import io.metastore.app.Command;
 import io.metastore.app.Document;
 import io.metastore.app.Programs;
 import io.metastore.testkit.Await;
@@ -78,7 +79,6 @@ final class ObjectWatch implements AutoCloseable {
 
   @Override
   public void close() {
-    kubectl.destroyForcibly();
-    kubectl.onExit().join();
+    Command.kill(kubectl);
   }
 }

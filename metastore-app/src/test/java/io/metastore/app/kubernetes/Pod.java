@@ -172,10 +172,6 @@ final class Pod implements AutoCloseable {
 
   @Override
   public void close() {
-    // The id of a process that has ended may be in use again, and onExit would wait for its new
-    // owner.
-    if (process.isAlive()) {
-      process.destroyForcibly().onExit().join();
-    }
+    Command.kill(process);
   }
 }

@@ -2,6 +2,7 @@ package io.metastore.app.monitoring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.metastore.app.Command;
 import io.metastore.app.Document;
 import io.metastore.app.Programs;
 import io.metastore.testkit.Await;
@@ -54,7 +55,6 @@ final class Prometheus implements AutoCloseable {
 
   @Override
   public void close() {
-    process.destroyForcibly();
-    process.onExit().join();
+    Command.kill(process);
   }
 }

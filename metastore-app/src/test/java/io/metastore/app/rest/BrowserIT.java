@@ -3,6 +3,7 @@ package io.metastore.app.rest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.metastore.app.Command;
 import io.metastore.app.http.HttpConnections;
 import io.metastore.app.http.HttpExchange;
 import io.metastore.app.http.HttpReply;
@@ -110,8 +111,7 @@ final class BrowserIT {
 
   private static void close(Process browser) {
     browser.descendants().forEach(ProcessHandle::destroyForcibly);
-    browser.destroyForcibly();
-    browser.onExit().join();
+    Command.kill(browser);
   }
 
   @Test

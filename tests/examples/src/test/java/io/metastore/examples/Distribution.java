@@ -62,8 +62,10 @@ record Distribution(Path folder) {
     /** Sends SIGKILL, and waits for the end. */
     @Override
     public void close() {
-      process.destroyForcibly();
-      process.onExit().join();
+      // The id of a process that has ended may be in use again.
+      if (process.isAlive()) {
+        process.destroyForcibly().onExit().join();
+      }
     }
   }
 }

@@ -25,7 +25,7 @@ class HealthyClusterIT {
 
   @BeforeAll
   void start(@TempDir Path temp) throws Exception {
-    cluster = TestCluster.start(temp, "memory", 3);
+    cluster = TestCluster.startWithLastingLeader(temp, "memory", 3);
   }
 
   @AfterAll

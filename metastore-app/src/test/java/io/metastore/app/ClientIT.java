@@ -31,6 +31,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -107,6 +108,7 @@ final class ClientIT {
   }
 
   @Test
+  @Tag("distribution")
   void theCommandsOfTheManualWork(@TempDir Path own) throws Exception {
     try (OurNode fresh = OurNode.start(own, "memory")) {
       String endpoint = "127.0.0.1:" + fresh.port();
@@ -308,6 +310,7 @@ final class ClientIT {
   }
 
   @Test
+  @Tag("distribution")
   void theStartCacheWorksWhereTheArchiveIsUnpacked() throws Exception {
     assumeTrue(Runtime.version().feature() >= 25, "older runtimes have no start cache");
     store.put("/cached", "yes");

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,6 +69,7 @@ class DistributionIT {
 
   /** Java's files, the modules and RocksDB's library are then in a folder with an unusual name. */
   @Test
+  @Tag("distribution")
   void itRunsFromAnotherFolderAndThroughALink() throws Exception {
     Path moved = folder.resolve("än other place");
     Command unpacked =
@@ -87,6 +89,7 @@ class DistributionIT {
 
   /** With {@code AOTMode=on}, a JVM that cannot use its cache does not start. */
   @Test
+  @Tag("distribution")
   void theManualsCommandsStartWithTheCacheWhichNeedsTheTimesOfTheJars() throws Exception {
     assumeTrue(Runtime.version().feature() >= 25, "older runtimes have no start cache");
     Path place = Files.createDirectory(folder.resolve("a place"));

@@ -139,8 +139,10 @@ public final class ServerProcess implements AutoCloseable {
         List.of(release.resolve("bin/metastore").toString(), "serve"),
         Map.of(
             // For a distribution without a runtime.
-            "JAVA_HOME", System.getProperty("java.home"),
-            "METASTORE_JAVA_OPTS", JAVA_OPTIONS + CARRIERS),
+            "JAVA_HOME",
+            System.getProperty("java.home"),
+            "METASTORE_JAVA_OPTS",
+            JAVA_OPTIONS + CARRIERS),
         folder,
         clientPort,
         flags);

@@ -8,10 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Load on a server that has the memory of a small container. */
+@Tag("distribution")
 final class SmallContainerIT {
   private static final long MEMORY_BYTES = 512L << 20;
 

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,9 +31,20 @@ final class ApiIT {
         Release.all().stream().map(Release::folder).sorted().toList());
   }
 
+  @Test
+  void everySignatureOfTheNewestReleaseIsKept() throws IOException {
+    assertSignaturesAreKept(Release.newest());
+  }
+
+  /** The newest release has kept these signatures, so the test above covers them too. */
   @ParameterizedTest
-  @MethodSource("io.metastore.compatibility.Release#all")
-  void everySignatureOfAReleaseIsKept(Release release) throws IOException {
+  @MethodSource("io.metastore.compatibility.Release#older")
+  @Tag("examples")
+  void everySignatureOfAnOlderReleaseIsKept(Release release) throws IOException {
+    assertSignaturesAreKept(release);
+  }
+
+  private static void assertSignaturesAreKept(Release release) throws IOException {
     assertFalse(Release.files(release.api()).isEmpty(), release + " has no signatures");
     List<String> known = Release.lines(release.changes());
     Set<String> breaks = ApiComparison.breaks(release.api(), present);

@@ -25,13 +25,23 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Programs of each release, compiled against its signatures and run on the jars of this build. */
 @Execution(ExecutionMode.CONCURRENT)
 final class ProgramsIT {
-  private static final String RELEASES = "io.metastore.compatibility.Release#all";
+  private static final String OLDER = "io.metastore.compatibility.Release#older";
 
   @TempDir Path folder;
 
+  @Test
+  void embeddingExampleAndItsMetastoreTestRun() throws Exception {
+    assertEmbeddingExampleRuns(Release.newest());
+  }
+
   @ParameterizedTest
-  @MethodSource(RELEASES)
-  void embeddingExampleAndItsMetastoreTestRun(Release release) throws Exception {
+  @MethodSource(OLDER)
+  @Tag("examples")
+  void embeddingExampleOfAnOlderReleaseRunsToo(Release release) throws Exception {
+    assertEmbeddingExampleRuns(release);
+  }
+
+  private void assertEmbeddingExampleRuns(Release release) throws Exception {
     Path classes = compile(release, example(release, "embedding"));
     assertTrue(Jvm.run(folder, classes, "example.Hello", "hello").contains("hello"));
     assertEquals(
@@ -50,12 +60,12 @@ final class ProgramsIT {
 
   @Test
   void exampleEnginePassesItsContractTest() throws Exception {
-    assertEnginePasses(Release.all().getLast());
+    assertEnginePasses(Release.newest());
   }
 
   /** Only the API and the contract kit take part, and both are inputs of the group. */
   @ParameterizedTest
-  @MethodSource("io.metastore.compatibility.Release#older")
+  @MethodSource(OLDER)
   @Tag("examples")
   void exampleEngineOfAnOlderReleasePassesToo(Release release) throws Exception {
     assertEnginePasses(release);
@@ -72,10 +82,20 @@ final class ProgramsIT {
     assertTrue(passed > 80, () -> "only " + passed + " tests");
   }
 
-  /** The lines of a program begin with {@code "- "}, which tells them from the log. */
+  @Test
+  void programsPrintWhatTheyPrintedThen() throws Exception {
+    assertProgramsPrintTheSame(Release.newest());
+  }
+
   @ParameterizedTest
-  @MethodSource(RELEASES)
-  void programsPrintWhatTheyPrintedThen(Release release) throws Exception {
+  @MethodSource(OLDER)
+  @Tag("examples")
+  void programsOfAnOlderReleasePrintTheSameToo(Release release) throws Exception {
+    assertProgramsPrintTheSame(release);
+  }
+
+  /** The lines of a program begin with {@code "- "}, which tells them from the log. */
+  private void assertProgramsPrintTheSame(Release release) throws Exception {
     for (Path source : Release.files(release.programs())) {
       String name = source.getFileName().toString().replace(".java", "");
       if (source.toString().endsWith(".java")) {

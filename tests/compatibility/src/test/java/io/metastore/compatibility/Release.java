@@ -14,6 +14,10 @@ record Release(Path folder) {
         .toList();
   }
 
+  static Release newest() throws IOException {
+    return all().getLast();
+  }
+
   /** Returns all releases but the newest. */
   static List<Release> older() throws IOException {
     List<Release> all = all();

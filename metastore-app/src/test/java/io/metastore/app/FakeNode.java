@@ -1,5 +1,6 @@
 package io.metastore.app;
 
+import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.storage.StorageSizes;
 import io.metastore.core.auth.AuthStore;
 import io.metastore.core.consensus.Backlog;
@@ -10,6 +11,7 @@ import io.metastore.raft.StoreStatistics;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,7 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Fake node over a {@link FakeStore}, without consensus and storage. */
-public final class FakeNode implements Node {
+public final class FakeNode implements Node, MemoryBudget.Owner {
+  private final MemoryBudget memory = MemoryBudget.ofHeap();
   private final FakeStore store = new FakeStore();
   private final FakeAuthStore auth = new FakeAuthStore();
   private final FakeClusterStore cluster = new FakeClusterStore();
@@ -121,7 +124,14 @@ public final class FakeNode implements Node {
 
   @Override
   public List<Backlog> backlogs() {
-    return List.of(new Backlog("proposals", 5, 10));
+    List<Backlog> backlogs = new ArrayList<>(List.of(new Backlog("proposals", 5, 10)));
+    memory.pools().forEach(p -> backlogs.add(new Backlog(p.name(), p.bytes(), p.bytesMax())));
+    return backlogs;
+  }
+
+  @Override
+  public MemoryBudget memory() {
+    return memory;
   }
 
   @Override

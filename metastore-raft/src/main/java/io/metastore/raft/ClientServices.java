@@ -55,7 +55,7 @@ final class ClientServices {
             WatchHubOptions.of(
                 tuning.watchProgressInterval(),
                 tuning.limits().requestBytesMax() + RECEIVE_OVERHEAD_BYTES),
-            memory.bytes(MemoryShare.WATCHES));
+            memory);
     leaseExpirer =
         new LeaseExpirer(
             consensus,

@@ -1,6 +1,7 @@
 package io.metastore.raft;
 
 import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryPool;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageSizes;
 import io.metastore.core.MetadataStore;
@@ -62,7 +63,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe.
  */
-final class RaftNode implements Node, TestHooks {
+final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
   private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
 
   // Far longer than any step takes, even on an overloaded machine. A longer step hangs.
@@ -279,13 +280,20 @@ final class RaftNode implements Node, TestHooks {
 
   @Override
   public List<Backlog> backlogs() {
-    List<Backlog> backlogs = new ArrayList<>(clients.watches().backlogs());
+    List<Backlog> backlogs = new ArrayList<>();
+    for (MemoryPool pool : memory.pools()) {
+      backlogs.add(new Backlog(pool.name(), pool.bytes(), pool.bytesMax()));
+    }
     backlogs.addAll(replication.backlogs());
     backlogs.add(applyLoop.backlog());
-    backlogs.addAll(clients.readers().replies.backlogs());
     backlogs.add(upkeep.clientSnapshots().backlog());
     backlogs.add(upkeep.peerSnapshots().backlog());
     return backlogs;
+  }
+
+  @Override
+  public MemoryBudget memory() {
+    return memory;
   }
 
   @Override

@@ -76,7 +76,7 @@ final class StoreUpkeep {
             views::acquire,
             directory.identity()::clusterId,
             directory.path(),
-            memory.bytes(MemoryShare.SNAPSHOT_SORT),
+            memory.pool(MemoryShare.SNAPSHOT_SORT),
             options.metrics());
     peerSnapshots = new StoreSnapshots(engine, folders.snapshots(), StoreSnapshots.IDLE_MAX);
     BooleanSupplier viewsHeld = () -> replies.holdsViews() || clientSnapshots.backlog().bytes() > 0;

@@ -64,7 +64,7 @@ final class MemoryBudgetIT {
         node.backlogs().stream().collect(toMap(Backlog::name, Backlog::bytesMax));
     assertEquals(budget, node.memoryBytes());
     assertEquals(budget / 8, limits.get("proposals"));
-    assertEquals(budget / 8, limits.get("entries"));
+    assertEquals(budget / 16, limits.get("entries"));
     assertEquals(budget / 4, limits.get("watches"));
   }
 

@@ -3,6 +3,7 @@ package io.metastore.core;
 import com.google.protobuf.UnsafeByteOperations;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.memory.Reservation;
 import io.metastore.core.auth.Permissions;
 import io.metastore.core.consensus.Consensus;
 import io.metastore.core.lease.LeaseRenewer;
@@ -22,6 +23,7 @@ import io.metastore.core.mvcc.LeaseRecord;
 import io.metastore.core.mvcc.LeaseTable;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.ReplyRoom;
+import io.metastore.core.reply.LargeReplies;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +50,7 @@ final class LeaseFacade {
   private final Consensus consensus;
   private final WritePath writes;
   private final ReadPath reads;
+  private final LargeReplies replies;
   private final LeaseRenewer renewer;
   private final long ttlSecondsMin;
   private final Caller caller;
@@ -62,12 +65,14 @@ final class LeaseFacade {
       Consensus consensus,
       WritePath writes,
       ReadPath reads,
+      LargeReplies replies,
       LeaseRenewer renewer,
       long ttlSecondsMin,
       Caller caller) {
     this.consensus = consensus;
     this.writes = writes;
     this.reads = reads;
+    this.replies = replies;
     this.renewer = renewer;
     this.ttlSecondsMin = ttlSecondsMin;
     this.caller = caller;
@@ -188,7 +193,8 @@ final class LeaseFacade {
 
   private LeaseTimeToLiveResponse describe(LeaseTimeToLiveRequest request, long secondsLeft) {
     LeaseTimeToLiveResponse.Builder response = unknown(request);
-    try (PublishedView view = caller.views().acquire()) {
+    try (PublishedView view = caller.views().acquire();
+        Reservation memory = replies.messageMemory()) {
       Optional<LeaseRecord> lease = LeaseTable.find(view.view(), request.getID());
       if (lease.isEmpty()) {
         // The lease was revoked after the leader answered.
@@ -206,6 +212,9 @@ final class LeaseFacade {
             key -> {
               if (!room.take(KEY_COPIES * key.length)) {
                 throw MetastoreException.of(ErrorCode.REPLY_TOO_LARGE);
+              }
+              if (!memory.tryResize(room.takenBytes())) {
+                throw MetastoreException.of(ErrorCode.REQUEST_TOO_MANY_REQUESTS);
               }
               response.addKeys(UnsafeByteOperations.unsafeWrap(key));
             });

@@ -115,6 +115,7 @@ public final class ReplicatedStore implements MetadataStore {
             parts.consensus(),
             writes,
             reads,
+            replies,
             parts.renewer(),
             parts.settings().leaseTtlSecondsMin(),
             caller);

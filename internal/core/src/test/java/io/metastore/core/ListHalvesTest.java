@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.metastore.core.consensus.Backlog;
+import io.metastore.api.memory.MemoryPool;
 import io.metastore.core.count.CountLimits;
 import io.metastore.core.count.CountStep;
 import io.metastore.core.message.RangeRequest;
@@ -81,8 +81,11 @@ final class ListHalvesTest {
   void theReplyIsThatOfOneScan(long recordBytes, int threads) throws IOException {
     Random random = new Random(recordBytes + threads);
     try (ExecutorService pool = Executors.newFixedThreadPool(threads)) {
+      MemoryPool records = MemoryPool.of(recordBytes);
+      MemoryPool turns = MemoryPool.of(4 * MIB);
       LargeReplies replies =
-          new LargeReplies(pool, new LargeReplies.Limits(recordBytes, 4 * MIB, MIB, 64 * MIB));
+          new LargeReplies(
+              pool, new LargeReplies.Limits(records, turns, MemoryPool.of(0), MIB, 64 * MIB));
       ReplicatedStore store = rig.withLargeRequests(replies, 64 * MIB);
       for (int round = 0; round < 30; round++) {
         RangeRequest range =
@@ -102,7 +105,7 @@ final class ListHalvesTest {
         ByteString expected = store.range(range, TIMEOUT).join().toByteString();
         assertTrue(expected.equals(sent.toByteString()), range::toString);
       }
-      assertEquals(List.of(0L, 0L), replies.backlogs().stream().map(Backlog::bytes).toList());
+      assertEquals(List.of(0L, 0L), List.of(records.bytes(), turns.bytes()));
     }
   }
 }

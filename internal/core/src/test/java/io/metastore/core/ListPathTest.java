@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.metastore.api.error.ErrorCode;
-import io.metastore.core.consensus.Backlog;
+import io.metastore.api.memory.MemoryPool;
 import io.metastore.core.consensus.Reply;
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.DeleteRangeRequest;
@@ -62,30 +62,33 @@ final class ListPathTest {
 
   private final Path directory;
   private final StoreRig rig;
+  private final List<MemoryPool> pools = new ArrayList<>();
   private LargeReplies replies;
   private ReplicatedStore store;
 
   ListPathTest(@TempDir Path directory) throws IOException {
     this.directory = directory;
     rig = new StoreRig(Files.createDirectory(directory.resolve("store")));
-    replies =
-        new LargeReplies(
-            Runnable::run, new LargeReplies.Limits(0, TURN_BYTES, SORT_BYTES, 64 * MIB));
+    replies = new LargeReplies(Runnable::run, limits(0, 1, 64 * MIB));
     store = rig.withLargeRequests(replies, 64 * MIB);
   }
 
+  private LargeReplies.Limits limits(long recordBytes, int turns, int replyBytes) {
+    MemoryPool records = MemoryPool.of(recordBytes);
+    MemoryPool transfers = MemoryPool.of((long) turns * TURN_BYTES);
+    pools.clear();
+    pools.addAll(List.of(records, transfers));
+    return new LargeReplies.Limits(records, transfers, MemoryPool.of(0), SORT_BYTES, replyBytes);
+  }
+
   private void limit(long recordBytes, int turns, int replyBytes) {
-    replies =
-        new LargeReplies(
-            Runnable::run,
-            new LargeReplies.Limits(
-                recordBytes, (long) turns * TURN_BYTES, SORT_BYTES, replyBytes));
+    replies = new LargeReplies(Runnable::run, limits(recordBytes, turns, replyBytes));
     store = rig.withLargeRequests(replies, replyBytes);
   }
 
   @AfterEach
   void nothingIsLeft() {
-    assertEquals(List.of(0L, 0L), replies.backlogs().stream().map(Backlog::bytes).toList());
+    assertEquals(List.of(0L, 0L), pools.stream().map(MemoryPool::bytes).toList());
     rig.close();
   }
 
@@ -273,7 +276,7 @@ final class ListPathTest {
               tasks.add(task);
               task.run();
             },
-            new LargeReplies.Limits(0, TURN_BYTES, SORT_BYTES, 64 * MIB));
+            limits(0, 1, 64 * MIB));
     put("a", 200);
     RequestOp get = RequestOp.newBuilder().setRequestRange(Texts.range("a")).build();
     TxnRequest txn = TxnRequest.newBuilder().addAllSuccess(Collections.nCopies(128, get)).build();

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.memory.MemoryPool;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.auth.Permissions;
 import io.metastore.core.message.AlarmRequest;
@@ -104,7 +105,9 @@ final class PermissionBehaviourTest {
   void theSizeOfAReplyIsHiddenFromThoseWhoMayNotReadIt() {
     assertEquals(DONE, rig.putting("alice", "b"));
     assertEquals(DONE, rig.putting("alice", "c"));
-    LargeReplies tiny = new LargeReplies(Runnable::run, new LargeReplies.Limits(0, 0, 0, 1));
+    MemoryPool none = MemoryPool.of(0);
+    LargeReplies tiny =
+        new LargeReplies(Runnable::run, new LargeReplies.Limits(none, none, none, 0, 1));
     MetadataStore store = rig.rig.withLargeRequests(tiny, 1).as(Identity.of("alice"));
     DeleteRangeRequest.Builder delete =
         DeleteRangeRequest.newBuilder().setKey(bytes("b")).setPrevKv(true);

@@ -1,30 +1,43 @@
 package io.metastore.api.memory;
 
+import io.metastore.api.memory.MemoryShare.Area;
 import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Amount of memory from which a member takes its limits. {@link MemoryShare} is the table of them.
+ * Memory of one member, divided by the plan in {@link MemoryShare}. All parts of a member, and its
+ * front end, must take their pools from the same instance.
  *
- * <p>A share is a limit, not a reservation. Different overloads fill different shares, and the
- * shares of the heap add up to more than the amount; {@link #sum} says by how much.
- *
- * @param bytes the amount
+ * <p>Thread-safe.
  */
-public record MemoryBudget(long bytes) {
+public final class MemoryBudget {
   /** Smallest amount. An eighth of it holds the largest request or value of the default size. */
   public static final long BYTES_MIN = 16L << 20;
 
   // Read once, because the answer of some garbage collectors changes while the program runs.
   private static final long HEAP_BYTES = Math.max(BYTES_MIN, Runtime.getRuntime().maxMemory());
 
+  /** Member that shares its budget with a front end. */
+  public interface Owner {
+    /** Returns the member's budget. */
+    MemoryBudget memory();
+  }
+
+  private final long bytes;
+  private final Map<MemoryShare, MemoryPool> pools = new EnumMap<>(MemoryShare.class);
+
   /**
-   * Checks the amount.
+   * Creates a budget whose pools are empty.
    *
-   * @throws IllegalArgumentException if it is below {@link #BYTES_MIN}, or above the heap's size
+   * @throws IllegalArgumentException if the amount is below {@link #BYTES_MIN}, or above the heap's
+   *     size
    */
-  public MemoryBudget {
+  public MemoryBudget(long bytes) {
     if (bytes < BYTES_MIN) {
       throw new IllegalArgumentException(
           "memoryBytes: must be at least " + BYTES_MIN + " (16 MiB), is " + bytes);
@@ -37,36 +50,64 @@ public record MemoryBudget(long bytes) {
               + bytes
               + ": lower it, or raise -Xmx");
     }
+    this.bytes = bytes;
+    // The common part is the first share of its area, and so the only pool without a lender.
+    Map<Area, MemoryPool> common = new EnumMap<>(Area.class);
+    for (MemoryShare share : MemoryShare.values()) {
+      String name = share.poolName();
+      if (name != null) {
+        MemoryPool pool =
+            new MemoryPool(name, share.own(bytes), share.total(bytes), common.get(share.area()));
+        common.putIfAbsent(share.area(), pool);
+        pools.put(share, pool);
+      }
+    }
   }
 
-  /** Returns the budget of a member or a command that has the JVM to itself. */
+  /** Returns a new budget for a member or a command that has the JVM to itself. */
   public static MemoryBudget ofHeap() {
     return new MemoryBudget(HEAP_BYTES);
   }
 
-  /** Returns the size of a share in bytes, for each of its holders. */
+  /** Returns the amount. */
+  public long bytes() {
+    return bytes;
+  }
+
+  /** Returns the limit of a share in bytes, for each of its holders. */
   public long bytes(MemoryShare share) {
     return share.of(bytes);
   }
 
+  /** Returns the pool of a share that has one. */
+  public MemoryPool pool(MemoryShare share) {
+    MemoryPool pool = pools.get(share);
+    if (pool == null) {
+      throw new IllegalArgumentException(share + " has no pool");
+    }
+    return pool;
+  }
+
+  /** Returns all pools, in the order of the plan. */
+  public List<MemoryPool> pools() {
+    return List.copyOf(pools.values());
+  }
+
   /** Returns the bytes that the shares of an area take if all are full at the same time. */
-  public long sum(MemoryShare.Area area) {
-    return Arrays.stream(MemoryShare.values())
-        .filter(share -> share.area() == area)
-        .mapToLong(share -> share.holders() * bytes(share))
-        .sum();
+  public long sum(Area area) {
+    return parts(area).mapToLong(share -> share.own(bytes)).sum();
   }
 
-  /** Returns the shares of an area and their sum in MiB, such as {@code a 8 + b 3*2 = 14}. */
-  public String describe(MemoryShare.Area area) {
-    return Arrays.stream(MemoryShare.values())
-        .filter(share -> share.area() == area)
-        .map(this::describe)
-        .collect(Collectors.joining(" + ", "", " = " + (sum(area) >> 20)));
+  /** Returns the parts of an area and their sum in MiB, such as {@code a 8 + b 6 = 14}. */
+  public String describe(Area area) {
+    return parts(area)
+        .map(share -> share.name().replace('_', '-') + " " + (share.own(bytes) >> 20))
+        .collect(Collectors.joining(" + ", "", " = " + (sum(area) >> 20)))
+        .toLowerCase(Locale.ROOT);
   }
 
-  private String describe(MemoryShare share) {
-    String name = share.name().toLowerCase(Locale.ROOT).replace('_', '-');
-    return name + " " + (share.holders() == 1 ? "" : share.holders() + "*") + (bytes(share) >> 20);
+  private Stream<MemoryShare> parts(Area area) {
+    return Arrays.stream(MemoryShare.values())
+        .filter(share -> share.area() == area && share.own(bytes) > 0);
   }
 }

@@ -1,9 +1,9 @@
 /**
- * The memory budget of a member: one amount, and the table of its shares (ADR 55). No other package
- * reads the size of the heap.
+ * The memory of a member: one amount, the plan of its shares, and the pools through which the
+ * shares are reserved (ADR 55). No other package reads the size of the heap.
  *
- * <p>It is not part of the public API: only MetaStore's own modules can read it. All types are
- * immutable, and use no other package of MetaStore.
+ * <p>It is not part of the public API: only MetaStore's own modules can read it. No method blocks,
+ * and the types use no other package of MetaStore.
  */
 @NullMarked
 package io.metastore.api.memory;

@@ -1,66 +1,91 @@
 package io.metastore.app.grpc;
 
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.metastore.api.error.ErrorCode;
-import io.metastore.core.consensus.Backlog;
-import java.util.concurrent.atomic.AtomicLong;
+import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryPool;
+import io.metastore.api.memory.MemoryShare;
+import io.metastore.api.memory.Reservation;
+import io.metastore.app.grpc.stub.LeaseGrpc;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Limit for the memory of the open calls of all clients. A call takes memory from its start until
- * the client has received the response, and a client can open any number of calls.
+ * Reserves the memory of each open call, from its start until the client has received the response.
+ *
+ * <p>A client can open any number of calls. While their memory is full, each connection still gets
+ * a few spare calls for requests and renewals. So one client's calls keep no other client out.
  *
  * <p>Thread-safe.
  */
 final class CallMemoryLimit implements ServerInterceptor {
-  /** An idle call takes between one and two thousand bytes, an active one takes more. */
-  static final int BYTES_PER_CALL = 16 << 10;
+  /** The objects of a call, and a message that is too small for a {@link Reservation} to count. */
+  private static final int CALL_BYTES = 6 << 10;
 
-  /** The headers of a call that waits for its request stay. All of them may take a part of it. */
-  private static final int PART_FOR_HEADERS = 4;
+  private static final int SPARE_CALLS_MAX = 4;
+  private static final String RENEWALS = LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName();
 
-  private final AtomicLong openBytes = new AtomicLong();
-  private final long bytesMax;
+  private final MemoryPool calls;
+  private final MemoryPool spare;
+  // Number of spare calls by the address and port of their client.
+  private final Map<String, Integer> spareCalls = new ConcurrentHashMap<>();
 
-  /** Returns a limit under which the calls take at most this much memory. */
-  static CallMemoryLimit of(long shareBytes) {
-    // A call counts for at least this many times the memory that it takes.
-    return new CallMemoryLimit(PART_FOR_HEADERS * shareBytes);
+  CallMemoryLimit(MemoryBudget memory) {
+    this.calls = memory.pool(MemoryShare.CALLS);
+    this.spare = memory.pool(MemoryShare.SPARE_CALLS);
   }
 
-  CallMemoryLimit(long bytesMax) {
-    this.bytesMax = bytesMax;
+  /** Takes the memory of a call. Returns the step that frees it; null if there is no memory. */
+  private @Nullable Runnable reserve(ServerCall<?, ?> call, long bytes) {
+    if (calls.tryAdd(bytes)) {
+      return () -> calls.add(-bytes);
+    }
+    MethodDescriptor<?, ?> method = call.getMethodDescriptor();
+    if (method.getType() != MethodDescriptor.MethodType.UNARY
+        && !method.getFullMethodName().equals(RENEWALS)) {
+      return null;
+    }
+    String client = String.valueOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+    if (spareCalls.merge(client, 1, Integer::sum) > SPARE_CALLS_MAX || !spare.tryAdd(bytes)) {
+      forgetSpareCall(client);
+      return null;
+    }
+    return () -> {
+      spare.add(-bytes);
+      forgetSpareCall(client);
+    };
   }
 
-  Backlog backlog() {
-    return new Backlog("calls", openBytes.get(), bytesMax);
+  private void forgetSpareCall(String client) {
+    spareCalls.computeIfPresent(client, (key, count) -> count == 1 ? null : count - 1);
   }
 
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-    ServerCall.Listener<Q> listener;
-    long bytes = BYTES_PER_CALL + PART_FOR_HEADERS * RequestHeaders.bytes(headers);
-    if (openBytes.addAndGet(bytes) > bytesMax) {
+    Runnable free = reserve(call, CALL_BYTES + RequestHeaders.bytes(headers));
+    if (free == null) {
       call.close(Statuses.of(ErrorCode.REQUEST_TOO_MANY_REQUESTS), new Metadata());
-      listener = new ServerCall.Listener<>() {};
-    } else {
-      listener = next.startCall(call, headers);
+      return new ServerCall.Listener<>() {};
     }
     // gRPC calls exactly one of these two methods, when the call has ended.
-    return new SimpleForwardingServerCallListener<>(listener) {
+    return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
       @Override
       public void onComplete() {
-        openBytes.addAndGet(-bytes);
+        free.run();
         super.onComplete();
       }
 
       @Override
       public void onCancel() {
-        openBytes.addAndGet(-bytes);
+        free.run();
         super.onCancel();
       }
     };

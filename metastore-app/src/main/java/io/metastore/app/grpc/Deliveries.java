@@ -3,17 +3,17 @@ package io.metastore.app.grpc;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.grpc.ServerCall;
-import io.metastore.core.consensus.Backlog;
+import io.metastore.api.memory.MemoryPool;
 import io.metastore.core.task.TaskScope;
 
 /** Memory and threads that the responses of all unary methods share. Thread-safe. */
 final class Deliveries implements AutoCloseable {
-  private final UnsentReplies unsent;
+  private final MemoryPool unsent;
   private final TaskScope transfers = TaskScope.open("large-replies");
 
-  /** Creates the deliveries with a limit for the messages that clients have not received. */
-  Deliveries(long unsentBytesMax) {
-    unsent = new UnsentReplies(unsentBytesMax);
+  /** Creates the deliveries with the memory for the messages that clients have not received. */
+  Deliveries(MemoryPool unsent) {
+    this.unsent = unsent;
   }
 
   /** Returns the delivery for a call whose response is one message in memory. */
@@ -24,10 +24,6 @@ final class Deliveries implements AutoCloseable {
   /** Returns the delivery for a call whose response may be large. */
   <R extends Message> OpenDelivery<R> ofList(ServedMethod method, ServerCall<?, R> call) {
     return new OpenDelivery<>(method, call, unsent, transfers);
-  }
-
-  Backlog backlog() {
-    return unsent.backlog();
   }
 
   /** Ends the running transfers. */

@@ -22,7 +22,6 @@ import io.metastore.core.MetadataStore;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.auth.Permissions;
 import io.metastore.core.backup.send.SnapshotStream;
-import io.metastore.core.consensus.Backlog;
 import io.metastore.core.member.ClusterStore;
 import io.metastore.core.member.Upgrades;
 import io.metastore.core.message.AlarmRequest;
@@ -107,18 +106,17 @@ public final class EtcdServices implements AutoCloseable {
       ScopeTimer timer,
       CallMetrics metrics) {
     MemoryBudget memory = limits.memory();
-    open = CallMemoryLimit.of(memory.bytes(MemoryShare.CALLS));
-    incoming = new IncomingRequests(memory.bytes(MemoryShare.REQUESTS));
-    untaken = UntakenResponses.of(memory.bytes(MemoryShare.UNTAKEN_RESPONSES), timer);
+    open = new CallMemoryLimit(memory);
+    incoming = new IncomingRequests(memory.pool(MemoryShare.REQUESTS));
+    untaken = UntakenResponses.of(memory.pool(MemoryShare.UNTAKEN_RESPONSES), timer);
     this.stores = stores;
     this.methods =
         new Methods(
             new Callers(stores.logins(), stores.store(), stores.currency(), stores.audit()),
             learner,
             leaderKnown,
-            ReceiveLimit.of(
-                limits.requestBytesMax(), new HeldMessages(memory.bytes(MemoryShare.MESSAGES))),
-            new Deliveries(memory.bytes(MemoryShare.UNSENT_REPLIES)),
+            ReceiveLimit.of(limits.requestBytesMax(), memory.pool(MemoryShare.MESSAGES)),
+            new Deliveries(memory.pool(MemoryShare.UNSENT_REPLIES)),
             limits.requestTimeout(),
             metrics);
     leaders = new LeaderMonitor(leaderKnown, limits.electionTimeout());
@@ -149,16 +147,6 @@ public final class EtcdServices implements AutoCloseable {
   /** Returns the limit for partly received requests, to be registered with the port. */
   public ServerStreamTracer.Factory incoming() {
     return incoming;
-  }
-
-  /** Returns the sizes of what waits for clients. */
-  public List<Backlog> backlogs() {
-    return List.of(
-        open.backlog(),
-        incoming.backlog(),
-        methods.limit().held().backlog(),
-        methods.deliveries().backlog(),
-        untaken.backlog());
   }
 
   /** Returns the services, to be registered with the port. */

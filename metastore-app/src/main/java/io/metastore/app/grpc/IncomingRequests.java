@@ -4,14 +4,14 @@ import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
-import io.metastore.core.consensus.Backlog;
-import java.util.concurrent.atomic.AtomicLong;
+import io.metastore.api.memory.MemoryPool;
+import io.metastore.api.memory.Reservation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limit for the bytes of large requests that are partly received. The received part stays in memory
- * until the rest arrives, and a client can begin any number of requests. At the limit, a large
- * request is refused when more of it arrives. Small requests are not affected.
+ * Reserves the memory of requests that are partly received. The received part stays in memory until
+ * the rest arrives, and a client can begin any number of requests. At the limit, a request is
+ * refused when more of it arrives.
  *
  * <p>Thread-safe. gRPC reports the received bytes of a call to its tracer, on the event loop of the
  * connection.
@@ -23,20 +23,12 @@ final class IncomingRequests extends ServerStreamTracer.Factory {
     void refuse();
   }
 
-  /** Smaller requests are not counted. */
-  private static final int LARGE_BYTES_MIN = 64 << 10;
-
   private static final Context.Key<Incoming> INCOMING = Context.key("metastore-incoming");
 
-  private final AtomicLong largeBytes = new AtomicLong();
-  private final long largeBytesMax;
+  private final MemoryPool pool;
 
-  IncomingRequests(long largeBytesMax) {
-    this.largeBytesMax = largeBytesMax;
-  }
-
-  Backlog backlog() {
-    return new Backlog("requests", largeBytes.get(), largeBytesMax);
+  IncomingRequests(MemoryPool pool) {
+    this.pool = pool;
   }
 
   /** Sets the receiver of the call that is being started on the current thread. */
@@ -64,7 +56,7 @@ final class IncomingRequests extends ServerStreamTracer.Factory {
   private final class Incoming extends ServerStreamTracer {
     // All fields belong to the event loop.
     private long bytes;
-    private long counted;
+    private final Reservation memory = pool.reservation();
     private @Nullable Receiver receiver;
 
     @Override
@@ -75,34 +67,25 @@ final class IncomingRequests extends ServerStreamTracer.Factory {
     @Override
     public void inboundWireSize(long more) {
       bytes += more;
-      if (bytes >= LARGE_BYTES_MIN) {
-        long uncounted = bytes - counted;
-        counted = bytes;
-        if (largeBytes.addAndGet(uncounted) > largeBytesMax && receiver != null) {
-          receiver.refuse();
-          // gRPC would go on collecting the request until the refusal has left through the socket.
-          throw new DiscardedRequest();
-        }
+      if (receiver == null) {
+        memory.resize(bytes);
+      } else if (!memory.tryResize(bytes)) {
+        receiver.refuse();
+        // gRPC would go on collecting the request until the refusal has left through the socket.
+        throw new DiscardedRequest();
       }
     }
 
     /** The request is complete. The store limits complete requests. */
     @Override
     public void inboundMessageRead(int number, long wireBytes, long uncompressedBytes) {
-      forget();
+      bytes = 0;
+      memory.resize(0);
     }
 
     @Override
     public void streamClosed(Status status) {
-      forget();
-    }
-
-    private void forget() {
-      if (counted > 0) {
-        largeBytes.addAndGet(-counted);
-      }
-      counted = 0;
-      bytes = 0;
+      memory.close();
     }
   }
 }

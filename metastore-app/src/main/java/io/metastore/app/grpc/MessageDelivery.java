@@ -5,23 +5,20 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
-import java.util.concurrent.atomic.AtomicInteger;
+import io.metastore.api.memory.MemoryPool;
+import io.metastore.api.memory.Reservation;
 
 /** Delivery of a response that is one message in memory. Thread-safe. */
 final class MessageDelivery<R extends MessageLite> implements UnaryMethod.Delivery<R> {
-  /** Value of {@code unsentBytes} after the end of the call. */
-  private static final int ENDED = -1;
-
   private final ServedMethod method;
   private final ServerCall<?, R> call;
-  private final UnsentReplies unsent;
-  // Size of a large reply that the client has not received yet, or ENDED.
-  private final AtomicInteger unsentBytes = new AtomicInteger();
+  // A reply stays in memory until its client reads it, and a client need not read.
+  private final Reservation unsent;
 
-  MessageDelivery(ServedMethod method, ServerCall<?, R> call, UnsentReplies unsent) {
+  MessageDelivery(ServedMethod method, ServerCall<?, R> call, MemoryPool unsent) {
     this.method = method;
     this.call = call;
-    this.unsent = unsent;
+    this.unsent = unsent.reservation();
   }
 
   @Override
@@ -37,16 +34,9 @@ final class MessageDelivery<R extends MessageLite> implements UnaryMethod.Delive
       method.cancelled(); // onCancel does not count a call that was already executing
       return false;
     }
-    if (bytes < UnsentReplies.COUNTED_BYTES_MIN) {
-      return true;
-    }
-    if (!unsent.add(bytes)) {
+    if (!unsent.tryResize(bytes)) {
       method.close(call, Statuses.of(ErrorCode.REQUEST_TOO_MANY_REQUESTS));
       return false;
-    }
-    if (!unsentBytes.compareAndSet(0, bytes)) {
-      // The call has ended in the meantime.
-      unsent.remove(bytes);
     }
     return true;
   }
@@ -60,9 +50,6 @@ final class MessageDelivery<R extends MessageLite> implements UnaryMethod.Delive
 
   @Override
   public void ended() {
-    int bytes = unsentBytes.getAndSet(ENDED);
-    if (bytes > 0) {
-      unsent.remove(bytes);
-    }
+    unsent.close();
   }
 }

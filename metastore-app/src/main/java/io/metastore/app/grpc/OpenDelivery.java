@@ -3,6 +3,7 @@ package io.metastore.app.grpc;
 import com.google.protobuf.Message;
 import io.grpc.Grpc;
 import io.grpc.ServerCall;
+import io.metastore.api.memory.MemoryPool;
 import io.metastore.app.port.Disconnection;
 import io.metastore.core.reply.OpenResponse;
 import io.metastore.core.task.TaskScope;
@@ -31,8 +32,7 @@ final class OpenDelivery<R extends Message> implements UnaryMethod.Delivery<Open
   private volatile @Nullable Transfer transfer;
   private volatile boolean ended;
 
-  OpenDelivery(
-      ServedMethod method, ServerCall<?, R> call, UnsentReplies unsent, TaskScope transfers) {
+  OpenDelivery(ServedMethod method, ServerCall<?, R> call, MemoryPool unsent, TaskScope transfers) {
     this.method = method;
     this.call = call;
     this.messages = new MessageDelivery<>(method, call, unsent);

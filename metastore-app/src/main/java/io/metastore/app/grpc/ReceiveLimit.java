@@ -1,6 +1,7 @@
 package io.metastore.app.grpc;
 
 import io.grpc.Status;
+import io.metastore.api.memory.MemoryPool;
 
 /**
  * Limit for the size of a request. A longer request is refused with the error text of grpc-go,
@@ -10,14 +11,14 @@ import io.grpc.Status;
  * @param bytesMax size of the largest request
  * @param held memory of the messages of all calls
  */
-record ReceiveLimit(int bytesMax, HeldMessages held) {
+record ReceiveLimit(int bytesMax, MemoryPool held) {
   /** As large as the flow control window, which a client may fill in any case. */
   static final int ROOM_BYTES = 4 << 20;
 
   /** Overhead of the encoding that is added to the operator's limit, as in etcd. */
   private static final int OVERHEAD_BYTES = 512 * 1024;
 
-  static ReceiveLimit of(int requestBytesMax, HeldMessages held) {
+  static ReceiveLimit of(int requestBytesMax, MemoryPool held) {
     return new ReceiveLimit(requestBytesMax + OVERHEAD_BYTES, held);
   }
 

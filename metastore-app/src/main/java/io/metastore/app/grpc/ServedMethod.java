@@ -7,6 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
+import io.metastore.api.memory.Reservation;
 import io.metastore.app.audit.AuditLog;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.grpc.stub.MaintenanceGrpc;
@@ -91,9 +92,9 @@ record ServedMethod(
   }
 
   /** Checks the only request of a call in the same way, and adds it to the call's memory. */
-  @Nullable Status receive(MessageLite request, HeldMessages.Share memory) {
+  @Nullable Status receive(MessageLite request, Reservation memory) {
     Status invalid = receive(request);
-    ErrorCode refusal = invalid == null ? memory.admit(request) : null;
+    ErrorCode refusal = invalid == null ? MessageMemory.admit(memory, request) : null;
     return refusal == null ? invalid : Statuses.of(refusal);
   }
 
@@ -129,7 +130,8 @@ record ServedMethod(
     counters.handled(Status.Code.CANCELLED);
   }
 
-  HeldMessages held() {
-    return limit.held();
+  /** Returns the memory for one message of a call, which the caller must close. */
+  Reservation messageMemory() {
+    return limit.held().reservation();
   }
 }

@@ -7,6 +7,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
+import io.metastore.api.memory.Reservation;
 import io.metastore.core.auth.Identity;
 import java.util.Objects;
 import java.util.Set;
@@ -106,8 +107,8 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
    */
   private final class Call extends ServerCall.Listener<Q>
       implements LeaderMonitor.Stream, IncomingRequests.Receiver {
-    private final HeldMessages.Share requestMemory = method.held().share();
-    private final HeldMessages.Share responseMemory = method.held().share();
+    private final Reservation requestMemory = method.messageMemory();
+    private final Reservation responseMemory = method.messageMemory();
     private final ServerCall<Q, R> call;
     private final Metadata headers;
     private @Nullable Q request;
@@ -279,7 +280,9 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
     }
 
     private @Nullable Status hold(int bytes) {
-      return responseMemory.resize(bytes) ? null : Statuses.of(ErrorCode.REQUEST_TOO_MANY_REQUESTS);
+      return MessageMemory.hold(responseMemory, bytes)
+          ? null
+          : Statuses.of(ErrorCode.REQUEST_TOO_MANY_REQUESTS);
     }
 
     @Override

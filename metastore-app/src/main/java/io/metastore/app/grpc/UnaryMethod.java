@@ -8,6 +8,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
+import io.metastore.api.memory.Reservation;
 import io.metastore.core.auth.Identity;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -124,7 +125,7 @@ final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandle
     private @Nullable CompletableFuture<T> work;
     private boolean ended;
     private final Delivery<T> delivery;
-    private final HeldMessages.Share memory = method.held().share();
+    private final Reservation memory = method.messageMemory();
 
     Call(ServerCall<Q, R> call, Metadata headers) {
       this.call = call;
@@ -187,7 +188,7 @@ final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandle
 
     @Override
     public void onCancel() {
-      if (work != null && memory.isCounted()) {
+      if (work != null && memory.bytes() > 0) {
         // The read barrier and the queues of threads keep the request until its work is done.
         var unused = work.whenComplete((result, failure) -> release());
       } else {

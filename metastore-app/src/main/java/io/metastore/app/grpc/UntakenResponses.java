@@ -8,8 +8,8 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.metastore.api.memory.MemoryPool;
 import io.metastore.app.port.Disconnection;
-import io.metastore.core.consensus.Backlog;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.protocol.logging.LogLine;
 import java.time.Duration;
@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,11 +41,10 @@ final class UntakenResponses implements ServerInterceptor {
   /** Time for taking a response, when its memory is needed. */
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
-  private final long bytesMax;
+  // Changed under the lock.
+  private final MemoryPool pool;
   private final Executor later;
   private final ReentrantLock lock = new ReentrantLock();
-  // Changed under the lock.
-  private final AtomicLong bytes = new AtomicLong();
   // Guarded by lock, like the fields below: calls whose clients have not taken the last response.
   private final Set<Call<?, ?>> untaken = new HashSet<>();
   // Calls that may send when there is room, in the order of their arrival.
@@ -55,9 +53,9 @@ final class UntakenResponses implements ServerInterceptor {
   private boolean checking;
 
   /** Returns a limit whose checks end with a timer. */
-  static UntakenResponses of(long bytesMax, ScopeTimer timer) {
+  static UntakenResponses of(MemoryPool pool, ScopeTimer timer) {
     return new UntakenResponses(
-        bytesMax,
+        pool,
         check -> {
           var unused = timer.delay(PATIENCE).thenRun(check);
         });
@@ -68,20 +66,16 @@ final class UntakenResponses implements ServerInterceptor {
    *
    * @param later runs a task when clients have had enough time to take a response
    */
-  UntakenResponses(long bytesMax, Executor later) {
-    this.bytesMax = bytesMax;
+  UntakenResponses(MemoryPool pool, Executor later) {
+    this.pool = pool;
     this.later = later;
-  }
-
-  Backlog backlog() {
-    return new Backlog("responses", bytes.get(), bytesMax);
   }
 
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     if (call.getMethodDescriptor().getType().serverSendsOneMessage()) {
-      return next.startCall(call, headers); // UnsentReplies counts its reply
+      return next.startCall(call, headers); // MessageDelivery counts its reply
     }
     Call<Q, R> counted = new Call<>(call);
     ServerCall.Listener<Q> listener = next.startCall(counted, headers);
@@ -121,7 +115,7 @@ final class UntakenResponses implements ServerInterceptor {
 
     @Override
     public boolean isReady() {
-      return super.isReady() && (bytes.get() < bytesMax || hasRoom(this));
+      return super.isReady() && (pool.hasRoom(1) || hasRoom(this));
     }
 
     @Override
@@ -153,7 +147,7 @@ final class UntakenResponses implements ServerInterceptor {
   private boolean hasRoom(Call<?, ?> call) {
     lock.lock();
     try {
-      if (bytes.get() < bytesMax) {
+      if (pool.hasRoom(1)) {
         return true;
       }
       held.add(call);
@@ -173,7 +167,7 @@ final class UntakenResponses implements ServerInterceptor {
       untaken.add(call);
       call.size += size;
       call.late = false;
-      bytes.addAndGet(size);
+      pool.add(size);
     } finally {
       lock.unlock();
     }
@@ -193,7 +187,7 @@ final class UntakenResponses implements ServerInterceptor {
     lock.lock();
     try {
       untaken.remove(call);
-      bytes.addAndGet(-call.size);
+      pool.add(-call.size);
       call.size = 0;
       // One thread at a time wakes calls. Two senders could wait for the locks of each other's
       // calls.
@@ -217,7 +211,7 @@ final class UntakenResponses implements ServerInterceptor {
   private @Nullable Call<?, ?> nextToWake() {
     lock.lock();
     try {
-      waking = !held.isEmpty() && bytes.get() < bytesMax;
+      waking = !held.isEmpty() && pool.hasRoom(1);
       return waking ? held.removeFirst() : null;
     } finally {
       lock.unlock();

@@ -2,6 +2,7 @@ package io.metastore.app.http;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.memory.Reservation;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
@@ -20,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collector of the parts of a request, with a limit for the length of its body, and one for the
- * bytes of all large bodies that have partly arrived. A request above a limit is passed on without
- * its body, with the reason as its decoder result. The event loop owns all state.
+ * bytes of all bodies that have partly arrived. A request above a limit is passed on without its
+ * body, with the reason as its decoder result. The event loop owns all state.
  */
 final class BodyAggregator extends HttpObjectAggregator {
-  private final InputMemory.Share memory;
+  private final Reservation memory;
   private @Nullable HttpRequest start;
   private long bytes;
   private boolean refused;
@@ -34,7 +35,7 @@ final class BodyAggregator extends HttpObjectAggregator {
    *
    * @param bytesMax length of the longest body
    */
-  BodyAggregator(int bytesMax, InputMemory.Share memory) {
+  BodyAggregator(int bytesMax, Reservation memory) {
     super(bytesMax);
     this.memory = memory;
   }
@@ -70,11 +71,11 @@ final class BodyAggregator extends HttpObjectAggregator {
       return true;
     }
     bytes += part.content().readableBytes();
-    return memory.resize(bytes);
+    return memory.tryResize(bytes);
   }
 
   private void forget() {
-    memory.clear();
+    memory.resize(0);
     bytes = 0;
   }
 

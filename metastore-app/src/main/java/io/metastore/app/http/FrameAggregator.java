@@ -1,5 +1,6 @@
 package io.metastore.app.http;
 
+import io.metastore.api.memory.Reservation;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -11,16 +12,16 @@ import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketFrameAggregator;
 
 /**
- * Collector of the frames of a WebSocket message. It closes a connection whose partial message
- * exceeds the {@link InputMemory}, unless that is the only one. The event loop owns all state.
+ * Collector of the frames of a WebSocket message. It closes a connection whose partial message does
+ * not fit into the memory, unless that is the only one. The event loop owns all state.
  */
 final class FrameAggregator extends WebSocketFrameAggregator {
-  private final InputMemory.Share memory;
+  private final Reservation memory;
   private long fragmentBytes;
   // Bytes in the decoder, without those that were read together with the last frame.
   private long undecodedBytes;
 
-  FrameAggregator(int messageBytesMax, InputMemory.Share memory) {
+  FrameAggregator(int messageBytesMax, Reservation memory) {
     super(messageBytesMax);
     this.memory = memory;
   }
@@ -32,13 +33,18 @@ final class FrameAggregator extends WebSocketFrameAggregator {
       public void channelRead(ChannelHandlerContext ctx, Object bytes) {
         undecodedBytes += ((ByteBuf) bytes).readableBytes();
         ctx.fireChannelRead(bytes);
-        if (ctx.channel().isActive()
-            && !memory.resize(fragmentBytes + undecodedBytes)
-            && !memory.isAlone()) {
+        if (ctx.channel().isActive() && !admits(fragmentBytes + undecodedBytes)) {
           refuse(ctx);
         }
       }
     };
+  }
+
+  private boolean admits(long bytes) {
+    if (memory.bytes() == memory.pool().bytes()) {
+      memory.resize(bytes);
+    }
+    return memory.tryResize(bytes);
   }
 
   private static void refuse(ChannelHandlerContext ctx) {
@@ -68,7 +74,7 @@ final class FrameAggregator extends WebSocketFrameAggregator {
 
   @Override
   public void handlerRemoved(ChannelHandlerContext ctx) throws Exception {
-    memory.clear();
+    memory.close();
     super.handlerRemoved(ctx);
   }
 }

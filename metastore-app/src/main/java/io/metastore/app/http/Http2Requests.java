@@ -1,5 +1,6 @@
 package io.metastore.app.http;
 
+import io.metastore.api.memory.Reservation;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -38,6 +39,9 @@ final class Http2Requests extends Http2FrameListenerDecorator {
   /** Memory of an open request, without its target and headers. */
   private static final int REQUEST_BYTES = 4 << 10;
 
+  /** Memory that a connection always gets, so that a health check is never refused. */
+  private static final int ASSURED_BYTES = 16 << 10;
+
   /** Memory of the unsent headers of a response. */
   private static final int RESPONSE_HEADERS_BYTES = 512;
 
@@ -46,8 +50,8 @@ final class Http2Requests extends Http2FrameListenerDecorator {
   private final Http2ConnectionHandler http2;
   private final boolean servesGrpc;
   private final IntObjectMap<Http2Request> requests = new IntObjectHashMap<>();
-  private final InputMemory.Share bodyMemory;
-  private final InputMemory.Share openMemory;
+  private final Reservation bodyMemory;
+  private final Reservation openMemory;
   private long bodyBytes;
   private long openBytes;
   private int newestStream;
@@ -63,8 +67,8 @@ final class Http2Requests extends Http2FrameListenerDecorator {
     this.channel = channel;
     this.http2 = http2;
     this.servesGrpc = servesGrpc;
-    this.bodyMemory = owner.input().share();
-    this.openMemory = owner.openRequests().share();
+    this.bodyMemory = owner.input().reservation();
+    this.openMemory = owner.openRequests().reservation();
   }
 
   /** Begins to take the requests of the connection. */
@@ -122,11 +126,12 @@ final class Http2Requests extends Http2FrameListenerDecorator {
   }
 
   private void open(ChannelHandlerContext ctx, Http2Stream stream, Http2Head head, boolean whole) {
-    if (!countOpen(REQUEST_BYTES + head.bytes())) {
-      countOpen(-REQUEST_BYTES - head.bytes());
+    long wanted = openBytes + REQUEST_BYTES + head.bytes();
+    if (wanted > ASSURED_BYTES && !openMemory.tryResize(wanted)) {
       reset(ctx, stream, Http2Error.REFUSED_STREAM);
       return;
     }
+    countOpen(REQUEST_BYTES + head.bytes());
     if (!hadRequest) {
       hadRequest = true;
       HttpConnections.probeWhenSilent(channel);
@@ -181,12 +186,12 @@ final class Http2Requests extends Http2FrameListenerDecorator {
    */
   boolean countBodies(int moreBytes) {
     bodyBytes += moreBytes;
-    return bodyMemory.resize(bodyBytes);
+    return bodyMemory.tryResize(bodyBytes);
   }
 
-  private boolean countOpen(int moreBytes) {
+  private void countOpen(int moreBytes) {
     openBytes += moreBytes;
-    return openMemory.resize(openBytes);
+    openMemory.resize(openBytes);
   }
 
   ChannelFuture writeHeaders(

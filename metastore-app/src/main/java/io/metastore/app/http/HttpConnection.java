@@ -1,6 +1,8 @@
 package io.metastore.app.http;
 
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.memory.MemoryPool;
+import io.metastore.api.memory.Reservation;
 import io.metastore.protocol.logging.LogLine;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
@@ -35,7 +37,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
   private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
   private final HttpConnections owner;
-  private final InputMemory.Share earlyMemory;
+  private final Reservation earlyMemory;
   private @Nullable Future<?> arrivalTimer;
   private @Nullable HttpExchange exchange;
   private @Nullable FullHttpRequest early;
@@ -44,10 +46,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
   HttpConnection(HttpConnections owner) {
     this.owner = owner;
-    this.earlyMemory = owner.input().share();
+    this.earlyMemory = owner.input().reservation();
   }
 
-  InputMemory input() {
+  MemoryPool input() {
     return owner.input();
   }
 
@@ -62,7 +64,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     stopTimer();
     if (early != null) {
       early.release();
-      earlyMemory.clear();
+      earlyMemory.resize(0);
       early = null;
     }
   }
@@ -74,7 +76,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     FullHttpRequest next = early;
     if (next != null) {
       early = null;
-      earlyMemory.clear();
+      earlyMemory.resize(0);
       try {
         serve(ctx, next);
       } finally {

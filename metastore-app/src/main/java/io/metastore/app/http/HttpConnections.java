@@ -1,5 +1,8 @@
 package io.metastore.app.http;
 
+import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryPool;
+import io.metastore.api.memory.MemoryShare;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
@@ -44,14 +47,14 @@ public final class HttpConnections {
 
   private final Endpoint root;
   private final int bodyBytesMax;
-  private final InputMemory input;
-  private final InputMemory openRequests;
+  private final MemoryPool input;
+  private final MemoryPool openRequests;
   private final Duration arrivalMax;
   private final AtomicBoolean draining; // never reset
 
   /** Creates a group of connections for endpoints that ignore the bodies of requests. */
   public HttpConnections(Endpoint root) {
-    this(root, IGNORED_BODY_BYTES_MAX, IGNORING_MEMORY_BYTES);
+    this(root, IGNORED_BODY_BYTES_MAX, IGNORING_MEMORY_BYTES, REQUEST_ARRIVAL_MAX);
   }
 
   /**
@@ -59,19 +62,33 @@ public final class HttpConnections {
    *
    * @param root answers all requests
    * @param bodyBytesMax length of the longest body of a request
-   * @param arrivingBytesMax size of all large bodies and messages that no endpoint has yet. The
-   *     open requests over HTTP/2 with their unsent responses may take as much again
+   * @param memory the member's budget
    */
-  public HttpConnections(Endpoint root, int bodyBytesMax, long arrivingBytesMax) {
-    this(root, bodyBytesMax, arrivingBytesMax, REQUEST_ARRIVAL_MAX);
+  public HttpConnections(Endpoint root, int bodyBytesMax, MemoryBudget memory) {
+    this(
+        root,
+        bodyBytesMax,
+        memory.pool(MemoryShare.HTTP_BODIES),
+        memory.pool(MemoryShare.HTTP_REQUESTS),
+        REQUEST_ARRIVAL_MAX);
   }
 
-  HttpConnections(Endpoint root, int bodyBytesMax, long arrivingBytesMax, Duration arrivalMax) {
+  /** Creates a group whose bodies, and whose open requests, each have a fixed amount of memory. */
+  HttpConnections(Endpoint root, int bodyBytesMax, long bytesEach, Duration arrivalMax) {
+    this(root, bodyBytesMax, MemoryPool.of(bytesEach), MemoryPool.of(bytesEach), arrivalMax);
+  }
+
+  private HttpConnections(
+      Endpoint root,
+      int bodyBytesMax,
+      MemoryPool input,
+      MemoryPool openRequests,
+      Duration arrivalMax) {
     this.channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
     this.root = root;
     this.bodyBytesMax = bodyBytesMax;
-    this.input = new InputMemory(arrivingBytesMax);
-    this.openRequests = new InputMemory(arrivingBytesMax);
+    this.input = input;
+    this.openRequests = openRequests;
     this.arrivalMax = arrivalMax;
     this.draining = new AtomicBoolean();
   }
@@ -111,7 +128,7 @@ public final class HttpConnections {
             new HttpDecoderConfig()
                 .setMaxInitialLineLength(LINE_BYTES_MAX)
                 .setMaxHeaderSize(HEADER_BYTES_MAX)));
-    pipeline.addLast(new BodyAggregator(bodyBytesMax, input.share()));
+    pipeline.addLast(new BodyAggregator(bodyBytesMax, input.reservation()));
     // Keeps decoded requests back while an earlier request is processed.
     pipeline.addLast(new FlowControlHandler());
     pipeline.addLast(new HttpConnection(this));
@@ -136,11 +153,11 @@ public final class HttpConnections {
     return arrivalMax;
   }
 
-  InputMemory openRequests() {
+  MemoryPool openRequests() {
     return openRequests;
   }
 
-  InputMemory input() {
+  MemoryPool input() {
     return input;
   }
 

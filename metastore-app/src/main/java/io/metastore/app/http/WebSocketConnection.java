@@ -1,5 +1,7 @@
 package io.metastore.app.http;
 
+import io.metastore.api.memory.MemoryPool;
+import io.metastore.api.memory.Reservation;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -27,14 +29,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class WebSocketConnection extends SimpleChannelInboundHandler<WebSocketFrame> {
   private final HttpExchange exchange;
-  private final InputMemory.Share earlyMemory;
+  private final Reservation earlyMemory;
   private byte @Nullable [] early;
   private byte @Nullable [] unansweredPing;
   private boolean sendingPong;
   private boolean requested;
   private @Nullable ChannelHandlerContext context;
 
-  private WebSocketConnection(HttpExchange exchange, InputMemory.Share earlyMemory) {
+  private WebSocketConnection(HttpExchange exchange, Reservation earlyMemory) {
     this.exchange = exchange;
     this.earlyMemory = earlyMemory;
   }
@@ -56,11 +58,11 @@ final class WebSocketConnection extends SimpleChannelInboundHandler<WebSocketFra
   static WebSocketConnection open(
       HttpExchange exchange,
       ChannelPipeline pipeline,
-      InputMemory input,
+      MemoryPool input,
       String protocol,
       int messageBytesMax,
       HttpHeaders headers) {
-    WebSocketConnection socket = new WebSocketConnection(exchange, input.share());
+    WebSocketConnection socket = new WebSocketConnection(exchange, input.reservation());
     var unused =
         new WebSocketServerHandshaker13("", protocol, false, messageBytesMax)
             .handshake(
@@ -74,7 +76,7 @@ final class WebSocketConnection extends SimpleChannelInboundHandler<WebSocketFra
                     EmptyHttpHeaders.INSTANCE),
                 headers,
                 pipeline.newPromise());
-    FrameAggregator frames = new FrameAggregator(messageBytesMax, input.share());
+    FrameAggregator frames = new FrameAggregator(messageBytesMax, input.reservation());
     pipeline.addBefore(
         pipeline.context(WebSocketFrameDecoder.class).name(), null, frames.byteCounter());
     pipeline.addBefore(pipeline.context(FlowControlHandler.class).name(), null, frames);
@@ -91,7 +93,7 @@ final class WebSocketConnection extends SimpleChannelInboundHandler<WebSocketFra
 
   @Override
   public void handlerRemoved(ChannelHandlerContext ctx) {
-    earlyMemory.clear();
+    earlyMemory.resize(0);
   }
 
   @Override
@@ -149,7 +151,7 @@ final class WebSocketConnection extends SimpleChannelInboundHandler<WebSocketFra
     if (requested && message != null && ctx != null) {
       requested = false;
       early = null;
-      earlyMemory.clear();
+      earlyMemory.resize(0);
       ctx.read();
       exchange.listener().message(message);
     }

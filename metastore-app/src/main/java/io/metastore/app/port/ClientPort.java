@@ -2,6 +2,7 @@ package io.metastore.app.port;
 
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
+import io.metastore.api.memory.MemoryPool;
 import io.metastore.app.config.ConnectionLimits;
 import io.metastore.app.http.HttpConnections;
 import io.metastore.app.http.HttpReply;
@@ -22,6 +23,12 @@ public final class ClientPort {
   /** Time for sending the last responses, after all calls have ended. */
   private static final Duration LAST_RESPONSES_MAX = Duration.ofMillis(200);
 
+  /** Measured heap of a connection with HTTP/2 that has had calls. */
+  private static final int CONNECTION_BYTES = 11 << 10;
+
+  /** The same with TLS. */
+  private static final int TLS_CONNECTION_BYTES = 16 << 10;
+
   /**
    * HTTP of the port.
    *
@@ -29,6 +36,13 @@ public final class ClientPort {
    * @param alone addresses that serve nothing else; if there are any, all others serve only gRPC
    */
   public record Http(HttpConnections connections, PortAddresses alone) {}
+
+  /**
+   * What the process has for connections.
+   *
+   * @param descriptors maximum number of open connections
+   */
+  public record Room(int descriptors, MemoryPool memory) {}
 
   private final PortSockets sockets;
   private final HttpConnections http;
@@ -48,7 +62,6 @@ public final class ClientPort {
    * @param http HTTP of the port
    * @param messageBytesMax size of the longest gRPC message that is accepted
    * @param connections limits of each connection
-   * @param connectionsMax maximum number of open connections that the process allows
    * @throws StartException if the port cannot listen on an address
    */
   public static ClientPort open(
@@ -58,7 +71,7 @@ public final class ClientPort {
       Http http,
       int messageBytesMax,
       ConnectionLimits connections,
-      int connectionsMax)
+      Room room)
       throws StartException {
     EventLoopGroup acceptor = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     // One processor is left to the log and the store. A loop that competes for it only splits
@@ -66,8 +79,9 @@ public final class ClientPort {
     int loops = Math.max(1, Runtime.getRuntime().availableProcessors() - 1);
     EventLoopGroup workers =
         new MultiThreadIoEventLoopGroup(loops, BurstIoHandler.over(NioIoHandler.newFactory()));
+    boolean secure = addresses.security().isPresent() || http.alone().security().isPresent();
     PortSockets sockets =
-        new PortSockets(acceptor, workers, gate(connections, connectionsMax), connections);
+        new PortSockets(acceptor, workers, gate(connections, room, secure), connections);
     try {
       List<SocketAddress> grpcAddresses =
           sockets.listen(
@@ -96,16 +110,15 @@ public final class ClientPort {
     return http.connections().answering(HttpReply.text(421, refusal));
   }
 
-  private static ConnectionGate gate(ConnectionLimits connections, int connectionsMax) {
-    return connections.connectionsMax() < connectionsMax
-        ? new ConnectionGate(
-            connections.connectionsMax(),
-            connections.addressConnectionsMax(),
-            "--client-connections-max")
-        : new ConnectionGate(
-            connectionsMax,
-            connections.addressConnectionsMax(),
-            "ulimit -n leaves no more for clients");
+  private static ConnectionGate gate(ConnectionLimits connections, Room room, boolean secure) {
+    return new ConnectionGate(
+        Math.min(connections.connectionsMax(), room.descriptors()),
+        connections.addressConnectionsMax(),
+        connections.connectionsMax() < room.descriptors()
+            ? "--client-connections-max"
+            : "ulimit -n leaves no more for clients",
+        room.memory(),
+        secure ? TLS_CONNECTION_BYTES : CONNECTION_BYTES);
   }
 
   /**

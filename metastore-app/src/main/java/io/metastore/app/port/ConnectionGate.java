@@ -1,5 +1,6 @@
 package io.metastore.app.port;
 
+import io.metastore.api.memory.MemoryPool;
 import io.metastore.protocol.logging.LogLine;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler.Sharable;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limit for the number of connections to a port. It handles the connections that the listening
- * sockets accept.
+ * Limit for the number and the memory of the connections to a port. It handles the connections that
+ * the listening sockets accept.
  *
  * <p>At the limit, a new connection is closed at once, so that the client tries another member.
  * (etcd leaves it in the backlog of the operating system. The client then seems to be connected and
@@ -53,6 +55,8 @@ final class ConnectionGate extends ChannelInboundHandlerAdapter {
   private final int connectionsMax;
   private final int addressConnectionsMax;
   private final String reason;
+  private final MemoryPool memory;
+  private final int connectionBytes;
   private final List<Channel> listening = new CopyOnWriteArrayList<>();
   private final AtomicInteger open = new AtomicInteger();
 
@@ -61,6 +65,9 @@ final class ConnectionGate extends ChannelInboundHandlerAdapter {
 
   /** Reserved connections with HTTP/2 that have not sent a request yet, the oldest first. */
   private final Queue<Channel> undecided = new ConcurrentLinkedQueue<>();
+
+  /** Reserved connections for which there was no memory. */
+  private final Set<Channel> withoutMemory = ConcurrentHashMap.newKeySet();
 
   private final AtomicInteger refused = new AtomicInteger();
   private final AtomicLong nextWarningNanos = new AtomicLong(System.nanoTime());
@@ -71,11 +78,24 @@ final class ConnectionGate extends ChannelInboundHandlerAdapter {
    * @param connectionsMax maximum number of open connections
    * @param addressConnectionsMax maximum number of open connections from one IP address
    * @param reason reason for the limit, for the log
+   * @param connectionBytes what each connection takes from the memory
    */
-  ConnectionGate(int connectionsMax, int addressConnectionsMax, String reason) {
+  ConnectionGate(
+      int connectionsMax,
+      int addressConnectionsMax,
+      String reason,
+      MemoryPool memory,
+      int connectionBytes) {
     this.connectionsMax = connectionsMax;
     this.addressConnectionsMax = addressConnectionsMax;
     this.reason = reason;
+    this.memory = memory;
+    this.connectionBytes = connectionBytes;
+  }
+
+  /** Creates the limit of a port with so few connections that their memory does not matter. */
+  ConnectionGate(int connectionsMax, String reason) {
+    this(connectionsMax, connectionsMax, reason, MemoryPool.of(0), 0);
   }
 
   @Override
@@ -87,14 +107,14 @@ final class ConnectionGate extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     Channel connection = (Channel) message;
-    if (open.incrementAndGet() > connectionsMax) {
-      open.decrementAndGet();
-      // The connection is not registered with an event loop yet.
+    // A refused connection has no event loop yet. Closing it calls no listener, so every check
+    // comes before the first count. One thread accepts all connections.
+    boolean reserved = !memory.hasRoom(connectionBytes);
+    if (open.get() >= connectionsMax || (reserved && withoutMemory.size() >= RESERVED_MAX)) {
       connection.unsafe().closeForcibly();
       refused();
       return;
     }
-    connection.closeFuture().addListener(closed -> open.decrementAndGet());
     if (addressConnectionsMax < connectionsMax
         && connection.remoteAddress() instanceof InetSocketAddress client
         && !admit(connection, client.getAddress())) {
@@ -105,7 +125,19 @@ final class ConnectionGate extends ChannelInboundHandlerAdapter {
           "--client-address-connections-max, " + client.getAddress().getHostAddress());
       return;
     }
+    open.incrementAndGet();
+    memory.add(connectionBytes);
+    if (reserved) {
+      withoutMemory.add(connection);
+    }
+    connection.closeFuture().addListener(closed -> forget(connection));
     ctx.fireChannelRead(message);
+  }
+
+  private void forget(Channel connection) {
+    withoutMemory.remove(connection);
+    memory.add(-connectionBytes);
+    open.decrementAndGet();
   }
 
   /** Counts a connection of an address. Returns false if there are too many. */
@@ -122,9 +154,9 @@ final class ConnectionGate extends ChannelInboundHandlerAdapter {
     openByAddress.computeIfPresent(address, (key, count) -> count == 1 ? null : count - 1);
   }
 
-  /** Returns true if only the connections that are reserved for HTTP are left. */
-  boolean isCrowded() {
-    return open.get() > connectionsMax - reserved();
+  /** Returns true if a new connection has one of the places that are reserved for HTTP. */
+  boolean isCrowded(Channel connection) {
+    return open.get() > connectionsMax - reserved() || withoutMemory.contains(connection);
   }
 
   private int reserved() {
@@ -167,7 +199,9 @@ final class ConnectionGate extends ChannelInboundHandlerAdapter {
   /** Counts a connection that was closed because of the limit. */
   void refused() {
     refused.incrementAndGet();
-    warn("port has too many connections, refusing clients", reason);
+    warn(
+        "port has too many connections, refusing clients",
+        withoutMemory.isEmpty() ? reason : "--memory-limit leaves no more for connections");
   }
 
   /** Pauses after a connection could not be accepted, for example for lack of descriptors. */

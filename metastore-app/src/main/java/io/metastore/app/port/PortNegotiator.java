@@ -129,7 +129,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
       if (seen < PREFACE.length) {
         return;
       }
-      if (reserved || gate.isCrowded()) {
+      if (reserved || gate.isCrowded(ctx.channel())) {
         awaitRequest(ctx, in);
       } else {
         useHttp2(ctx);

@@ -53,7 +53,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 
 /**
  * Front end of a node: its client port, and its port for health and metrics if there is one. The
@@ -172,11 +171,10 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       node.report().addDetails(() -> ReportFigures.of(registry, node.storeStatistics()));
       AtomicBoolean serving = new AtomicBoolean(true);
       Logins logins = logins(node.auth(), passwords, auth, new LoginMetrics(registry));
-      EtcdServices services = services(node, logins, limits, timer, monitoring);
+      MemoryBudget memory = memory(node);
+      EtcdServices services = services(node, logins, limits, memory, timer, monitoring);
       undo.addFirst(services::close);
-      BacklogGauges.register(
-          registry,
-          () -> Stream.of(node.backlogs(), services.backlogs()).flatMap(List::stream).toList());
+      BacklogGauges.register(registry, node::backlogs);
       InfoEndpoints info = new InfoEndpoints(registry, timer);
       Map<String, Endpoint> watched = new HashMap<>(info.metrics());
       watched.putAll(health(node, serving, monitoring, limits, timer).endpoints());
@@ -188,9 +186,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
               : services.definitions();
       int messageBytesMax = EtcdServices.messageBytesMax(limits.requestBytesMax());
       int textBytesMax = JSON_BYTES_PER_BYTE * messageBytesMax;
-      MemoryBudget memory = new MemoryBudget(node.memoryBytes());
       Workers workers = new Workers(timer, limits.requestTimeout(), memory);
-      long bodiesBytesMax = memory.bytes(MemoryShare.HTTP_BODIES);
       all.putAll(data(definitions, addresses.clients(), limits, textBytesMax, workers, timer));
       AccessRules rules =
           new AccessRules(limits.http().hosts(), limits.http().origins(), new Router(all));
@@ -206,10 +202,11 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
               definitions,
               services.incoming(),
               new ClientPort.Http(
-                  new HttpConnections(rules, textBytesMax, bodiesBytesMax), addresses.http()),
+                  new HttpConnections(rules, textBytesMax, memory), addresses.http()),
               messageBytesMax,
               limits.connections(),
-              DescriptorShares.ofProcess().clients());
+              new ClientPort.Room(
+                  DescriptorShares.ofProcess().clients(), memory.pool(MemoryShare.CONNECTIONS)));
       return new ClientFront(
           new Ports(port, metrics, addresses.clients().security()),
           services,
@@ -221,6 +218,12 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       undo.forEach(Runnable::run);
       throw e;
     }
+  }
+
+  private static MemoryBudget memory(Node node) {
+    return node instanceof MemoryBudget.Owner owner
+        ? owner.memory()
+        : new MemoryBudget(node.memoryBytes());
   }
 
   /** Returns the endpoints for data, and the console that uses them, as far as they are on. */
@@ -273,7 +276,12 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
   }
 
   private static EtcdServices services(
-      Node node, Logins logins, Limits limits, ScopeTimer timer, Monitoring monitoring) {
+      Node node,
+      Logins logins,
+      Limits limits,
+      MemoryBudget memory,
+      ScopeTimer timer,
+      Monitoring monitoring) {
     return new EtcdServices(
         new EtcdServices.Stores(
             node.store(),
@@ -286,10 +294,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
         () -> node.consensus().learner(),
         () -> node.consensus().hasLeader(),
         new ServiceLimits(
-            limits.electionTimeout(),
-            limits.requestTimeout(),
-            limits.requestBytesMax(),
-            new MemoryBudget(node.memoryBytes())),
+            limits.electionTimeout(), limits.requestTimeout(), limits.requestBytesMax(), memory),
         timer,
         new CallMetrics(monitoring.registry()));
   }

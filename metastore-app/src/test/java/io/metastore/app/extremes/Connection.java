@@ -45,6 +45,15 @@ record Connection(ManagedChannel channel, String token, boolean slow) {
         .maxInboundMessageSize(Integer.MAX_VALUE);
   }
 
+  /** Returns the headers of a call with a token, which may be empty. */
+  static Metadata headers(String token) {
+    Metadata headers = new Metadata();
+    if (!token.isEmpty()) {
+      headers.put(TOKEN, token);
+    }
+    return headers;
+  }
+
   /** Returns the response to one request. */
   <Q, R> R call(MethodDescriptor<Q, R> method, Q request) throws InterruptedException {
     List<R> responses = new ArrayList<>();
@@ -59,12 +68,8 @@ record Connection(ManagedChannel channel, String token, boolean slow) {
       throws InterruptedException {
     CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(DEADLINE);
     ClientCall<Q, R> call = channel.newCall(method, options);
-    Metadata headers = new Metadata();
-    if (!token.isEmpty()) {
-      headers.put(TOKEN, token);
-    }
     Inbox<R> inbox = new Inbox<>();
-    call.start(inbox, headers);
+    call.start(inbox, headers(token));
     try {
       call.sendMessage(request);
       if (method.getType().clientSendsOneMessage()) {

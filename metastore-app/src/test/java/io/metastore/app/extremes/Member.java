@@ -10,6 +10,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -120,7 +121,22 @@ final class Member implements AutoCloseable {
 
   /** Returns true if the member has a documented reason to close connections. */
   boolean mayDisconnect() throws IOException {
-    return restarted || process.errors().indexOf("client disconnected", oldLogChars) >= 0;
+    return restarted
+        || process.errors().indexOf("client disconnected", oldLogChars) >= 0
+        || refusesConnections();
+  }
+
+  /** Returns true if connections have filled their memory. The log says so only once a minute. */
+  boolean refusesConnections() {
+    try {
+      return process.errors().contains("--memory-limit leaves no more for connections");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  boolean isAlive() {
+    return process.isAlive();
   }
 
   boolean isRestarted() {

@@ -9,6 +9,7 @@ import io.metastore.testkit.model.Subject;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
@@ -19,6 +20,7 @@ final class Oracle {
   private static final int CONTEXT_CHARS = 150;
 
   private final Model model = new Model(new Subject.Limits(Integer.MAX_VALUE, 1));
+  private final ReentrantLock reading = new ReentrantLock();
 
   Oracle(Command.Grant lease) {
     model.execute(lease);
@@ -37,11 +39,16 @@ final class Oracle {
     }
   }
 
-  /** Returns the check of the answers to a read or a watch. */
+  /** Returns the check of the answers to a read or a watch. Several reads may ask at once. */
   Consumer<Answer> expect(Command read) {
-    Answer expected = model.execute(read);
-    long revision = model.revision();
-    return answer -> compare(expected, notAfter(revision, answer));
+    reading.lock();
+    try {
+      Answer expected = model.execute(read);
+      long revision = model.revision();
+      return answer -> compare(expected, notAfter(revision, answer));
+    } finally {
+      reading.unlock();
+    }
   }
 
   /** Lowers the revisions of an answer's headers, which the small puts keep raising. */

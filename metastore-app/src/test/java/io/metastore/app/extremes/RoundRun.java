@@ -9,6 +9,8 @@ import io.metastore.testkit.model.Answer;
 import io.metastore.testkit.model.KeyState;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -66,11 +68,15 @@ final class RoundRun {
       Workload workload = round.workloads().get(i - 1);
       System.out.println("  " + workload.shape());
       WorkloadRun run = new WorkloadRun(cluster, new Records("/w" + i + "/", workload.shape(), i));
-      for (Step step : workload.steps()) {
+      for (List<Step> group : workload.groups()) {
         Member disturbed = cluster.member(steps);
-        step(step.toString(), () -> run.run(step, disturbed));
+        step(group.toString(), () -> Tasks.each(group, step -> () -> run.run(step, disturbed)));
       }
     }
+    Member widest =
+        Collections.max(
+            cluster.members(), Comparator.comparingInt(one -> one.flags().requestBytesMax()));
+    step("all overloads at once", new Overload(cluster, widest)::run);
     // The members may have to replay these entries under lower limits.
     step("the limits", this::checkLimits);
     step("the restart with other flags", this::restart);

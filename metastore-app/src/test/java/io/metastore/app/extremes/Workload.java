@@ -45,6 +45,28 @@ record Workload(Shape shape, List<Step> steps) {
     return new Workload(shape, steps);
   }
 
+  /** Returns the steps in groups that run together. Small reads of few clients go in pairs. */
+  List<List<Step>> groups() {
+    List<List<Step>> groups = new ArrayList<>();
+    for (Step step : steps) {
+      List<Step> last = groups.isEmpty() ? List.of() : groups.getLast();
+      if (last.size() == 1 && isRace(last.getFirst()) && isRace(step)) {
+        groups.set(groups.size() - 1, List.of(last.getFirst(), step));
+      } else {
+        groups.add(List.of(step));
+      }
+    }
+    return groups;
+  }
+
+  private boolean isRace(Step step) {
+    return step instanceof Step.Read read
+        && read.keys() <= shape.keysWithin(REPLY_BYTES.getFirst())
+        && read.readers().isFew()
+        && !read.readers().slow()
+        && read.meanwhile() == Disturbance.NOTHING;
+  }
+
   /** Source of steps. Each kind of shape has its own decks, so that it meets every choice. */
   private record Dealer(Decks decks, Shape.Kind kind, Shape shape, Flags limits) {
     Step fill() {

@@ -10,6 +10,7 @@
  *   <li>every answer equals the model's ({@code Oracle}) or is a documented refusal, after which a
  *       retry succeeds ({@code Client});
  *   <li>no alarm is raised, and a small put is answered throughout;
+ *   <li>a member serves while all its pools of memory are overloaded ({@code Overload});
  *   <li>costs grow no faster than sizes ({@code Growth}).
  * </ul>
  *

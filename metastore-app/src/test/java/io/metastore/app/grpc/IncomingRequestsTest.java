@@ -7,13 +7,14 @@ import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import io.metastore.api.memory.MemoryPool;
 import org.junit.jupiter.api.Test;
 
 /** Tests of the limit for partly received requests, with direct calls instead of gRPC. */
 final class IncomingRequestsTest {
   private static final int LARGE = 1 << 20;
 
-  private final IncomingRequests requests = new IncomingRequests(3 * LARGE);
+  private final IncomingRequests requests = new IncomingRequests(MemoryPool.of(3 * LARGE));
   private int refused;
 
   private ServerStreamTracer call() {
@@ -21,6 +22,14 @@ final class IncomingRequestsTest {
     Context context = tracer.filterContext(Context.ROOT);
     context.run(() -> IncomingRequests.receivedBy(() -> refused++));
     return tracer;
+  }
+
+  @Test
+  void manyRequestsOfSomeKibibytesCountToo() {
+    for (int i = 0; i < 3 * LARGE / 8192; i++) {
+      call().inboundWireSize(8192);
+    }
+    assertThrows(IncomingRequests.DiscardedRequest.class, () -> call().inboundWireSize(8192));
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
+import io.metastore.api.memory.MemoryPool;
 import io.metastore.app.FakeNode;
 import io.metastore.app.audit.AuditLog;
 import io.metastore.app.grpc.stub.MaintenanceGrpc;
@@ -28,7 +29,7 @@ final class ServerStreamMethodTest {
   private static final SnapshotResponse LAST =
       SnapshotResponse.newBuilder().setBlob(ByteString.copyFrom(new byte[BYTES])).build();
 
-  private final HeldMessages held = new HeldMessages(BYTES);
+  private final MemoryPool held = MemoryPool.of(BYTES);
 
   private final FakeNode node = new FakeNode();
   private final Callers callers =
@@ -136,6 +137,6 @@ final class ServerStreamMethodTest {
     first.ready = true;
     first.listener.onReady();
     assertEquals(List.of(LAST, Status.Code.OK), first.received);
-    assertEquals(0, held.backlog().bytes());
+    assertEquals(0, held.bytes());
   }
 }

@@ -10,6 +10,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.metastore.api.memory.MemoryPool;
 import io.metastore.app.grpc.stub.MaintenanceGrpc;
 import io.metastore.app.port.Disconnection;
 import io.metastore.core.message.SnapshotRequest;
@@ -29,7 +30,8 @@ class UntakenResponsesTest {
       SnapshotResponse.newBuilder().setBlob(ByteString.copyFrom(new byte[BYTES_MAX])).build();
 
   private final Queue<Runnable> later = new ArrayDeque<>();
-  private final UntakenResponses untaken = new UntakenResponses(BYTES_MAX, later::add);
+  private final UntakenResponses untaken =
+      new UntakenResponses(MemoryPool.of(BYTES_MAX), later::add);
 
   /** Stream whose client takes a response when the test says so. */
   private final class Stream extends ServerCall<SnapshotRequest, SnapshotResponse> {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.memory.MemoryBudget;
 import io.metastore.app.port.HttpPort;
 import io.metastore.app.port.PortAddresses;
 import io.metastore.testkit.network.FreePorts;
@@ -246,7 +247,7 @@ final class HttpConnectionTest {
                 "/a/b", exchange -> calls.add("exact")));
     for (String path : List.of("/a/", "/a/x", "/a/b", "/a/b/", "/a/b/c/d")) {
       EmbeddedChannel channel = new EmbeddedChannel();
-      new HttpConnections(router, 100, Long.MAX_VALUE).configure(channel.pipeline());
+      new HttpConnections(router, 100, MemoryBudget.ofHeap()).configure(channel.pipeline());
       send(channel, "GET " + path + HEAD + "\r\n");
     }
     assertEquals(List.of("a", "a", "exact", "b", "b"), calls);

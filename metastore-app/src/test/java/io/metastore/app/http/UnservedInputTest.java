@@ -10,6 +10,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -39,7 +40,7 @@ final class UnservedInputTest {
   private final List<HttpExchange> exchanges = new ArrayList<>();
   private final List<Integer> messages = new ArrayList<>();
   private final HttpConnections connections =
-      new HttpConnections(this::serve, 2 * SIZE, SIZE * 3 / 2);
+      new HttpConnections(this::serve, 2 * SIZE, SIZE * 3 / 2, Duration.ofSeconds(60));
 
   private void serve(HttpExchange exchange) {
     exchanges.add(exchange);

@@ -2,6 +2,7 @@ package io.metastore.app.port;
 
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
+import io.metastore.api.memory.MemoryPool;
 import io.metastore.app.config.ConnectionLimits;
 import io.metastore.app.http.HttpConnections;
 import io.metastore.app.http.HttpReply;
@@ -30,6 +31,12 @@ final class BarePort {
   static ClientPort open(
       ConnectionLimits limits, int connectionsMax, Optional<PortSecurity> security)
       throws StartException {
+    return open(limits, new ClientPort.Room(connectionsMax, MemoryPool.of(1 << 30)), security);
+  }
+
+  static ClientPort open(
+      ConnectionLimits limits, ClientPort.Room room, Optional<PortSecurity> security)
+      throws StartException {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     return ClientPort.open(
         new PortAddresses(
@@ -43,6 +50,6 @@ final class BarePort {
             PortAddresses.NONE),
         1 << 20,
         limits,
-        connectionsMax);
+        room);
   }
 }

@@ -3,6 +3,7 @@ package io.metastore.app.port;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.metastore.api.memory.MemoryPool;
 import io.metastore.app.config.ConnectionLimits;
 import io.metastore.testkit.Await;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -73,6 +74,23 @@ final class ConnectionGateTest {
   }
 
   @Test
+  void withoutMemoryOnlyHttpGetsIn() throws Exception {
+    port.close();
+    MemoryPool memory = MemoryPool.of(30_000);
+    ClientPort.Room room = new ClientPort.Room(1000, memory);
+    port = BarePort.open(ConnectionLimits.defaults(), room, Optional.empty());
+    assertNotEquals(NOTHING, connect(HTTP_2));
+    assertNotEquals(NOTHING, connect(HTTP_2));
+    assertEquals(NOTHING, connect(HTTP_2));
+    assertEquals('H', connect("GET / HTTP/1.1\r\nhost: x\r\n\r\n"), "health can be asked for");
+    for (Socket socket : open) {
+      socket.close();
+    }
+    Await.until("the memory is free", () -> memory.bytes() == 0);
+    assertNotEquals(NOTHING, connect(HTTP_2));
+  }
+
+  @Test
   void aReservedConnectionWithHttp2ServesHealthChecksButNoCalls() throws Exception {
     for (int i = 0; i < GRPC_MAX; i++) {
       assertNotEquals(NOTHING, connect(HTTP_2), "connection " + i);
@@ -95,7 +113,7 @@ final class ConnectionGateTest {
 
   @Test
   void theOldestConnectionWithoutARequestMakesRoom() {
-    ConnectionGate gate = new ConnectionGate(CONNECTIONS_MAX, CONNECTIONS_MAX, "test");
+    ConnectionGate gate = new ConnectionGate(CONNECTIONS_MAX, "test");
     List<EmbeddedChannel> waiting = List.of(new EmbeddedChannel(), new EmbeddedChannel());
     waiting.forEach(EmbeddedChannel::freezeTime);
     waiting.forEach(gate::awaitRequest);
@@ -131,7 +149,9 @@ final class ConnectionGateTest {
                 2));
     assertNotEquals(NOTHING, connect(HTTP_2));
     assertNotEquals(NOTHING, connect(HTTP_2));
-    assertEquals(NOTHING, connect(HTTP_2));
+    for (int i = 0; i < CONNECTIONS_MAX; i++) {
+      assertEquals(NOTHING, connect(HTTP_2), "and it keeps no place");
+    }
     open.getFirst().close();
     Await.until("there is room again", () -> connect(HTTP_2) != NOTHING);
   }

@@ -40,6 +40,11 @@ public final class ReplyRoom {
     return !exceeded;
   }
 
+  /** Returns the memory of the keys and values so far. */
+  public long takenBytes() {
+    return bytesMax - left;
+  }
+
   /** Returns true if the limit was exceeded. */
   public boolean isExceeded() {
     return exceeded;

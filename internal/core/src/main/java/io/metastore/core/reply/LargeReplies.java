@@ -3,8 +3,9 @@ package io.metastore.core.reply;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryPool;
 import io.metastore.api.memory.MemoryShare;
-import io.metastore.core.consensus.Backlog;
+import io.metastore.api.memory.Reservation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,7 +16,6 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -43,6 +43,9 @@ public final class LargeReplies implements AutoCloseable {
   /** Time for a whole reply, whose view keeps old data on the disk. */
   static final int TICKS_MAX = 15 * 60;
 
+  /** A sort that has a turn may take this many times the memory of a sort that has none. */
+  static final int SORT_FACTOR = 4;
+
   /** Purpose of memory for records. Each leaves a part of the memory to the purposes before it. */
   enum Use {
     SMALL_REPLY(4),
@@ -57,21 +60,27 @@ public final class LargeReplies implements AutoCloseable {
   }
 
   /**
-   * Limits in bytes.
+   * Memory and sizes of the replies.
    *
-   * @param recordBytesMax memory of all records that stay in memory
-   * @param turnBytesMax memory of all turns
-   * @param sortBytesMax memory of one sort
+   * @param records memory of all records that stay in memory
+   * @param turns memory of all turns
+   * @param messages memory of the replies that are built as one message
+   * @param sortBytesMax memory of one sort that has a turn
    * @param replyBytesMax size of the largest reply
    */
   public record Limits(
-      long recordBytesMax, long turnBytesMax, long sortBytesMax, int replyBytesMax) {
+      MemoryPool records,
+      MemoryPool turns,
+      MemoryPool messages,
+      long sortBytesMax,
+      int replyBytesMax) {
     /** Returns the limits of a member. */
     public static Limits of(MemoryBudget memory) {
       return new Limits(
-          memory.bytes(MemoryShare.LIST_RECORDS),
-          memory.bytes(MemoryShare.LIST_TURNS),
-          memory.bytes(MemoryShare.RANGE_SORT),
+          memory.pool(MemoryShare.LIST_RECORDS),
+          memory.pool(MemoryShare.LIST_TURNS),
+          memory.pool(MemoryShare.MESSAGES),
+          SORT_FACTOR * memory.bytes(MemoryShare.RANGE_SORT),
           REPLY_BYTES_MAX);
     }
   }
@@ -80,13 +89,11 @@ public final class LargeReplies implements AutoCloseable {
 
   private final Executor threads;
   private final Limits limits;
-  private final AtomicLong recordBytes = new AtomicLong();
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, like the fields below.
   private final SequencedSet<Claim> waiting = new LinkedHashSet<>();
   // Claims that have a turn, or whose replies are with their readers.
   private final Set<Claim> holding = new HashSet<>();
-  private long turnBytes;
   // Written under the lock.
   private volatile boolean closed;
 
@@ -103,6 +110,11 @@ public final class LargeReplies implements AutoCloseable {
   /** Returns the collector for a new reply. The caller must close it, or its response. */
   public ReplyCollector collector() {
     return new ReplyCollector(this);
+  }
+
+  /** Returns the memory for a reply that is built as one message. The caller must close it. */
+  public Reservation messageMemory() {
+    return limits.messages().reservation();
   }
 
   /** Returns the size of the largest reply. */
@@ -124,28 +136,12 @@ public final class LargeReplies implements AutoCloseable {
 
   /** Returns true while a reply is read from a held view. */
   public boolean holdsViews() {
-    lock.lock();
-    try {
-      return turnBytes > 0;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /** Returns the memory of records and of turns. */
-  public List<Backlog> backlogs() {
-    lock.lock();
-    try {
-      return List.of(
-          new Backlog("list_records", recordBytes.get(), limits.recordBytesMax()),
-          new Backlog("list_turns", turnBytes, limits.turnBytesMax()));
-    } finally {
-      lock.unlock();
-    }
+    return limits.turns().bytes() > 0;
   }
 
   /** Drops the replies whose readers have had their time, and closes the cursors of the others. */
   public void tick() {
+    giveTurns(); // other pools may have freed memory
     List<Claim> reading;
     List<Claim> late = new ArrayList<>();
     lock.lock();
@@ -187,16 +183,14 @@ public final class LargeReplies implements AutoCloseable {
     return MetastoreException.of(ErrorCode.STOPPED);
   }
 
-  /** Gives turns to the first waiting replies. One reply always has room. */
+  /** Gives turns to the first waiting replies. */
   private void giveTurns() {
     List<Claim> given = new ArrayList<>();
     lock.lock();
     try {
-      while (!waiting.isEmpty()
-          && (turnBytes == 0 || turnBytes + waiting.getFirst().wanted <= limits.turnBytesMax())) {
+      while (!waiting.isEmpty() && takeTurn(waiting.getFirst().wanted)) {
         Claim first = waiting.removeFirst();
         first.given = first.wanted;
-        turnBytes += first.given;
         holding.add(first);
         given.add(first);
       }
@@ -204,6 +198,15 @@ public final class LargeReplies implements AutoCloseable {
       lock.unlock();
     }
     given.forEach(claim -> claim.turn.complete(null));
+  }
+
+  /** One reply always has room, so no reply waits for the holders of other pools. */
+  private boolean takeTurn(long bytes) {
+    if (holdsViews()) {
+      return limits.turns().tryAdd(bytes);
+    }
+    limits.turns().add(bytes);
+    return true;
   }
 
   /** Memory and time of one reply. One thread at a time calls it, except where a method says so. */
@@ -236,8 +239,9 @@ public final class LargeReplies implements AutoCloseable {
 
     /** Takes memory for records. Returns false if there is none for this purpose. */
     boolean reserve(long bytes, Use use) {
-      if (recordBytes.addAndGet(bytes) > limits.recordBytesMax() / 4 * use.quarters) {
-        recordBytes.addAndGet(-bytes);
+      MemoryPool records = limits.records();
+      if (records.bytes() + bytes > records.capacity() / 4 * use.quarters
+          || !records.tryAdd(bytes)) {
         return false;
       }
       reserved += bytes;
@@ -245,8 +249,10 @@ public final class LargeReplies implements AutoCloseable {
     }
 
     void release(long bytes) {
-      recordBytes.addAndGet(-bytes);
-      reserved -= bytes;
+      if (bytes != 0) {
+        limits.records().add(-bytes);
+        reserved -= bytes;
+      }
     }
 
     /**
@@ -263,7 +269,7 @@ public final class LargeReplies implements AutoCloseable {
         wanted = bytes;
         turn = new CompletableFuture<>();
         if (holding.remove(this)) {
-          turnBytes -= given;
+          limits.turns().add(-given);
           given = 0;
           waiting.addFirst(this);
         } else {
@@ -324,7 +330,7 @@ public final class LargeReplies implements AutoCloseable {
       try {
         waited = waiting.remove(this);
         holding.remove(this);
-        turnBytes -= given;
+        limits.turns().add(-given);
         given = 0;
       } finally {
         lock.unlock();

@@ -103,7 +103,8 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
     }
     long before = inlineBytes;
     KeyValue next;
-    try (RangeScan scan = RangeScan.open(state, request, replies.sortBytesMax())) {
+    long sortBytesMax = replies.sortBytesMax() / LargeReplies.SORT_FACTOR;
+    try (RangeScan scan = RangeScan.open(state, request, sortBytesMax)) {
       for (next = scan.next(); next != null && take(next); next = scan.next()) {
         response.addKvs(next);
       }

@@ -2,11 +2,9 @@ package io.metastore.core.watch;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.memory.MemoryBudget;
-import io.metastore.api.memory.MemoryShare;
 import io.metastore.core.apply.PublicationListener;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.auth.AuthState;
-import io.metastore.core.consensus.Backlog;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.mvcc.Change;
 import io.metastore.core.mvcc.PublishedView;
@@ -30,11 +28,6 @@ import java.util.function.LongFunction;
  */
 public final class WatchHub implements PublicationListener, AutoCloseable {
 
-  /**
-   * Largest size of the changes in the mailbox, in bytes. Further changes are read from the store.
-   */
-  private static final long MAILBOX_BYTES_MAX = 16L << 20;
-
   private final PublishedViews views;
   private final LongFunction<ResponseHeader> headers;
   private final WatchHubOptions options;
@@ -45,8 +38,6 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
   private final BlockingQueue<HubMessage> mailbox = new LinkedBlockingQueue<>();
   private final Set<BufferedStream> streams = ConcurrentHashMap.newKeySet();
   private final AtomicLong watches = new AtomicLong();
-  private final AtomicLong mailboxBytes = new AtomicLong();
-  private final AtomicLong waitingBytes = new AtomicLong();
   private final AtomicLong waitingEvents = new AtomicLong();
   private final LongAdder eventsSent = new LongAdder();
   private final Senders senders;
@@ -78,20 +69,20 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
    * Creates a hub. Make it a listener for publications, then {@linkplain #start start} it.
    *
    * @param headers returns a complete response header for a revision; called often, from any thread
-   * @param watchesBytesMax memory for the watches of all streams and their keys
+   * @param memory the member's budget
    */
   public static WatchHub open(
       PublishedViews views,
       LongFunction<ResponseHeader> headers,
       WatchHubOptions options,
-      long watchesBytesMax) {
-    return open(views, headers, options, new WatchMemory(watchesBytesMax), WatchLimits.DEFAULT);
+      MemoryBudget memory) {
+    return open(views, headers, options, WatchMemory.of(memory), WatchLimits.DEFAULT);
   }
 
   /** Creates the hub of a member that has the JVM to itself. */
   public static WatchHub open(
       PublishedViews views, LongFunction<ResponseHeader> headers, WatchHubOptions options) {
-    return open(views, headers, options, MemoryBudget.ofHeap().bytes(MemoryShare.WATCHES));
+    return open(views, headers, options, MemoryBudget.ofHeap());
   }
 
   /** Creates a hub with other limits. */
@@ -142,22 +133,12 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
     // at this view or a newer one.
     if (watches.get() > 0 && through > before) {
       long bytes = changes.stream().mapToLong(Change::bytes).sum();
-      if (mailboxBytes.get() + bytes <= MAILBOX_BYTES_MAX
-          && mailbox.size() < limits.messagesMax()) {
-        mailboxBytes.addAndGet(bytes);
+      if (mailbox.size() < limits.messagesMax() && memory.changes().tryAdd(bytes)) {
         long from = changes.isEmpty() ? through + 1 : changes.getFirst().revision().main();
         mailbox.add(new HubMessage.Published(from, through, changes, bytes));
       }
     }
     latest = through;
-  }
-
-  /** Returns the sizes of what waits for watches, and of the watches themselves. */
-  public List<Backlog> backlogs() {
-    return List.of(
-        new Backlog("watch_changes", mailboxBytes.get(), MAILBOX_BYTES_MAX),
-        new Backlog("watch_events", waitingBytes.get(), waitingBytesMax()),
-        memory.backlog());
   }
 
   /** Returns the figures for monitoring. */
@@ -168,7 +149,7 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
         dispatcher.syncedCount(),
         eventsSent.sum(),
         waitingEvents.get(),
-        waitingBytes.get());
+        memory.events().bytes());
   }
 
   /**
@@ -255,7 +236,7 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
   }
 
   void releaseMailbox(HubMessage.Published published) {
-    mailboxBytes.addAndGet(-published.bytes());
+    memory.changes().add(-published.bytes());
   }
 
   Senders senders() {
@@ -288,15 +269,12 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
 
   void addWaitingBytes(int bytes) {
     if (bytes != 0) {
-      waitingBytes.addAndGet(bytes);
+      memory.events().add(bytes);
     }
   }
 
-  private long waitingBytesMax() {
-    return Math.min(options.totalBytesMax(), memory.eventBytesMax());
-  }
-
   boolean hasRoom(int bytes) {
-    return waitingBytes.get() + bytes <= waitingBytesMax();
+    return memory.events().bytes() + bytes <= options.totalBytesMax()
+        && memory.events().hasRoom(bytes);
   }
 }

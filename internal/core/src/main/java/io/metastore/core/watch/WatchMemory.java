@@ -1,27 +1,29 @@
 package io.metastore.core.watch;
 
-import io.metastore.core.consensus.Backlog;
+import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryPool;
+import io.metastore.api.memory.MemoryShare;
 import io.metastore.core.message.WatchCreateRequest;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limit for the memory of the watchers of all streams. A client can create any number of watchers
- * with keys of any length. Events have a limit of their own, half as large.
+ * Memory of a hub. Thread-safe.
  *
- * <p>Thread-safe.
+ * @param watches the watchers of all streams, with their keys
+ * @param changes changes in the mailbox; those that do not fit are read from the store
+ * @param events events that wait to be sent
  */
-final class WatchMemory {
+record WatchMemory(MemoryPool watches, MemoryPool changes, MemoryPool events) {
   /** Memory of a watcher in tables and indexes, without its keys. */
   private static final int WATCH_BYTES = 200;
 
   /** Room for a revision of the size that gRPC clients accept by default. */
   private static final long EVENT_BYTES_MIN = 8L << 20;
 
-  private final AtomicLong bytes = new AtomicLong();
-  private final long bytesMax;
-
-  WatchMemory(long bytesMax) {
-    this.bytesMax = bytesMax;
+  static WatchMemory of(MemoryBudget memory) {
+    return new WatchMemory(
+        memory.pool(MemoryShare.WATCHES),
+        memory.pool(MemoryShare.WATCH_CHANGES),
+        memory.pool(MemoryShare.WATCH_EVENTS));
   }
 
   /**
@@ -29,25 +31,21 @@ final class WatchMemory {
    * can exceed the limit by a little.
    */
   boolean hasRoomFor(WatchCreateRequest request) {
-    long more = (long) WATCH_BYTES + request.getKey().size() + request.getRangeEnd().size();
-    return bytes.get() + more <= bytesMax;
+    long keys = (long) request.getKey().size() + request.getRangeEnd().size();
+    return watches.hasRoom(WATCH_BYTES + keys);
   }
 
-  /** Returns the limit for a batch of events, and for the events that wait to be sent. */
+  /** Returns the limit for a batch of events. */
   long eventBytesMax() {
-    return Math.max(EVENT_BYTES_MIN, bytesMax / 2);
+    return Math.max(EVENT_BYTES_MIN, watches.bytesMax() / 2);
   }
 
   void add(Watcher watch) {
-    bytes.addAndGet(size(watch));
+    watches.add(size(watch));
   }
 
   void remove(Watcher watch) {
-    bytes.addAndGet(-size(watch));
-  }
-
-  Backlog backlog() {
-    return new Backlog("watches", bytes.get(), bytesMax);
+    watches.add(-size(watch));
   }
 
   private static long size(Watcher watch) {

@@ -31,7 +31,8 @@ final class LargeRevisionTest {
   void fill(@TempDir Path directory) {
     WatchHubOptions options =
         new WatchHubOptions(Duration.ofHours(1), 2 << 20, 4 << 20, 4 << 20, Duration.ofMillis(20));
-    store = new WatchedStore(directory, options, new WatchMemory(16 << 20), WatchLimits.DEFAULT);
+    store =
+        new WatchedStore(directory, options, WatchedStore.memory(16 << 20), WatchLimits.DEFAULT);
     KEYS.forEach(key -> store.put(key, VALUE));
     client = store.client();
   }

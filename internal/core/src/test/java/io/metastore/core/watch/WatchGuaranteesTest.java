@@ -72,7 +72,7 @@ final class WatchGuaranteesTest {
             Duration.ofMillis(1 + random.nextInt(20)));
     WatchLimits limits = new WatchLimits(1 << random.nextInt(8), 1 << random.nextInt(8), STREAMS);
     try (WatchedStore store =
-        new WatchedStore(directory, tight, new WatchMemory(Long.MAX_VALUE), limits)) {
+        new WatchedStore(directory, tight, WatchedStore.memory(Long.MAX_VALUE), limits)) {
       List<RandomWatchClient> watchers = new ArrayList<>();
       for (int i = 0; i < STREAMS; i++) {
         watchers.add(new RandomWatchClient(store, random));

@@ -41,7 +41,7 @@ final class WatchLimitsTest {
         store,
         WatchedStore::header,
         WatchedStore.options(),
-        new WatchMemory(Long.MAX_VALUE),
+        WatchedStore.memory(Long.MAX_VALUE),
         limits);
   }
 

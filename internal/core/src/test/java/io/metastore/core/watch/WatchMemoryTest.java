@@ -16,7 +16,7 @@ final class WatchMemoryTest {
   @Test
   void watchBeyondTheMemoryIsRefusedUntilOthersEnd() {
     // Room for three watches of short keys.
-    WatchMemory memory = new WatchMemory(700);
+    WatchMemory memory = WatchedStore.memory(700);
     try (WatchedStore store =
         new WatchedStore(directory, WatchedStore.options(), memory, WatchLimits.DEFAULT)) {
       Client first = store.client();

@@ -1,6 +1,7 @@
 package io.metastore.core.watch;
 
 import com.google.protobuf.ByteString;
+import io.metastore.api.memory.MemoryPool;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.api.storage.StorageOptions;
 import io.metastore.core.SlowDisk;
@@ -48,7 +49,7 @@ final class WatchedStore implements PublishedViews, AutoCloseable {
   private volatile long compacted;
 
   WatchedStore(Path directory, WatchHubOptions options) {
-    this(directory, options, new WatchMemory(Long.MAX_VALUE), WatchLimits.DEFAULT);
+    this(directory, options, memory(Long.MAX_VALUE), WatchLimits.DEFAULT);
   }
 
   WatchedStore(
@@ -71,6 +72,12 @@ final class WatchedStore implements PublishedViews, AutoCloseable {
   static {
     // Core receives its engine from outside, so its module descriptor does not use the service.
     WatchedStore.class.getModule().addUses(StorageEngineProvider.class);
+  }
+
+  /** Returns memory that limits only the watchers, and with them a batch of events. */
+  static WatchMemory memory(long watchesBytesMax) {
+    return new WatchMemory(
+        MemoryPool.of(watchesBytesMax), MemoryPool.of(16 << 20), MemoryPool.of(Long.MAX_VALUE));
   }
 
   /** Returns the limits of a real node, without periodic notices of progress. */

@@ -3,6 +3,7 @@ package io.metastore.core.backup.send;
 import com.google.protobuf.UnsafeByteOperations;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.memory.Reservation;
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.backup.store.StoreSource;
 import io.metastore.core.message.SnapshotRequest;
@@ -42,6 +43,8 @@ final class RunningSnapshot implements SnapshotStream {
   // Guarded by lock, as are the fields below. Both are null until the first piece is read.
   private @Nullable SnapshotContents contents;
   private @Nullable Opened file;
+  // Null too for a format that needs no sort.
+  private @Nullable Reservation sortMemory;
   // 0 until the first piece is requested.
   private long started;
   private long revision;
@@ -113,6 +116,9 @@ final class RunningSnapshot implements SnapshotStream {
   }
 
   private SnapshotContents copy() throws IOException {
+    if (!own && sortMemory == null) {
+      sortMemory = sender.sortMemory();
+    }
     try (PublishedView view = sender.acquire()) {
       StoreSource store = sender.contents(view);
       revision = store.header().getRevision();
@@ -121,7 +127,7 @@ final class RunningSnapshot implements SnapshotStream {
               withOrigins ? store : store.withoutOrigins(), sender.pacing(this::requireOpen)),
           own,
           sender.temporary(),
-          sender.sortBytesMax());
+          sortMemory == null ? 0 : sortMemory.bytes());
     }
   }
 
@@ -164,6 +170,9 @@ final class RunningSnapshot implements SnapshotStream {
   private void release() {
     lock.lock();
     try {
+      if (sortMemory != null) {
+        sortMemory.close();
+      }
       if (contents != null) {
         contents.close();
       }

@@ -3,7 +3,9 @@ package io.metastore.core.backup.send;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryPool;
 import io.metastore.api.memory.MemoryShare;
+import io.metastore.api.memory.Reservation;
 import io.metastore.backup.etcd.EtcdFileBuilder;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.core.backup.store.StoreSource;
@@ -33,10 +35,13 @@ public final class SnapshotSender implements AutoCloseable {
   /** Largest number of open snapshots. */
   static final int SNAPSHOTS_MAX = 4;
 
+  /** While memory is scarce, a sort gets this fraction of its usual memory. */
+  private static final int SORT_DIVISOR_MAX = 8;
+
   private final Supplier<PublishedView> views;
   private final LongSupplier clusterId;
   private final Path temporary;
-  private final long sortBytesMax;
+  private final MemoryPool sorts;
   private final NodeMetrics metrics;
   private final ExecutorService threads;
   private final Semaphore free = new Semaphore(SNAPSHOTS_MAX);
@@ -54,7 +59,7 @@ public final class SnapshotSender implements AutoCloseable {
         views,
         clusterId,
         temporary,
-        MemoryBudget.ofHeap().bytes(MemoryShare.SNAPSHOT_SORT),
+        MemoryBudget.ofHeap().pool(MemoryShare.SNAPSHOT_SORT),
         metrics);
   }
 
@@ -65,19 +70,19 @@ public final class SnapshotSender implements AutoCloseable {
    * @param views returns the newest published view, which the sender closes
    * @param clusterId returns the id of the cluster
    * @param temporary folder for temporary files
-   * @param sortBytesMax memory of each snapshot in etcd's format, for sorting its versions
+   * @param sorts memory of the snapshots in etcd's format, for sorting their versions
    */
   public SnapshotSender(
       String name,
       Supplier<PublishedView> views,
       LongSupplier clusterId,
       Path temporary,
-      long sortBytesMax,
+      MemoryPool sorts,
       NodeMetrics metrics) {
     this.views = views;
     this.clusterId = clusterId;
     this.temporary = temporary;
-    this.sortBytesMax = sortBytesMax;
+    this.sorts = sorts;
     this.metrics = metrics;
     // Platform threads, because reading the store is a long native call. Idle ones end.
     threads =
@@ -197,8 +202,12 @@ public final class SnapshotSender implements AutoCloseable {
     return temporary;
   }
 
-  long sortBytesMax() {
-    return sortBytesMax;
+  /** Takes the memory for one sort. A sort works with less memory too, only more slowly. */
+  Reservation sortMemory() {
+    long wanted = sorts.bytesMax() / SNAPSHOTS_MAX;
+    Reservation memory = sorts.reservation();
+    memory.resize(Math.clamp(sorts.capacity() - sorts.bytes(), wanted / SORT_DIVISOR_MAX, wanted));
+    return memory;
   }
 
   NodeMetrics metrics() {

@@ -11,13 +11,14 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.server.impl.LeaderLog;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Pipeline of entries to one follower, for as long as the follower accepts them. It has no thread:
- * the thread that appends or commits also sends.
+ * the thread that appends or commits also sends, and the thread with an answer also commits.
  *
  * <p>One request is in flight until the follower says that it {@linkplain
  * FollowerAppends#acceptsPipeline accepts more}, and a {@link Window} of them from then on. A
@@ -205,7 +206,7 @@ final class AppendStream {
     }
     sender.onConfirmed(sent.reads());
     if (further) {
-      sender.getLeaderState().onFollowerSuccessAppendEntries(follower);
+      LeaderLog.confirmed(sender.getServer(), sender.getLeaderState(), follower);
     }
     lock.lock();
     try {

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * scope ─┬─ propose    makes one entry of the queued proposals, and sends it to the leader;
  *        │             on the leader, hands the entries of all members to Ratis
  *        │                 │  Ratis: log, replication, commit
- *        ├─ commit     ◀───┘  applies the queued commits, publishes them, answers the callers
+ *        ├─ commit     ◀───┘  applies the committed entries, publishes them, answers the callers
  *        ├─ …          the tasks that are not on the way of a write
  *        └─ shutdown   waits for close() or the first failure, then closes all parts in order
  * </pre>
@@ -85,7 +85,7 @@ final class Lifecycle {
       replication.startLog(applyLoop, upkeep.flusher(), listener);
       try {
         scope.fork("proposal-sweeper", replication.proposer().sweeper());
-        scope.fork("propose", replication::propose);
+        scope.fork("propose", replication.proposer()::run);
         forkTasks.run();
       } catch (IllegalStateException e) {
         // A failure on the replayed log cancels the scope. That ends the member, not its start.

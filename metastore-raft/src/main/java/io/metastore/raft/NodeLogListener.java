@@ -15,9 +15,7 @@ import io.metastore.raft.snapshot.StoreReplacement;
 import io.metastore.raft.transport.PeerAddress;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +23,9 @@ import org.slf4j.LoggerFactory;
 /** Listener that connects the events of a member's log to the parts of its node. Thread-safe. */
 final class NodeLogListener implements LogListener {
   private static final Logger LOG = LoggerFactory.getLogger(NodeLogListener.class);
+
+  private static final String UNUSABLE_SNAPSHOT =
+      "the snapshot of the leader's store cannot be used";
 
   private final NodeOptions options;
   private final DataDirectory directory;
@@ -164,27 +165,19 @@ final class NodeLogListener implements LogListener {
     try {
       replacement.makeCurrent();
     } catch (IOException | RuntimeException e) {
-      installFailed(e);
-      throw new IllegalStateException("the snapshot of the leader's store cannot be used", e);
+      if (!closing) {
+        failed.accept(new IOException(UNUSABLE_SNAPSHOT, e));
+      }
+      throw new IllegalStateException(UNUSABLE_SNAPSHOT, e);
     }
   }
 
   @Override
-  public Optional<StoreState> installSnapshot() {
+  public StoreState installSnapshot() throws IOException {
     try {
-      return Optional.of(replacement.install());
-    } catch (IOException | ExecutionException | RuntimeException e) {
-      installFailed(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      installFailed(e);
-    }
-    return Optional.empty();
-  }
-
-  private void installFailed(Exception cause) {
-    if (!closing) {
-      failed.accept(new IOException("the snapshot of the leader's store cannot be used", cause));
+      return replacement.install();
+    } catch (IOException | RuntimeException e) {
+      throw new IOException(UNUSABLE_SNAPSHOT, e);
     }
   }
 }

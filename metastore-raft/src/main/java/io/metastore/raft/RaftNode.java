@@ -164,7 +164,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
     VersionGuard.start(views, directory);
     TaskScope scope = lifecycle.scope();
     StoreReplacement replacement =
-        upkeep.newReplacement(replication::askForSnapshot, stateMachine, applyLoop, scope, closing);
+        upkeep.newReplacement(replication::askForSnapshot, stateMachine, scope, closing);
     var listener =
         new NodeLogListener(
             options,

@@ -23,6 +23,7 @@ import io.metastore.raft.disk.MemberDisks;
 import io.metastore.raft.lifecycle.CatchUpGate;
 import io.metastore.raft.lifecycle.LeaderHandover;
 import io.metastore.raft.lifecycle.Startup;
+import io.metastore.raft.log.ProposeStage;
 import io.metastore.raft.log.Proposer;
 import io.metastore.raft.log.ReadBarrier;
 import io.metastore.raft.maintenance.LogDemand;
@@ -74,6 +75,7 @@ final class Replication {
   private final ScopeTimer timer;
   private final ClusterClock clock = new ClusterClock(InstantSource.system(), System::nanoTime);
   private final RatisServer ratis;
+  private final ProposeStage stage;
   private final RatisRaftLog log;
   private final PeerClient peers;
   private final Proposer proposer;
@@ -105,16 +107,15 @@ final class Replication {
     TuningOptions tuning = options.tuning();
     BooleanSupplier electable = () -> disks.work() && !views.isDistrusted();
     ratis = new RatisServer(options, directory, isAlone(), localPeer, disks.log(), electable);
-    log =
-        new RatisRaftLog(
-            ratis,
-            timer,
-            tuning.peerTimeout(),
-            tuning.electionTimeout(),
-            memory.bytes(MemoryShare.ENTRIES),
-            clock::micros);
+    var limits =
+        new ProposeStage.Limits(
+            tuning.limits().proposalQueueMax(),
+            memory.bytes(MemoryShare.PROPOSALS),
+            memory.bytes(MemoryShare.ENTRIES));
+    stage = new ProposeStage(limits, ratis::leads, timer, clock::micros);
+    log = new RatisRaftLog(ratis, timer, tuning.peerTimeout(), tuning.electionTimeout(), stage);
     peers = new PeerClient(ratis::link, ratis::address);
-    proposer = newProposer(memory);
+    proposer = newProposer();
     barrier =
         new ReadBarrier(
             log, timer, Readers.WAITING_MAX, tuning.requestTimeout(), options.metrics());
@@ -140,17 +141,11 @@ final class Replication {
     }
   }
 
-  private Proposer newProposer(MemoryBudget memory) {
+  private Proposer newProposer() {
     // Identifies this run of the member; never 0.
     long origin = new SecureRandom().nextLong() | 1L;
     return new Proposer(
-        log,
-        origin,
-        options.tuning().limits().proposalQueueMax(),
-        memory.bytes(MemoryShare.PROPOSALS),
-        DRAIN_MAX,
-        options.tuning().leaderMissedWithin(),
-        options.metrics());
+        log, stage, origin, DRAIN_MAX, options.tuning().leaderMissedWithin(), options.metrics());
   }
 
   private Archiver newArchiver(ArchiveOptions archive) {
@@ -174,14 +169,9 @@ final class Replication {
     ratis.start(
         PeerUrls.address(options.member().advertisePeerUrls()),
         new RatisStateMachine(applyLoop, views.state(), flusher::flushed, listener, log),
-        log::append,
+        stage::append,
         listener::answer,
         timer);
-  }
-
-  /** Runs the propose stage. */
-  void propose() throws InterruptedException {
-    proposer.run(timer);
   }
 
   /** Forks the tasks that are not on the way of a write. The log must be running. */
@@ -264,7 +254,7 @@ final class Replication {
 
   /** Returns the sizes of the proposals and entries that wait in memory. */
   List<Backlog> backlogs() {
-    return List.of(proposer.backlog(), log.backlog(), ratis.backlog());
+    return List.of(proposer.backlog(), stage.backlog(), ratis.backlog());
   }
 
   Optional<Archiver> archiver() {

@@ -105,7 +105,6 @@ final class StoreUpkeep {
   StoreReplacement newReplacement(
       SnapshotInstaller.Peers peers,
       StateMachine stateMachine,
-      ApplyLoop applyLoop,
       TaskScope scope,
       CloseSequence closing)
       throws IOException, StartException {
@@ -115,7 +114,7 @@ final class StoreUpkeep {
             peers, folders, kind.provider(), kind.settings(), memory, options.metrics());
     closing.add("snapshot", installer::discard);
     var followers = new StoreReplacement.Parts(engine, stateMachine, compactor, flusher);
-    return new StoreReplacement(installer, folders.current(), followers, applyLoop, scope);
+    return new StoreReplacement(installer, folders.current(), followers, scope);
   }
 
   /** Forks the tasks. The log must be running. */

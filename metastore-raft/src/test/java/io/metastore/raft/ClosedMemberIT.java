@@ -1,11 +1,13 @@
 package io.metastore.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.storage.WriteBatch;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.message.LeaseKeepAliveRequest;
 import io.metastore.core.message.LeaseTimeToLiveRequest;
@@ -61,7 +63,8 @@ final class ClosedMemberIT {
       cluster.isolate(node);
       Map<String, CompletableFuture<?>> calls = callsThatRetry(node);
       var failed =
-          node.applyLoop.swapEngine(
+          node.applyLoop.applyMaintenance(
+              new WriteBatch(),
               () -> {
                 throw new IllegalStateException("of this test");
               });
@@ -70,7 +73,8 @@ final class ClosedMemberIT {
             () -> {
               node.close();
               calls.forEach((name, call) -> assertTrue(call.isDone(), name));
-              return failed.exceptionNow();
+              assertFalse(failed.resultNow());
+              return 0;
             });
       }
       closers.join();

@@ -169,7 +169,8 @@ class ClusterSnapshotIT {
       CompletableFuture<Node> second = new CompletableFuture<>();
       Runnable endApplying = () -> ((RaftNode) second.join()).applyLoop.close();
       second.complete(cluster.join("n2", HookedProvider.restoring("memory", endApplying)));
-      TestCluster.until("it has ended", () -> second.join().terminated().isDone());
+      Path chosen = cluster.data("n2").resolve("current-store");
+      TestCluster.until("the snapshot waits for the commit stage", () -> Files.exists(chosen));
       cluster.stop("n2");
 
       assertTrue(cluster.join("n2").awaitReady(TIMEOUT));

@@ -115,7 +115,7 @@ class PipelineIT {
   @Test
   void aLeaderWithAStalledStoreForwardsProposalsWhenItFollows() throws Exception {
     // As if the store never finished a commit.
-    replication("n1").log().applying(new CompletableFuture<>());
+    replication("n1").log().applying(true);
     CompletableFuture<?> put = Nodes.putAsync(cluster.node("n1"), "k", "");
     replication("n1").membership().transferLeadership(Nodes.TIMEOUT);
     Nodes.get(put);

@@ -104,13 +104,7 @@ final class RaftNodeRestartTest {
     try (TaskScope scope = TaskScope.open("round")) {
       Proposer proposer =
           new Proposer(
-              log,
-              1,
-              10,
-              Long.MAX_VALUE,
-              Duration.ofMillis(1),
-              Duration.ofSeconds(2),
-              NodeMetrics.NONE);
+              log, log.stage(10), 1, Duration.ofMillis(1), Duration.ofSeconds(2), NodeMetrics.NONE);
       ReadBarrier barrier =
           new ReadBarrier(log, TestTimer.SHARED, 10, Nodes.TIMEOUT, NodeMetrics.NONE);
       FakeRaftLog.start(proposer, scope);

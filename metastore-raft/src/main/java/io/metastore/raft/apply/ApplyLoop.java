@@ -1,51 +1,39 @@
 package io.metastore.raft.apply;
 
-import io.metastore.api.error.ErrorCode;
-import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.WriteBatch;
 import io.metastore.core.apply.Commit;
 import io.metastore.core.apply.StateMachine;
 import io.metastore.core.consensus.Backlog;
 import io.metastore.core.consensus.NodeMetrics;
-import io.metastore.raft.log.Batcher;
-import io.metastore.raft.log.HandoverQueue;
-import java.util.ArrayList;
+import io.metastore.raft.log.StageQueue;
+import io.metastore.raft.log.Wakeup;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The commit stage, and the only writer of the engine. Commits, maintenance and replacements of the
- * engine come through one bounded queue, and each has a future that signals its end. The thread in
- * {@link #run} is called the apply thread.
+ * The commit stage, and the only writer of the engine. It takes the committed entries from the log
+ * itself, so a slow store leaves them there. Maintenance comes through a queue, and takes turns
+ * with the commits. The thread in {@link #run} is called the apply thread.
  *
  * <p>Thread-safe.
  */
 public final class ApplyLoop implements AutoCloseable {
-  /** Work for the stage. */
-  private sealed interface Item {
-    /** Completes with true when readers see the result, and with false if the stage ends first. */
-    CompletableFuture<Boolean> done();
-  }
-
-  /** Entry of the log. */
-  private record Committed(Commit commit, CompletableFuture<Boolean> done) implements Item {}
-
   /** Change of the engine that is not in the log. Its caller waits for it, so there are few. */
-  private record Local(Runnable change, long bytes, CompletableFuture<Boolean> done)
-      implements Item {}
+  private record Maintenance(
+      WriteBatch batch, long bytes, BooleanSupplier wanted, CompletableFuture<Boolean> done) {}
 
   private final StateMachine stateMachine;
   private final Flusher flusher;
   private final NodeMetrics metrics;
-  private final HandoverQueue<Item> queue =
-      new HandoverQueue<>(
-          Batcher.COUNT_MAX,
-          item -> item instanceof Committed entry ? entry.commit().bytes() : 0,
-          Batcher.BYTES_MAX);
-  private final CountDownLatch ended = new CountDownLatch(1);
+  private final Wakeup wakeup = new Wakeup(this::isDue);
+  private final StageQueue<Maintenance> queue =
+      new StageQueue<>(Integer.MAX_VALUE, change -> 0, Long.MAX_VALUE, wakeup::check);
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  // Null until the log runs.
+  private volatile @Nullable CommittedLog log;
   // Size of the commits that are being applied.
   private volatile long commitBytes;
 
@@ -63,130 +51,98 @@ public final class ApplyLoop implements AutoCloseable {
   /**
    * Runs the stage until it is closed. Any failure ends it, because the store may be half changed.
    */
-  public void run() throws InterruptedException {
-    List<Item> taken = List.of();
+  public void run() throws IOException, InterruptedException {
     try {
-      do {
-        taken = List.of(); // an idle stage keeps no large entry in memory
-        taken = queue.take(Batcher.COUNT_MAX, Batcher.BYTES_MAX);
-        execute(taken);
-      } while (!taken.isEmpty());
+      boolean last = false;
+      while (!last) {
+        wakeup.await();
+        last = queue.isClosed();
+        applyCommits();
+        queue.pollBatch().ifPresent(this::maintain);
+      }
     } finally {
-      List<Item> left = queue.closeAndDrain();
-      Stream.concat(taken.stream(), left.stream()).forEach(item -> item.done().complete(false));
-      ended.countDown();
+      queue.closeAndDrain().forEach(change -> change.done().complete(false));
+      ended.complete(null);
     }
   }
 
-  /** Executes items in their order. Consecutive commits share one batch of the engine. */
-  private void execute(List<Item> items) {
-    List<Committed> drain = new ArrayList<>(items.size());
-    for (Item item : items) {
-      switch (item) {
-        case Committed entry -> drain.add(entry);
-        case Local local -> {
-          apply(drain);
-          drain.clear();
-          local.change().run();
-          local.done().complete(true);
-          flusher.applied(1, local.bytes());
-        }
-      }
-    }
-    apply(drain);
+  /** The stage runs when the log has committed more, when maintenance waits, and at the close. */
+  private boolean isDue() {
+    CommittedLog source = log;
+    return (source != null && source.isDue()) || queue.isReady() || queue.isClosed();
   }
 
-  private void apply(List<Committed> drain) {
-    List<Commit> commits = new ArrayList<>(drain.size());
+  /** Takes the commits of a log from now on. Call this once. */
+  public void follow(CommittedLog source) {
+    log = source;
+    var unused = ended.thenRun(source::end);
+    wake();
+  }
+
+  /** Called by the log when it may have become {@linkplain CommittedLog#isDue due}. */
+  public void wake() {
+    wakeup.check();
+  }
+
+  private void applyCommits() throws IOException {
+    CommittedLog source = log;
+    List<Commit> drain = source == null ? List.of() : source.next();
+    if (source != null && !drain.isEmpty()) {
+      apply(drain);
+      source.applied(drain.getLast());
+    }
+  }
+
+  /** Applies commits as one batch of the engine. */
+  private void apply(List<Commit> drain) {
     long bytes = 0;
-    for (Committed entry : drain) {
-      bytes += entry.commit().bytes();
-      commits.add(entry.commit());
+    for (Commit commit : drain) {
+      bytes += commit.bytes();
     }
-    if (!commits.isEmpty()) {
-      commitBytes = bytes;
-      long started = System.nanoTime();
-      int proposals = stateMachine.apply(commits);
-      metrics.applied(proposals, System.nanoTime() - started);
-      commitBytes = 0;
-    }
+    commitBytes = bytes;
+    long started = System.nanoTime();
+    int proposals = stateMachine.apply(drain);
+    metrics.applied(proposals, System.nanoTime() - started);
+    commitBytes = 0;
     flusher.applied(drain.size(), bytes);
-    drain.forEach(entry -> entry.done().complete(true));
   }
 
-  /**
-   * Hands over the next entry of the log. Waits for room, or for the end of a closed stage, so the
-   * futures complete in the order of the log.
-   *
-   * @param done gets true when readers see the entry. It gets false if the stage ends first; the
-   *     entry is then applied after the next start
-   * @throws IllegalStateException if the caller is interrupted, which must stop the member
-   */
-  public void commit(Commit commit, CompletableFuture<Boolean> done) {
+  private void maintain(StageQueue.Batch<Maintenance> changes) {
     try {
-      if (!queue.put(new Committed(commit, done))) {
-        ended.await();
-        done.complete(false);
+      for (Maintenance change : changes.elements()) {
+        if (change.wanted().getAsBoolean()) {
+          stateMachine.applyMaintenance(change.batch());
+        }
+        change.done().complete(true);
+        flusher.applied(1, change.bytes());
       }
-    } catch (InterruptedException e) {
-      queue.close(); // no later commit may be applied without this one
-      done.complete(false);
-      throw new IllegalStateException("interrupted before entry " + commit.index(), e);
+    } finally {
+      changes.elements().forEach(change -> change.done().complete(false));
+      changes.answered().complete(null);
     }
   }
 
   /**
-   * Hands over a batch of maintenance, which changes nothing that a reader could see. Waits for
-   * room.
+   * Hands over a batch of maintenance, which changes nothing that a reader could see.
    *
    * @param wanted called just before the commit; if it returns false, the batch is skipped
    * @return true once the batch is in the engine and published, or is skipped; false if the stage
    *     ends before that
    */
   public CompletableFuture<Boolean> applyMaintenance(WriteBatch batch, BooleanSupplier wanted) {
-    Runnable change =
-        () -> {
-          if (wanted.getAsBoolean()) {
-            stateMachine.applyMaintenance(batch);
-          }
-        };
-    return put(new Local(change, batch.bytes(), new CompletableFuture<>()));
-  }
-
-  /**
-   * Replaces the engine on the apply thread, between two batches of commits. Waits for room.
-   *
-   * @param swap replaces the engine; later maintenance for the old one must no longer be wanted
-   * @return fails if the stage ends before that
-   */
-  public CompletableFuture<Void> swapEngine(Runnable swap) {
-    return put(new Local(swap, 0, new CompletableFuture<>()))
-        .thenAccept(
-            swapped -> {
-              if (!swapped) {
-                throw MetastoreException.of(ErrorCode.STOPPED);
-              }
-            });
-  }
-
-  private CompletableFuture<Boolean> put(Local item) {
-    try {
-      if (queue.put(item)) {
-        return item.done();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    Maintenance change = new Maintenance(batch, batch.bytes(), wanted, new CompletableFuture<>());
+    if (queue.offer(change) != StageQueue.Offer.ACCEPTED) {
+      change.done().complete(false);
     }
-    item.done().complete(false);
-    return item.done();
+    return change.done();
   }
 
-  /** Returns the size of the commits that are being applied. At most as much waits in the queue. */
+  /** Returns the size of the commits that are being applied. */
   public Backlog backlog() {
-    return new Backlog("commits", commitBytes, Batcher.BYTES_MAX);
+    return new Backlog("commits", commitBytes, StageQueue.BYTES_MAX);
   }
 
-  /** Accepts no further work. The stage does what is in its queue, and then ends. */
+  /** Accepts no further work. The stage applies one more drain, and then ends. */
   @Override
   public void close() {
     queue.close();

@@ -3,12 +3,12 @@
  * log after them.
  *
  * <pre>
- *   queue of commits ▶ ApplyLoop: one batch ─▶ StateMachine.apply ─▶ engine
+ *   CommittedLog ────▶ ApplyLoop: one batch ─▶ StateMachine.apply ─▶ engine
  *                                        └─▶ Flusher ─▶ LogRetention ─▶ purge
  * </pre>
  *
- * <p>The apply thread is the only writer of the engine. It is the member's commit stage. Its queue
- * holds about one batch; further commits wait in the log.
+ * <p>The apply thread is the only writer of the engine. It is the member's commit stage. It takes
+ * one batch at a time; further commits wait in the log.
  *
  * <p>This package may use {@code disk} and {@code log}.
  */

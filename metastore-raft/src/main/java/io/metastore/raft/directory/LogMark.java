@@ -78,7 +78,7 @@ public final class LogMark implements AutoCloseable {
   }
 
   /**
-   * Called for each committed entry, in order, before it is applied.
+   * Called before committed entries are applied, with the index of the last one.
    *
    * @throws StorageException if the first index cannot be written
    */

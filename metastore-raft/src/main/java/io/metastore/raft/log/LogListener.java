@@ -4,7 +4,6 @@ import io.metastore.core.message.VersionRecord;
 import io.metastore.core.mvcc.StoreState;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -12,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
  * must return at once, except {@link #makeSnapshotCurrent} and {@link #installSnapshot}.
  */
 public interface LogListener {
-  /** Called when an entry is committed and on this member's disk, before it is applied. */
+  /** Called before committed entries are applied, with the last of them. It is on the disk. */
   void committed(long index);
 
   /**
@@ -77,10 +76,10 @@ public interface LogListener {
   void makeSnapshotCurrent();
 
   /**
-   * Replaces the open store by the fetched snapshot, and returns when readers see it.
+   * Replaces the open store by the fetched snapshot. Runs on the apply thread.
    *
-   * @return the new state of the store; empty if there is no snapshot, or it cannot be used. The
-   *     node then stops
+   * @return the new state of the store
+   * @throws IOException if there is no snapshot, or it cannot be used. The node must stop
    */
-  Optional<StoreState> installSnapshot();
+  StoreState installSnapshot() throws IOException;
 }

@@ -29,9 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The propose stage. Any thread puts proposals into its bounded queue. {@link #run} makes one log
- * entry of those that have arrived, and does not wait for the log's answer. On the leader it then
- * appends the entries of all members.
+ * Proposals of this member, from their callers to their outcomes. Any thread puts them into the
+ * queue of the {@link ProposeStage}. The proposer makes one log entry of each batch, and does not
+ * wait for the log's answer.
  *
  * <p>The apply loop reports the outcome of a proposal, through {@link LocalProposals}, so that a
  * caller with an answer can read its own write. The log reports failures only.
@@ -68,14 +68,16 @@ public final class Proposer implements Consensus.Log, LocalProposals {
   private final NodeMetrics metrics;
   private final Duration drainMax;
   private final Duration leaderMissedMax;
-  private final Batcher<PendingProposal> queue;
+  private final ProposeStage stage;
+  private final ScopeTimer timer;
+  private final StageQueue<PendingProposal> queue;
   // By batch number. A batch stays until its proposals are answered or failed.
   private final Map<Long, Batch> batches = new ConcurrentHashMap<>();
   private final CountDownLatch closing = new CountDownLatch(1);
   // Has a permit if something was proposed since the last sweep.
   private final Semaphore proposed = new Semaphore(0);
 
-  // Only the stage uses this field.
+  // The stage submits one batch at a time.
   private long lastNumber;
   // Description for clients of the failure that ends the member.
   private volatile @Nullable String memberFailure;
@@ -84,28 +86,22 @@ public final class Proposer implements Consensus.Log, LocalProposals {
    * Creates a proposer without starting it.
    *
    * @param origin number of this run of the member, not 0
-   * @param queueMax maximum number of waiting proposals, at least 1
-   * @param queueBytesMax maximum size of all waiting proposals
    * @param drainMax longest time that {@link #close()} waits for queued proposals
    * @param leaderMissedMax longest time between the loss of a leader and the next election
    */
   public Proposer(
       RaftLog log,
+      ProposeStage stage,
       long origin,
-      int queueMax,
-      long queueBytesMax,
       Duration drainMax,
       Duration leaderMissedMax,
       NodeMetrics metrics) {
     this.log = log;
     this.origin = origin;
     this.leaderMissedMax = leaderMissedMax;
-    this.queue =
-        new Batcher<>(
-            log.trigger(),
-            queueMax,
-            pending -> pending.proposal().getSerializedSize(),
-            queueBytesMax);
+    this.stage = stage;
+    this.timer = stage.timer();
+    this.queue = stage.proposals();
     this.drainMax = drainMax;
     this.metrics = metrics;
   }
@@ -145,20 +141,10 @@ public final class Proposer implements Consensus.Log, LocalProposals {
     return queue.backlog("proposals");
   }
 
-  /**
-   * Runs the stage until interrupted. After a close, a leader still appends the entries of others.
-   *
-   * @param timer runs the retries of entries
-   */
-  public void run(ScopeTimer timer) throws InterruptedException {
+  /** Runs the {@link ProposeStage} until interrupted. */
+  public void run() throws InterruptedException {
     try {
-      while (true) {
-        log.trigger().await();
-        queue
-            .poll()
-            .ifPresent(taken -> submit(new Batch(taken.elements(), taken.answered()), timer));
-        log.flush();
-      }
+      stage.run(taken -> submit(new Batch(taken.elements(), taken.answered())), log);
     } catch (InterruptedException e) {
       // The apply loop has ended, too, so nothing answers the entries in the log.
       closing.countDown();
@@ -166,7 +152,7 @@ public final class Proposer implements Consensus.Log, LocalProposals {
     }
   }
 
-  private void submit(Batch batch, ScopeTimer timer) {
+  private void submit(Batch batch) {
     batch.proposals().removeIf(pending -> pending.outcome().isDone());
     if (batch.proposals().isEmpty()) {
       batch.answered().complete(null);
@@ -181,10 +167,10 @@ public final class Proposer implements Consensus.Log, LocalProposals {
       return;
     }
     metrics.proposed(proposals.size());
-    trySubmit(header, batch, EntryCodec.encode(header, proposals), timer);
+    trySubmit(header, batch, EntryCodec.encode(header, proposals));
   }
 
-  private void trySubmit(EntryCodec.Header header, Batch batch, byte[] entry, ScopeTimer timer) {
+  private void trySubmit(EntryCodec.Header header, Batch batch, byte[] entry) {
     CompletableFuture<Void> leaderChange = log.leaderChange();
     CompletableFuture<Void> submitted;
     try {
@@ -200,7 +186,7 @@ public final class Proposer implements Consensus.Log, LocalProposals {
               if (failure == null) {
                 batch.answered().complete(null);
               } else if (failure instanceof RaftLog.RetryableException && isWanted(header)) {
-                retry(header, batch, entry, timer, leaderChange);
+                retry(header, batch, entry, leaderChange);
               } else {
                 giveUp(header, batch, ErrorCode.TIMEOUT);
               }
@@ -209,11 +195,7 @@ public final class Proposer implements Consensus.Log, LocalProposals {
 
   /** Submits an entry again after a pause, or as soon as there is another leader. */
   private void retry(
-      EntryCodec.Header header,
-      Batch batch,
-      byte[] entry,
-      ScopeTimer timer,
-      CompletableFuture<Void> leaderChange) {
+      EntryCodec.Header header, Batch batch, byte[] entry, CompletableFuture<Void> leaderChange) {
     // Later proposals wait, and then share an entry.
     queue.pauseUntil(CompletableFuture.anyOf(batch.answered(), leaderChange));
     var unused =
@@ -221,7 +203,7 @@ public final class Proposer implements Consensus.Log, LocalProposals {
             .whenComplete(
                 (paused, stopped) -> {
                   if (stopped == null && isWanted(header)) {
-                    trySubmit(header, batch, entry, timer);
+                    trySubmit(header, batch, entry);
                   } else {
                     giveUp(header, batch, ErrorCode.TIMEOUT);
                   }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Replicated log as the proposer and the read barrier use it: the only interface between them and
- * Ratis. Thread-safe; only {@link #flush} blocks.
+ * Ratis. Thread-safe; only {@link #append} blocks.
  */
 public interface RaftLog {
   /**
@@ -20,13 +20,10 @@ public interface RaftLog {
   CompletableFuture<Void> submit(byte[] entry);
 
   /**
-   * On the leader, appends the entries that any member has submitted, as one position. Only the
-   * propose stage calls this. It may wait for Ratis' monitor.
+   * Appends a group of entries to this member's log, as one position. Only the propose stage calls
+   * this. It may wait for Ratis' monitor, and throws nothing.
    */
-  void flush();
-
-  /** Returns the trigger of the propose stage, which the log pauses while the leader is busy. */
-  Trigger trigger();
+  Appended append(byte[] group);
 
   /**
    * Returns a future that completes when the leader next changes, or becomes ready. What has failed
@@ -63,6 +60,27 @@ public interface RaftLog {
 
   /** Returns this member's position in the consensus group. */
   ConsensusStatus status();
+
+  /**
+   * Group that was given to the log.
+   *
+   * @param written completes when it is on this member's disk
+   * @param applied completes when it is applied here; fails with a {@link RetryableException} if
+   *     this member does not lead
+   */
+  record Appended(CompletableFuture<?> written, CompletableFuture<Void> applied) {
+    /** Returns the outcome of a group that the log has not taken. */
+    public static Appended refused(Throwable reason) {
+      CompletableFuture<Void> failed = CompletableFuture.failedFuture(reason);
+      return new Appended(failed, failed);
+    }
+
+    /** Returns the outcome of a group that is given to the log later. */
+    public static Appended of(CompletableFuture<Appended> later) {
+      return new Appended(
+          later.thenCompose(Appended::written), later.thenCompose(Appended::applied));
+    }
+  }
 
   /** Failure that may pass: there is no leader at the moment, or it is not ready yet. */
   final class RetryableException extends Exception {

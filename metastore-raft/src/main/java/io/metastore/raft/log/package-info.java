@@ -4,9 +4,9 @@
  * and the log calls the node through {@link io.metastore.raft.log.LogListener}.
  *
  * <pre>
- *   propose ─▶ Batcher ─▶ Proposer: one entry of all waiting ─▶ RaftLog.submit
- *                                                                      │
- *   caller  ◀─ apply thread, when readers see it ◀─────────────────────┘
+ *   propose ─▶ ProposeStage ─▶ Proposer: one entry of all waiting ─▶ RaftLog.submit
+ *                                                                           │
+ *   caller  ◀─ apply thread, when readers see it ◀──────────────────────────┘
  * </pre>
  *
  * <p>One task makes the entries and, on the leader, appends them. Another fails proposals whose

@@ -4,8 +4,10 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.Member;
 import io.metastore.protocol.logging.LogLine;
-import io.metastore.raft.log.HandoverQueue;
+import io.metastore.raft.log.StageQueue;
+import io.metastore.raft.log.Wakeup;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +32,9 @@ final class MembershipQueue implements AutoCloseable {
       long deadlineNanos,
       CompletableFuture<List<Member>> outcome) {}
 
-  private final HandoverQueue<Change> queue = new HandoverQueue<>(WAITING_MAX);
+  private final Wakeup wakeup = new Wakeup(this::isDue);
+  private final StageQueue<Change> queue =
+      new StageQueue<>(WAITING_MAX, change -> 0, Long.MAX_VALUE, wakeup::check);
 
   /**
    * Queues a change.
@@ -55,19 +59,24 @@ final class MembershipQueue implements AutoCloseable {
 
   /** Executes changes until the queue is closed and empty. */
   void run() throws InterruptedException {
-    List<Change> taken = List.of();
+    Optional<Change> taken = Optional.empty();
     try {
       for (long number = 1; ; number++) {
-        taken = queue.take(1, 0);
+        wakeup.await();
+        taken = queue.poll();
         if (taken.isEmpty()) {
           return;
         }
-        execute(number, taken.getFirst());
+        execute(number, taken.get());
       }
     } finally {
-      taken.forEach(change -> fail(change, ErrorCode.STOPPED));
+      taken.ifPresent(change -> fail(change, ErrorCode.STOPPED));
       queue.closeAndDrain().forEach(change -> fail(change, ErrorCode.STOPPED));
     }
+  }
+
+  private boolean isDue() {
+    return queue.isReady() || queue.isClosed();
   }
 
   private static void execute(long number, Change change) throws InterruptedException {

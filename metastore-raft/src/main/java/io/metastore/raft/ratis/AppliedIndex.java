@@ -30,7 +30,7 @@ final class AppliedIndex {
     reach(newIndex, false).forEach(reached -> reached.complete(null));
   }
 
-  /** Fails all who wait, now or later, because nothing more is applied. */
+  /** Fails all who wait for a later index, now or later, because nothing more is applied. */
   void end() {
     reach(Long.MAX_VALUE, true).forEach(never -> never.completeExceptionally(stopped()));
   }
@@ -39,7 +39,7 @@ final class AppliedIndex {
     List<CompletableFuture<Void>> reached = new ArrayList<>();
     lock.lock();
     try {
-      index = newIndex;
+      index = ends ? index : newIndex;
       ended |= ends;
       while (!waiting.isEmpty() && waiting.firstKey() <= newIndex) {
         reached.addAll(waiting.pollFirstEntry().getValue());
@@ -58,11 +58,11 @@ final class AppliedIndex {
   CompletableFuture<Void> await(long wanted) {
     lock.lock();
     try {
-      if (ended) {
-        return CompletableFuture.failedFuture(stopped());
-      }
       if (index >= wanted) {
         return CompletableFuture.completedFuture(null);
+      }
+      if (ended) {
+        return CompletableFuture.failedFuture(stopped());
       }
       CompletableFuture<Void> reached = new CompletableFuture<>();
       waiting.computeIfAbsent(wanted, first -> new ArrayList<>()).add(reached);

@@ -1,7 +1,7 @@
 package io.metastore.raft.ratis;
 
+import io.metastore.raft.log.RaftLog.Appended;
 import io.metastore.raft.log.RaftLog.RetryableException;
-import io.metastore.raft.ratis.GroupAppender.Appended;
 import io.metastore.raft.transport.Frame;
 import java.io.IOException;
 import java.util.Map;

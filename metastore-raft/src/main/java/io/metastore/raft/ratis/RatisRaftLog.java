@@ -1,15 +1,13 @@
 package io.metastore.raft.ratis;
 
-import io.metastore.core.consensus.Backlog;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.task.Failures;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.raft.log.Followers;
+import io.metastore.raft.log.ProposeStage;
 import io.metastore.raft.log.RaftLog;
 import io.metastore.raft.log.RaftLog.RetryableException;
 import io.metastore.raft.log.ReadIndex;
-import io.metastore.raft.log.Trigger;
-import io.metastore.raft.ratis.GroupAppender.Appended;
 import io.metastore.raft.ratis.peer.RatisIds;
 import io.metastore.raft.ratis.read.Confirmation;
 import java.time.Duration;
@@ -18,7 +16,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
@@ -41,7 +38,7 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
   private final LeaderLinks links;
   private final ScopeTimer timer;
   private final LeaderAppends appends;
-  private final GroupAppender appender;
+  private final ProposeStage stage;
   private final Connections connections;
   private final Duration electionTimeout;
   private final AtomicReference<CompletableFuture<Void>> leaderChange =
@@ -52,22 +49,20 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
    *
    * @param timeout timeout of requests to the leader
    * @param electionTimeout silence after which a member counts as lost
-   * @param waitingBytesMax size of the entries that may wait for this member as the leader
-   * @param clockMicros gives each position its time, in microseconds since 1970
+   * @param stage gets the entries that this member submits to itself as the leader
    */
   public RatisRaftLog(
       RatisServer ratis,
       ScopeTimer timer,
       Duration timeout,
       Duration electionTimeout,
-      long waitingBytesMax,
-      LongSupplier clockMicros) {
+      ProposeStage stage) {
     this.ratis = ratis;
     this.electionTimeout = electionTimeout;
     this.connections = new Connections(System.nanoTime(), electionTimeout.toMillis());
     this.timer = timer;
     this.appends = new LeaderAppends(ratis);
-    this.appender = new GroupAppender(this::appendGroup, timer, waitingBytesMax, clockMicros);
+    this.stage = stage;
     this.links = new LeaderLinks(ratis, timeout);
   }
 
@@ -78,7 +73,7 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
       return noLeader();
     }
     if (leader.equals(ratis.peerId())) {
-      return appender.append(entry);
+      return stage.append(entry);
     }
     // If this fails, the entry may be in the log all the same. A repeated one is applied once.
     return unwrapped(links.propose(leader, entry).thenAccept(appended -> {}));
@@ -99,13 +94,9 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
     return outcome;
   }
 
-  /** Appends an entry that another member has sent to this one as the leader. */
-  public CompletableFuture<Void> append(byte[] entry) {
-    return appender.append(entry);
-  }
-
-  /** Appends a group. A leader that was just elected keeps it until it is ready, which is soon. */
-  private Appended appendGroup(byte[] group) {
+  /** A leader that was just elected keeps the group until it is ready, which is soon. */
+  @Override
+  public Appended append(byte[] group) {
     CompletableFuture<Void> change = leaderChange();
     DivisionInfo info = info();
     if (info.isLeaderReady() || !info.isLeader()) {
@@ -116,18 +107,9 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
             .handle((ready, stopped) -> appends.append(group)));
   }
 
-  /** Returns the size of the entries of all members that wait for this one as the leader. */
-  public Backlog backlog() {
-    return appender.backlog();
-  }
-
   @Override
-  public void applying(CompletableFuture<?> applied) {
-    CompletableFuture<Void> change = leaderChange();
-    // A follower's store may never be idle, and its proposals must not wait for that.
-    if (info().isLeader()) {
-      trigger().pauseUntil(CompletableFuture.anyOf(applied, change));
-    }
+  public void applying(boolean applies) {
+    stage.storeApplies(applies);
   }
 
   @Override
@@ -138,6 +120,7 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
         () -> {
           appends.failDeposed();
           links.abandonDeposed();
+          stage.leadershipChanged();
           happened.complete(null);
         });
   }
@@ -161,10 +144,7 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
     Confirmation own = new Confirmation(ratis.identity().memberId(), info.getCurrentTerm());
     CompletableFuture<ReadIndex> asked =
         leader.equals(ratis.peerId())
-            ? ratis
-                .peers()
-                .reads()
-                .next(ratis.division(), own, () -> backlog().bytes() > 0 || trigger().hasBatch())
+            ? ratis.peers().reads().next(ratis.division(), own, stage::hasEntries)
             : links.readIndex(leader, own);
     return unwrapped(asked.thenCompose(this::catchUp));
   }
@@ -173,16 +153,6 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
     CompletableFuture<Void> applied = applied(answer.index());
     // The reads that follow must not hold up the apply thread.
     return applied.isDone() ? applied : applied.thenRunAsync(() -> {}, timer);
-  }
-
-  @Override
-  public void flush() {
-    appender.flush();
-  }
-
-  @Override
-  public Trigger trigger() {
-    return appender.trigger();
   }
 
   /** Fails the requests to members that no longer lead, until interrupted. */

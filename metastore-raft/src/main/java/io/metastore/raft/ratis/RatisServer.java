@@ -166,6 +166,7 @@ public final class RatisServer implements AutoCloseable {
       // This is set before the start, because the start calls the state machine.
       running = built;
       server.start();
+      stateMachine.follow(built.division());
       PrivateAccess.stopPauseMonitor(server);
       ConfigurationChanges.resume(built.division());
     } catch (IOException | RuntimeException | Error e) {
@@ -241,6 +242,12 @@ public final class RatisServer implements AutoCloseable {
   /** Returns the connections to the other members. The server must have been started. */
   public PeerLink link() {
     return peers().link();
+  }
+
+  /** Returns true while this member is the leader. */
+  public boolean leads() {
+    Running built = running;
+    return built != null && built.division().getInfo().isLeader();
   }
 
   /** Returns the index up to which the store has the log. */

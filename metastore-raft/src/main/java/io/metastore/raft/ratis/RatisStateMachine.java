@@ -4,10 +4,13 @@ import io.metastore.core.apply.Commit;
 import io.metastore.core.apply.EntryGroup;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.raft.apply.ApplyLoop;
+import io.metastore.raft.apply.CommittedLog;
 import io.metastore.raft.log.LogListener;
+import io.metastore.raft.log.StageQueue;
 import io.metastore.raft.ratis.peer.RatisIds;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -18,12 +21,12 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
-import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.StateMachineUpdater;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
@@ -34,32 +37,26 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adapter from Ratis' state machine to the apply loop, which gets the commits, and to the {@link
+ * Adapter from Ratis' state machine to the apply loop, which takes the commits, and to the {@link
  * LogListener}, which gets the events. It reports the durable state of the engine to Ratis.
  *
- * <p>Ratis' threads call the methods; {@link #applyTransaction} is called by one thread at a time,
- * in log order.
+ * <p>Thread-safe. The commit stage calls {@link #reinitialize} and reports Ratis' own entries.
  */
 public final class RatisStateMachine extends BaseStateMachine {
   /** Receiver of the events by which the write path goes on. Its methods do not block. */
   public interface Observer {
     /** Called for a new leader, and when this member begins or stops to lead. */
-    default void leadershipChanged() {}
+    void leadershipChanged();
 
-    /** Called for each commit, with a future that completes when the store is done with it. */
-    default void applying(CompletableFuture<?> applied) {}
+    /** Called when the store begins to apply commits, and when it has applied all of them. */
+    void applying(boolean applies);
   }
-
-  /** Position after every log entry. */
-  private static final TermIndex END = TermIndex.valueOf(Long.MAX_VALUE, Long.MAX_VALUE);
 
   private final ApplyLoop applyLoop;
   private final Supplier<StoreState> flushed;
   private final LogListener listener;
   private final Observer observer;
   private final AppliedIndex applied;
-  // True if a snapshot could not be installed; the node stops. Written by Ratis' updater thread.
-  private volatile boolean ended;
 
   /**
    * Creates the adapter.
@@ -92,31 +89,60 @@ public final class RatisStateMachine extends BaseStateMachine {
         : Optional.of(TermIndex.valueOf(state.appliedTerm(), state.appliedIndex()));
   }
 
-  /**
-   * Puts a committed entry into the queue of the commit stage. Waits for room, so a slow store
-   * holds the log back. The message is empty, because the stage answers the callers itself.
-   */
-  @Override
-  public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
-    Commit commit = commit(transaction.getLogEntry());
-    listener.committed(commit.index());
-    // The dependents are added first, so that the stage runs them, in the order of the log.
-    CompletableFuture<Boolean> done = new CompletableFuture<>();
-    CompletableFuture<Message> reply = done.thenApply(visible -> finish(commit, visible));
-    observer.applying(done);
-    applyLoop.commit(commit, done);
-    return reply;
+  /** Lets the commit stage take the entries of a started server. */
+  void follow(RaftServer.Division division) {
+    StateMachineUpdater updater = StateMachineUpdater.of(division);
+    updater.attach(applyLoop::wake);
+    applyLoop.follow(new Commits(updater));
   }
 
-  private Message finish(Commit commit, boolean visible) {
-    if (visible) {
-      updateLastAppliedTermIndex(commit.term(), commit.index());
-      applied.advance(commit.index());
-    } else {
-      // A closing node does not apply its last commits. It gets them again after its next start.
-      applied.end();
+  /** Committed entries of Ratis' log. */
+  private final class Commits implements CommittedLog {
+    private final StateMachineUpdater updater;
+    // While this is true the stage asks again, so that the observer learns of the end.
+    private volatile boolean applying;
+
+    Commits(StateMachineUpdater updater) {
+      this.updater = updater;
     }
-    return Message.EMPTY;
+
+    @Override
+    public boolean isDue() {
+      return applying || updater.isDue();
+    }
+
+    @Override
+    public List<Commit> next() throws IOException {
+      List<LogEntryProto> entries = updater.next(StageQueue.COUNT_MAX, StageQueue.BYTES_MAX);
+      setApplying(!entries.isEmpty());
+      List<Commit> commits = new ArrayList<>(entries.size());
+      entries.forEach(entry -> commits.add(commit(entry)));
+      if (!commits.isEmpty()) {
+        listener.committed(commits.getLast().index());
+      }
+      return commits;
+    }
+
+    @Override
+    public void applied(Commit last) {
+      updateLastAppliedTermIndex(last.term(), last.index());
+      applied.advance(last.index());
+      setApplying(updater.isDue());
+    }
+
+    @Override
+    public void end() {
+      updater.detach();
+      applied.end();
+      setApplying(false);
+    }
+
+    private void setApplying(boolean now) {
+      if (applying != now) {
+        applying = now;
+        observer.applying(now);
+      }
+    }
   }
 
   private Commit commit(LogEntryProto entry) {
@@ -172,20 +198,13 @@ public final class RatisStateMachine extends BaseStateMachine {
     getLifeCycle().transition(LifeCycle.State.PAUSED);
   }
 
-  /**
-   * Continues with the fetched snapshot. This method never fails: after a failure while the log is
-   * being closed, Ratis' updater thread would not end, and closing would wait for it. Instead the
-   * node stops, and {@link #getLatestSnapshot} reports that there is nothing left to apply.
-   */
+  /** Continues with the fetched snapshot. A failure ends the commit stage, and so the member. */
   @Override
   public void reinitialize() throws IOException {
-    Optional<StoreState> installed = listener.installSnapshot();
-    ended = installed.isEmpty();
-    installed.flatMap(RatisStateMachine::position).ifPresent(this::setLastAppliedTermIndex);
-    installed.ifPresentOrElse(state -> applied.advance(state.appliedIndex()), applied::end);
-    if (!ended) {
-      getLifeCycle().startAndTransition(() -> {});
-    }
+    StoreState installed = listener.installSnapshot();
+    position(installed).ifPresent(this::setLastAppliedTermIndex);
+    applied.advance(installed.appliedIndex());
+    getLifeCycle().startAndTransition(() -> {});
   }
 
   /**
@@ -194,7 +213,7 @@ public final class RatisStateMachine extends BaseStateMachine {
    */
   @Override
   public @Nullable SnapshotInfo getLatestSnapshot() {
-    return (ended ? Optional.of(END) : position(flushed.get()))
+    return position(flushed.get())
         .map(at -> (SnapshotInfo) new FileListSnapshotInfo(List.of(), at))
         .orElse(null);
   }

@@ -5,17 +5,15 @@
  *   RatisServer        Ratis' server; created first, started last
  *   RatisRaftLog       entries and read barriers (RaftLog)
  *   RatisMembership    configurations and leadership (ClusterLog)
- *   GroupAppender      joins the entries of all members at the leader, for Ratis' log
- *   RatisStateMachine  calls from Ratis: commits to the apply loop, events to the LogListener
+ *   RatisStateMachine  commits for the apply loop (CommittedLog), events for the LogListener
  * </pre>
  *
  * <p>The packages below have one job each, and use only those that follow them in this list: {@code
  * rpc}, {@code read}, {@code replication}, {@code snapshot}, {@code election}, {@code offline},
  * {@code peer}, {@code file}.
  *
- * <p>Ratis' threads must not block here, except the updater while it applies. A few defects of
- * Ratis cannot be avoided from outside; {@code third-party/ratis} replaces the classes that have
- * them.
+ * <p>Ratis' threads must not block here. A few defects of Ratis cannot be avoided from outside;
+ * {@code third-party/ratis} replaces the classes that have them.
  *
  * <p>This package may use {@code apply}, {@code directory}, {@code disk}, {@code incarnation},
  * {@code peer}, {@code log}, {@code membership}, {@code options} and {@code transport}.

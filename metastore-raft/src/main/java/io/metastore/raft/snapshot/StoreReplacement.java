@@ -5,7 +5,6 @@ import io.metastore.core.compact.Compactor;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
-import io.metastore.raft.apply.ApplyLoop;
 import io.metastore.raft.apply.Flusher;
 import io.metastore.raft.apply.ReplaceableEngine;
 import io.metastore.raft.directory.StoreFolders;
@@ -13,9 +12,7 @@ import io.metastore.raft.transport.PeerAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +36,6 @@ public final class StoreReplacement {
 
   private final SnapshotInstaller installer;
   private final Parts parts;
-  private final ApplyLoop applyLoop;
   private final TaskScope scope;
   private final SnapshotFetches fetches;
   // True if the files of the present store must be kept when it is replaced.
@@ -53,12 +49,10 @@ public final class StoreReplacement {
    * @param folder folder of the present store
    * @param scope scope of the tasks that fetch a snapshot and remove a store
    */
-  public StoreReplacement(
-      SnapshotInstaller installer, Path folder, Parts parts, ApplyLoop applyLoop, TaskScope scope) {
+  public StoreReplacement(SnapshotInstaller installer, Path folder, Parts parts, TaskScope scope) {
     this.installer = installer;
     this.folder = folder;
     this.parts = parts;
-    this.applyLoop = applyLoop;
     this.scope = scope;
     this.fetches = new SnapshotFetches(scope);
   }
@@ -83,23 +77,16 @@ public final class StoreReplacement {
   }
 
   /**
-   * Replaces the open store by the fetched snapshot. Returns its state when readers see it.
+   * Replaces the open store by the fetched snapshot, and returns its state. Only the apply thread
+   * may call this, between two drains.
    *
    * @throws IOException if there is none
-   * @throws ExecutionException if the node stops before that
    */
-  public StoreState install() throws IOException, ExecutionException, InterruptedException {
-    CompletableFuture<Optional<StoreState>> installed = new CompletableFuture<>();
-    // Taken on the apply thread: if that has ended, the installer must still close the store.
-    applyLoop
-        .swapEngine(
-            () -> {
-              Optional<SnapshotInstaller.Installed> snapshot = installer.take();
-              snapshot.ifPresent(this::replaceBy);
-              installed.complete(snapshot.map(SnapshotInstaller.Installed::state));
-            })
-        .get();
-    return installed.get().orElseThrow(() -> new IOException("no snapshot was received"));
+  public StoreState install() throws IOException {
+    SnapshotInstaller.Installed snapshot =
+        installer.take().orElseThrow(() -> new IOException("no snapshot was received"));
+    replaceBy(snapshot);
+    return snapshot.state();
   }
 
   /** Keeps the files of the present store when it is replaced, because its contents are wrong. */

@@ -1,8 +1,10 @@
 package io.metastore.raft.transport;
 
-import io.metastore.raft.log.HandoverQueue;
+import io.metastore.raft.log.StageQueue;
+import io.metastore.raft.log.Wakeup;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Frames that wait to be written to one connection, so that a member that does not read holds up no
@@ -18,8 +20,9 @@ final class FrameWriter {
   private static final int FRAMES_MAX = 1 << 16;
   private static final long BYTES_MAX = 64L << 20;
 
-  private final HandoverQueue<Frame> waiting =
-      new HandoverQueue<>(FRAMES_MAX, frame -> frame.body().length, BYTES_MAX);
+  private final Wakeup wakeup = new Wakeup(this::isDue);
+  private final StageQueue<Frame> waiting =
+      new StageQueue<>(FRAMES_MAX, frame -> frame.body().length, BYTES_MAX, wakeup::check);
 
   /**
    * Adds a frame.
@@ -27,18 +30,22 @@ final class FrameWriter {
    * @return false if too much is waiting already, or the connection has ended
    */
   boolean offer(Frame frame) {
-    return waiting.offer(frame) == HandoverQueue.Offer.ACCEPTED;
+    return waiting.offer(frame) == StageQueue.Offer.ACCEPTED;
   }
 
   /** Writes frames as they come, until {@link #close}. For one task. */
   void run(Sink connection) throws IOException, InterruptedException {
-    while (true) {
-      List<Frame> frames = waiting.take(1, Long.MAX_VALUE);
-      if (frames.isEmpty()) {
-        return;
+    while (!waiting.isClosed()) {
+      wakeup.await();
+      Optional<Frame> next = waiting.poll();
+      if (next.isPresent()) {
+        connection.write(next.get());
       }
-      connection.write(frames.getFirst());
     }
+  }
+
+  private boolean isDue() {
+    return waiting.isReady() || waiting.isClosed();
   }
 
   /** Drops what is waiting, and all that comes later. */

@@ -22,17 +22,21 @@ import io.metastore.core.message.Proposal;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.HookedProvider;
-import io.metastore.raft.log.Batcher;
 import io.metastore.testkit.storage.TestThreads;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -54,6 +58,7 @@ final class ApplyLoopTest {
           applied.add(proposals);
         }
       };
+  private final Log log = new Log();
   private volatile boolean broken;
   private StorageEngine engine;
   private StateMachine machine;
@@ -66,7 +71,46 @@ final class ApplyLoopTest {
             .open(StorageOptions.of(directory));
     machine = StateMachine.open(engine, LocalProposals.NONE);
     loop = new ApplyLoop(machine, new Flusher(engine, machine), metrics);
+    loop.follow(log);
     scope.fork("commit", loop::run);
+  }
+
+  /** Log whose commits each have a future: true when it is applied, false if it never is. */
+  private static final class Log implements CommittedLog {
+    private final BlockingQueue<Commit> committed = new LinkedBlockingQueue<>();
+    private final Map<Long, CompletableFuture<Boolean>> done = new ConcurrentHashMap<>();
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    private volatile boolean unreadable;
+
+    @Override
+    public boolean isDue() {
+      return !committed.isEmpty();
+    }
+
+    @Override
+    public List<Commit> next() throws IOException {
+      if (unreadable) {
+        throw new IOException("of this test");
+      }
+      List<Commit> drain = new ArrayList<>();
+      committed.drainTo(drain);
+      return drain;
+    }
+
+    @Override
+    public void applied(Commit last) {
+      done.forEach(
+          (index, outcome) -> {
+            if (index <= last.index()) {
+              outcome.complete(true);
+            }
+          });
+    }
+
+    @Override
+    public void end() {
+      ended.complete(false);
+    }
   }
 
   private void beforeCommit() {
@@ -98,7 +142,10 @@ final class ApplyLoopTest {
 
   private CompletableFuture<Boolean> handOver(int index) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
-    loop.commit(commit(index), done);
+    log.done.put((long) index, done);
+    var unused = log.ended.thenAccept(done::complete);
+    log.committed.add(commit(index));
+    loop.wake();
     return done;
   }
 
@@ -130,24 +177,6 @@ final class ApplyLoopTest {
   }
 
   @Test
-  void aFullQueueHoldsTheLogBack() throws Exception {
-    var unused = begin(1);
-    List<CompletableFuture<Boolean>> queued = new CopyOnWriteArrayList<>();
-    Thread log =
-        Thread.ofPlatform()
-            .start(
-                () ->
-                    IntStream.rangeClosed(2, Batcher.COUNT_MAX + 2)
-                        .forEach(index -> queued.add(handOver(index))));
-    TestThreads.await("the log waits", () -> log.getState() == Thread.State.WAITING);
-    assertEquals(Batcher.COUNT_MAX, queued.size());
-    commits.release(3);
-    log.join();
-    assertTrue(queued.getLast().get());
-    assertEquals(List.of(1, Batcher.COUNT_MAX, 1), applied);
-  }
-
-  @Test
   void aCommitIsDoneWhenReadersSeeIt() throws Exception {
     CompletableFuture<Boolean> done = begin(1);
     assertFalse(done.isDone());
@@ -172,12 +201,24 @@ final class ApplyLoopTest {
   }
 
   @Test
-  void commitsContinueAfterThoseOfANewEngine() throws Exception {
+  void maintenanceDoesNotWaitForAllCommits() throws Exception {
+    var unused = begin(1);
+    CompletableFuture<Boolean> later = handOver(2);
+    List<Long> seen = new CopyOnWriteArrayList<>();
+    CompletableFuture<Boolean> maintained =
+        maintain(() -> !seen.add(machine.state().appliedIndex()));
     commits.release(2);
-    loop.swapEngine(() -> machine.apply(List.of(commit(1), commit(2)))).get();
-    assertTrue(apply(3));
-    assertEquals(List.of(1), applied);
-    assertEquals(3, machine.state().appliedIndex());
+    assertTrue(later.get());
+    assertTrue(maintained.get());
+    assertEquals(List.of(1L), seen);
+  }
+
+  @Test
+  void aFailureOfTheLogReachesTheScope() {
+    log.unreadable = true;
+    assertFalse(apply(1));
+    ExecutionException thrown = assertThrows(ExecutionException.class, scope::join);
+    assertInstanceOf(IOException.class, thrown.getCause());
   }
 
   @Test
@@ -205,48 +246,17 @@ final class ApplyLoopTest {
   }
 
   @Test
-  void closeLetsABatchEndAndAppliesNoFurtherOne() throws Exception {
-    CompletableFuture<Boolean> done = begin(1);
-    loop.close();
-    loop.close();
-    commits.release(2);
-    assertTrue(done.get());
-    assertFalse(apply(2));
-    scope.join();
-    assertEquals(1, machine.state().appliedIndex());
-  }
-
-  @Test
-  void aRefusedCommitDoesNotOvertakeThoseInTheQueue() throws Exception {
+  void closeAppliesOneMoreDrainAndNoFurtherOne() throws Exception {
     var unused = begin(1);
-    CompletableFuture<Boolean> queued = handOver(2);
+    CompletableFuture<Boolean> committed = handOver(2);
     loop.close();
-    CompletableFuture<Boolean> refused = new CompletableFuture<>();
-    CompletableFuture<Boolean> inOrder = refused.thenApply(visible -> queued.isDone());
-    Thread log = Thread.ofPlatform().start(() -> loop.commit(commit(3), refused));
-    TestThreads.await(
-        "the log waits", () -> refused.isDone() || log.getState() == Thread.State.WAITING);
-    commits.release(2);
-    assertTrue(inOrder.get());
-    assertFalse(refused.get());
+    loop.close();
+    commits.release(3);
+    scope.join();
+    assertTrue(committed.get());
+    assertFalse(apply(3));
+    assertFalse(maintain(() -> false).get());
     assertEquals(2, machine.state().appliedIndex());
-  }
-
-  @Test
-  void anInterruptOfMaintenanceDoesNotEndTheStage() {
-    Thread.currentThread().interrupt();
-    assertFalse(maintain(() -> false).join());
-    assertTrue(Thread.interrupted());
-    commits.release();
-    assertTrue(apply(1));
-  }
-
-  @Test
-  void anInterruptOfTheLogIsAFailureAndLeavesNoGap() {
-    Thread.currentThread().interrupt();
-    assertThrows(IllegalStateException.class, () -> apply(1));
-    commits.release();
-    assertFalse(apply(2));
   }
 
   @Test

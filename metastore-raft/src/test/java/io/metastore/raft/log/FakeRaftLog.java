@@ -17,6 +17,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Log whose answers come from the test. Thread-safe. */
@@ -31,7 +32,8 @@ public final class FakeRaftLog implements RaftLog {
 
   private final BlockingQueue<Submission> submissions = new LinkedBlockingQueue<>();
   private final BlockingQueue<CompletableFuture<Void>> rounds = new LinkedBlockingQueue<>();
-  private final Trigger trigger = new Trigger();
+  volatile boolean leads = true;
+  volatile Function<byte[], Appended> appends = group -> Appended.refused(retryable());
   volatile long leader = 2;
   volatile @Nullable Thread submitter;
   volatile CompletableFuture<Void> leaderChange = new CompletableFuture<>();
@@ -57,17 +59,20 @@ public final class FakeRaftLog implements RaftLog {
   }
 
   @Override
-  public void flush() {}
+  public Appended append(byte[] group) {
+    return appends.apply(group);
+  }
 
-  @Override
-  public Trigger trigger() {
-    return trigger;
+  /** Returns a stage for this log, with room for a number of proposals. */
+  public ProposeStage stage(int queueMax) {
+    var limits = new ProposeStage.Limits(queueMax, Long.MAX_VALUE, Long.MAX_VALUE);
+    return new ProposeStage(limits, () -> leads, TestTimer.SHARED, () -> 0);
   }
 
   /** Forks the tasks of a proposer. */
   public static void start(Proposer proposer, TaskScope scope) {
     scope.fork("proposal-sweeper", proposer.sweeper());
-    scope.fork("propose", () -> proposer.run(TestTimer.SHARED));
+    scope.fork("propose", proposer::run);
   }
 
   @Override

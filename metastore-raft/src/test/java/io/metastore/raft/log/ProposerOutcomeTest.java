@@ -46,7 +46,7 @@ final class ProposerOutcomeTest {
 
   private Proposer started(int queueMax, Duration drainMax) {
     Proposer proposer =
-        new Proposer(log, 99, queueMax, Long.MAX_VALUE, drainMax, LONG, NodeMetrics.NONE);
+        new Proposer(log, log.stage(queueMax), 99, drainMax, LONG, NodeMetrics.NONE);
     FakeRaftLog.start(proposer, scope);
     return proposer;
   }

@@ -65,8 +65,7 @@ final class ProposerTest {
   }
 
   private Proposer started(int queueMax, Duration drainMax) {
-    Proposer proposer =
-        new Proposer(log, ORIGIN, queueMax, Long.MAX_VALUE, drainMax, LONG, metrics);
+    Proposer proposer = new Proposer(log, log.stage(queueMax), ORIGIN, drainMax, LONG, metrics);
     FakeRaftLog.start(proposer, scope);
     return proposer;
   }
@@ -110,7 +109,7 @@ final class ProposerTest {
 
   @Test
   void whatWaitsTogetherIsOneEntryAndRepliesMatchByPosition() throws Exception {
-    Proposer proposer = new Proposer(log, ORIGIN, 10, Long.MAX_VALUE, LONG, LONG, metrics);
+    Proposer proposer = new Proposer(log, log.stage(10), ORIGIN, LONG, LONG, metrics);
     List<CompletableFuture<Reply>> outcomes = new ArrayList<>();
     for (String key : List.of("a", "b", "c")) {
       outcomes.add(proposer.propose(proposal(key), LONG));
@@ -182,7 +181,7 @@ final class ProposerTest {
   private static List<String> proposeMany(
       Proposer proposer, List<CompletableFuture<Reply>> outcomes) {
     List<String> keys = new ArrayList<>();
-    for (int i = 0; i < Batcher.COUNT_MAX; i++) {
+    for (int i = 0; i < StageQueue.COUNT_MAX; i++) {
       keys.add("m" + i);
       outcomes.add(proposer.propose(proposal("m" + i), LONG));
     }
@@ -207,11 +206,11 @@ final class ProposerTest {
 
   @Test
   void anEntryIsBoundedByCountAndBytes() throws Exception {
-    Proposer proposer = new Proposer(log, ORIGIN, 5000, Long.MAX_VALUE, LONG, LONG, metrics);
-    for (int i = 0; i < Batcher.COUNT_MAX + 1; i++) {
+    Proposer proposer = new Proposer(log, log.stage(5000), ORIGIN, LONG, LONG, metrics);
+    for (int i = 0; i < StageQueue.COUNT_MAX + 1; i++) {
       unheard.add(proposer.propose(proposal("k"), LONG));
     }
-    String large = "x".repeat((int) Batcher.BYTES_MAX / 2);
+    String large = "x".repeat((int) StageQueue.BYTES_MAX / 2);
     unheard.add(proposer.propose(proposal(large), LONG));
     unheard.add(proposer.propose(proposal(large), LONG));
     FakeRaftLog.start(proposer, scope);
@@ -221,13 +220,13 @@ final class ProposerTest {
       sizes.add(keys(submission).size());
       apply(proposer, submission);
     }
-    assertEquals(List.of(Batcher.COUNT_MAX, 2, 1), sizes);
+    assertEquals(List.of(StageQueue.COUNT_MAX, 2, 1), sizes);
     proposer.close();
   }
 
   @Test
   void aFullQueueRefuses() throws Exception {
-    Proposer proposer = new Proposer(log, ORIGIN, 2, Long.MAX_VALUE, Duration.ZERO, LONG, metrics);
+    Proposer proposer = new Proposer(log, log.stage(2), ORIGIN, Duration.ZERO, LONG, metrics);
     unheard.add(proposer.propose(proposal("a"), LONG));
     unheard.add(proposer.propose(proposal("b"), LONG));
     assertEquals(
@@ -238,7 +237,7 @@ final class ProposerTest {
 
   @Test
   void aFullQueueTakesCommandsForLeases() throws Exception {
-    Proposer proposer = new Proposer(log, ORIGIN, 1, Long.MAX_VALUE, Duration.ZERO, LONG, metrics);
+    Proposer proposer = new Proposer(log, log.stage(1), ORIGIN, Duration.ZERO, LONG, metrics);
     unheard.add(proposer.propose(proposal("a"), LONG));
     for (Proposal proposal :
         List.of(
@@ -441,9 +440,8 @@ final class ProposerTest {
     Proposer proposer =
         new Proposer(
             roundLog,
+            roundLog.stage(50),
             ORIGIN,
-            50,
-            Long.MAX_VALUE,
             Duration.ofMillis(drainMillis),
             LONG,
             NodeMetrics.NONE);

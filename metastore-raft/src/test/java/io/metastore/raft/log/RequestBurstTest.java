@@ -20,6 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests of the proposals and reads that one thread brings in a {@link Burst}. */
 final class RequestBurstTest {
@@ -38,7 +40,7 @@ final class RequestBurstTest {
 
   /** Returns a proposer whose loop waits, so that it takes nothing unless it is woken. */
   private Proposer idle(NodeMetrics metrics) {
-    Proposer proposer = new Proposer(log, 1, 100, Long.MAX_VALUE, LONG, LONG, metrics);
+    Proposer proposer = new Proposer(log, log.stage(100), 1, LONG, LONG, metrics);
     FakeRaftLog.start(proposer, scope);
     TestThreads.await(
         "the loop waits",
@@ -59,14 +61,32 @@ final class RequestBurstTest {
   }
 
   @Test
-  void proposalsAreOneEntryThatTheStageSends() throws Exception {
+  void proposalsAtALeaderAreOneEntryThatTheStageSends() throws Exception {
     propose(idle(new NodeMetrics() {}), 3);
     assertEquals(3, EntryCodec.proposals(log.submitted().entry()).size());
     assertEquals("burst-test/propose", Objects.requireNonNull(log.submitter).getName());
   }
 
   @Test
-  void proposalsBeyondTheWindowFollowWithoutAnotherBurst() throws Exception {
+  void aFollowerSendsItsEntryAtTheEndOfTheBurst() throws Exception {
+    log.leads = false;
+    propose(idle(new NodeMetrics() {}), 3);
+    assertEquals(Thread.currentThread(), log.submitter);
+    assertEquals(3, EntryCodec.proposals(log.submitted().entry()).size());
+  }
+
+  @Test
+  void aCallerWithoutABurstLeavesTheSendingToTheStage() throws Exception {
+    log.leads = false;
+    outcomes.add(idle(new NodeMetrics() {}).propose(PUT, LONG));
+    log.submitted();
+    assertEquals("burst-test/propose", Objects.requireNonNull(log.submitter).getName());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void proposalsBeyondTheWindowFollowWithoutAnotherBurst(boolean leads) throws Exception {
+    log.leads = leads;
     Proposer proposer = idle(new NodeMetrics() {});
     for (int i = 0; i < Window.BATCHES_MAX + 2; i++) {
       propose(proposer, 1);
@@ -82,8 +102,10 @@ final class RequestBurstTest {
     assertEquals(2, EntryCodec.proposals(log.submitted().entry()).size());
   }
 
-  @Test
-  void aFailureOfTheSendingFailsTheMemberAndNotTheThread() {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aFailureOfTheSendingFailsTheMemberAndNotTheThread(boolean leads) {
+    log.leads = leads;
     IllegalStateException failure = new IllegalStateException("of this test");
     NodeMetrics failing =
         new NodeMetrics() {

@@ -2,12 +2,14 @@ package io.metastore.raft.ratis;
 
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.member.ClusterVersion;
+import io.metastore.core.task.TaskScope;
 import io.metastore.raft.Nodes;
 import io.metastore.raft.TestTimer;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.incarnation.Incarnation;
 import io.metastore.raft.incarnation.PeerVersions;
 import io.metastore.raft.incarnation.Removals;
+import io.metastore.raft.log.Wakeup;
 import io.metastore.raft.ratis.peer.LocalMember;
 import io.metastore.raft.ratis.peer.PeerSettings;
 import io.metastore.raft.ratis.peer.PeerTiming;
@@ -49,7 +51,6 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
@@ -58,12 +59,12 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.impl.PrivateAccess;
+import org.apache.ratis.server.impl.StateMachineUpdater;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.segmented.LogWorkers;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachine;
-import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -98,6 +99,12 @@ public final class LoneFollower implements AutoCloseable {
   /** Completed when the state machine has changed over to a snapshot. */
   public final CompletableFuture<Void> reloaded = new CompletableFuture<>();
 
+  /** Runs when a snapshot has stored its configuration, and before the store changes over. */
+  public volatile Runnable pausing = () -> {};
+
+  /** Index of the last applied entry that is no command. */
+  public volatile long lastOwnEntry = -1;
+
   public volatile boolean electable = true;
   public volatile ClusterVersion version = ClusterVersion.OLDEST;
   public final CompletableFuture<String> outdated = new CompletableFuture<>();
@@ -124,6 +131,7 @@ public final class LoneFollower implements AutoCloseable {
   private final String nobody = "127.0.0.1:" + othersPort;
   private final List<SocketAddress> listen;
   private final RaftServer server;
+  private final TaskScope stage = TaskScope.open("follower");
 
   /** State machine whose flush is part of each write to the log. */
   private final class Hooks extends BaseStateMachine implements StateMachine.DataApi {
@@ -157,9 +165,13 @@ public final class LoneFollower implements AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Message> applyTransaction(TransactionContext command) {
-      executing.complete(null);
-      return executed.thenApply(done -> Message.EMPTY);
+    public void pause() {
+      pausing.run();
+    }
+
+    @Override
+    public void notifyTermIndexUpdated(long term, long index) {
+      lastOwnEntry = index;
     }
 
     @Override
@@ -238,6 +250,24 @@ public final class LoneFollower implements AutoCloseable {
             .setStateMachineRegistry(group -> new Hooks())
             .build();
     server.start();
+    StateMachineUpdater updater = StateMachineUpdater.of(server.getDivision(GROUP));
+    Wakeup wakeup = new Wakeup(updater::isDue);
+    updater.attach(wakeup::check);
+    stage.fork("commit", () -> commitLoop(updater, wakeup));
+  }
+
+  private void commitLoop(StateMachineUpdater updater, Wakeup wakeup) throws Exception {
+    try {
+      while (true) {
+        wakeup.await();
+        if (!updater.next(1, 1).isEmpty()) {
+          executing.complete(null);
+          executed.get();
+        }
+      }
+    } finally {
+      updater.detach();
+    }
   }
 
   private PeerSettings settings(Incarnation incarnation) {
@@ -405,6 +435,7 @@ public final class LoneFollower implements AutoCloseable {
       server.close();
     } finally {
       closed.set(true);
+      stage.close();
     }
   }
 

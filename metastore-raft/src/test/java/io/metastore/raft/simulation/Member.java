@@ -104,9 +104,8 @@ final class Member {
     proposer =
         new Proposer(
             log,
+            log.stage,
             random.nextLong() | 1,
-            1 << 10,
-            Long.MAX_VALUE,
             TIMEOUT,
             ELECTION.multipliedBy(2),
             NodeMetrics.NONE);
@@ -171,7 +170,7 @@ final class Member {
     machine.member = this;
     Hooks.fork(scope, "commit", applyLoop::run);
     Hooks.fork(scope, "proposal-sweeper", proposer.sweeper());
-    Hooks.fork(scope, "propose", () -> proposer.run(timer));
+    Hooks.fork(scope, "propose", proposer::run);
     if (program.has(Kind.REPLACE)) {
       membership.start(scope);
     }
@@ -180,7 +179,7 @@ final class Member {
     }
     Hooks.fork(scope, "lease-expirer", expirer::run);
 
-    Hooks.fork(scope, "updater", () -> log.updateLoop(applyLoop));
+    log.feed(applyLoop);
     if (program.has(Kind.CRASH) || program.has(Kind.STOP)) {
       Hooks.fork(scope, "flush", () -> flushLoop(flusher));
     }

@@ -5,11 +5,13 @@ import io.metastore.core.apply.EntryGroup;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.raft.apply.ApplyLoop;
+import io.metastore.raft.apply.CommittedLog;
+import io.metastore.raft.log.ProposeStage;
 import io.metastore.raft.log.RaftLog;
-import io.metastore.raft.log.Trigger;
 import io.metastore.raft.ratis.LogParts;
-import io.metastore.raft.simulation.Scheduler.Task;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -17,9 +19,18 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Log of one member, with what the member knows of the cluster. */
-final class MemberLog implements RaftLog {
+final class MemberLog implements RaftLog, CommittedLog {
   private static final int NOBODY = -1;
 
+  /** Two large entries wait, and a third one is refused. */
+  private static final ProposeStage.Limits LIMITS =
+      new ProposeStage.Limits(1 << 10, Long.MAX_VALUE, 40_000);
+
+  /** Time for which the leader's disk is busy with a group. */
+  private static final Duration WRITE = Duration.ofNanos(200_000);
+
+  final ProposeStage stage;
+  private final ScopeTimer timer;
   private final Cluster cluster;
   private final int member;
   private final Machine machine;
@@ -32,7 +43,9 @@ final class MemberLog implements RaftLog {
   private @Nullable Reign reign;
   private long committed;
   private long delivered;
-  private @Nullable Task updater;
+  private boolean applying;
+  private final List<Reign.Entry> drain = new ArrayList<>();
+  private Runnable wakeCommitStage = () -> {};
 
   /**
    * Creates the log of a member that runs.
@@ -53,7 +66,9 @@ final class MemberLog implements RaftLog {
     this.id = cluster.identities.id(member);
     this.committed = applied;
     this.delivered = applied;
-    this.parts = new LogParts(this::appendGroup, timer, applied);
+    this.parts = new LogParts(applied);
+    this.timer = timer;
+    this.stage = new ProposeStage(LIMITS, () -> reign != null, timer, () -> 0);
   }
 
   private static <T> CompletableFuture<T> refused(String why) {
@@ -62,7 +77,7 @@ final class MemberLog implements RaftLog {
 
   @Override
   public CompletableFuture<Void> submit(byte[] entry) {
-    return atLeader(log -> log.parts.append(entry));
+    return atLeader(log -> log.stage.append(entry));
   }
 
   @Override
@@ -92,6 +107,11 @@ final class MemberLog implements RaftLog {
                   }
                 });
     return outcome;
+  }
+
+  @Override
+  public Appended append(byte[] group) {
+    return new Appended(timer.delay(WRITE), appendGroup(group));
   }
 
   private CompletableFuture<Void> appendGroup(byte[] group) {
@@ -156,7 +176,7 @@ final class MemberLog implements RaftLog {
     leader = next.leader;
     Reign before = reign;
     reign = next.leader == member ? next : null;
-    end(before);
+    endReign(before);
   }
 
   /** Called when this member has heard of no leader, or of no majority, for an election timeout. */
@@ -164,11 +184,12 @@ final class MemberLog implements RaftLog {
     leader = NOBODY;
     Reign before = reign;
     reign = null;
-    end(before);
+    endReign(before);
   }
 
-  private void end(@Nullable Reign before) {
+  private void endReign(@Nullable Reign before) {
     leadershipChanged.run();
+    stage.leadershipChanged();
     if (before != null) {
       before.end();
     }
@@ -178,53 +199,47 @@ final class MemberLog implements RaftLog {
   void committed(long index) {
     if (index > committed) {
       committed = index;
-      if (updater != null) {
-        Scheduler.current().wake(updater);
-      }
+      wakeCommitStage.run();
     }
   }
 
-  /** Hands over committed entries, as Ratis does. */
-  void updateLoop(ApplyLoop applyLoop) throws InterruptedException {
-    updater = Scheduler.current().running();
-    CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
-    while (true) {
-      while (delivered >= committed) {
-        Scheduler.current().park();
-      }
+  /** Lets a commit stage take the committed entries. */
+  void feed(ApplyLoop applyLoop) {
+    wakeCommitStage = applyLoop::wake;
+    applyLoop.follow(this);
+  }
+
+  @Override
+  public boolean isDue() {
+    return applying || delivered < committed;
+  }
+
+  @Override
+  public List<Commit> next() {
+    List<Commit> commits = new ArrayList<>();
+    while (delivered < committed && !cluster.replication.entry(delivered + 1).isEmpty()) {
+      Reign.Entry entry = cluster.replication.entry(++delivered);
+      drain.add(entry);
+      commits.add(
+          new Commit(delivered, entry.term, EntryGroup.split(ByteBuffer.wrap(entry.group))));
+    }
+    if (commits.isEmpty() && delivered < committed) {
       long index = delivered + 1;
-      Reign.Entry entry = cluster.replication.entry(index);
-      if (entry.isEmpty()) {
-        Hooks.join(last);
-        parts.advance(index);
-        delivered = index;
-        applied(entry);
-        leadershipChanged.run();
-      } else {
-        last = deliver(applyLoop, index, entry);
-        delivered = index;
-      }
+      parts.advance(index);
+      delivered = index;
+      applied(cluster.replication.entry(index));
+      leadershipChanged.run();
     }
+    setApplying(!commits.isEmpty());
+    return commits;
   }
 
-  private CompletableFuture<Void> deliver(ApplyLoop applyLoop, long index, Reign.Entry entry) {
-    CompletableFuture<Boolean> done = new CompletableFuture<>();
-    CompletableFuture<Void> finished =
-        done.thenAccept(
-            visible -> {
-              if (visible) {
-                parts.advance(index);
-                applied(entry);
-              } else {
-                parts.end();
-              }
-            });
-    if (reign != null) {
-      trigger().pauseUntil(done);
-    }
-    applyLoop.commit(
-        new Commit(index, entry.term, EntryGroup.split(ByteBuffer.wrap(entry.group))), done);
-    return finished;
+  @Override
+  public void applied(Commit last) {
+    parts.advance(last.index());
+    drain.forEach(this::applied);
+    drain.clear();
+    setApplying(delivered < committed);
   }
 
   private void applied(Reign.Entry entry) {
@@ -234,13 +249,14 @@ final class MemberLog implements RaftLog {
   }
 
   @Override
-  public void flush() {
-    parts.flush();
+  public void end() {
+    parts.end();
+    setApplying(false);
   }
 
-  @Override
-  public Trigger trigger() {
-    return parts.trigger();
+  private void setApplying(boolean now) {
+    applying = now;
+    stage.storeApplies(now);
   }
 
   @Override

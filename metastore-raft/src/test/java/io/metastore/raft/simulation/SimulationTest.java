@@ -66,10 +66,10 @@ class SimulationTest {
   @Test
   @Tag("long")
   void aLostWakeUpIsFoundAndRepeatedExactly() {
-    String type = "io.metastore.raft.log.Trigger";
-    String found = find(new Planted(type, "Condition.signalAll", null));
+    String type = "io.metastore.raft.log.ProposeStage";
+    String found = find(new Planted(type, "Wakeup.check", null));
     assertTrue(found.contains("nothing waits without a reason"), found);
-    assertEquals(found, find(new Planted(type, "Condition.signalAll", null)));
+    assertEquals(found, find(new Planted(type, "Wakeup.check", null)));
   }
 
   @Test

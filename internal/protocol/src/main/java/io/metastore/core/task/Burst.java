@@ -10,7 +10,7 @@ import java.util.function.IntSupplier;
  * one alone, and often the processor from the thread that has the others.
  *
  * <p>Within a burst a thread must not wait for the result of a hand-over. Each thread has its own
- * burst. A burst only postpones; it never decides which thread does something.
+ * burst.
  */
 public final class Burst {
   private static final ThreadLocal<Burst> OWN = ThreadLocal.withInitial(Burst::new);
@@ -57,6 +57,11 @@ public final class Burst {
     } else if (!burst.handovers.contains(handover)) {
       burst.handovers.add(handover);
     }
+  }
+
+  /** Returns true if this thread is in a burst. */
+  public static boolean isRunning() {
+    return OWN.get().running;
   }
 
   /** Makes all hand-overs in their order, even if one throws. */

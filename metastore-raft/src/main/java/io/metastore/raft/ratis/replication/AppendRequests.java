@@ -1,6 +1,6 @@
 package io.metastore.raft.ratis.replication;
 
-import io.metastore.raft.log.Batcher;
+import io.metastore.raft.log.StageQueue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +59,7 @@ final class AppendRequests {
     long bytes = 0;
     LogEntryProto next = fits ? log.get(first) : null;
     while (next != null
-        && (entries.isEmpty() || bytes + next.getSerializedSize() <= Batcher.BYTES_MAX)) {
+        && (entries.isEmpty() || bytes + next.getSerializedSize() <= StageQueue.BYTES_MAX)) {
       bytes += next.getSerializedSize();
       entries.add(next);
       next = log.get(next.getIndex() + 1);

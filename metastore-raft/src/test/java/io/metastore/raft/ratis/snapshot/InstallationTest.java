@@ -15,6 +15,7 @@ import io.metastore.raft.ratis.file.LogFiles;
 import io.metastore.raft.transport.PeerAddress;
 import io.metastore.raft.transport.RequestKind;
 import io.metastore.testkit.Await;
+import io.metastore.testkit.storage.TestThreads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -54,9 +55,13 @@ final class InstallationTest {
     commit(command(1, 1, "slow"), follower.configuration(1, 2, 1, 2, 3));
     Nodes.get(follower.executing);
     follower.fetched.complete(TermIndex.valueOf(1, 12));
+    follower.pausing =
+        () -> {
+          follower.executed.complete(null);
+          TestThreads.await("the old configuration is applied", () -> follower.lastOwnEntry == 2);
+        };
     awaitNotice(InstallSnapshotResult.SNAPSHOT_INSTALLED);
 
-    follower.executed.complete(null);
     Nodes.get(follower.reloaded);
     requireStoredConfiguration(10);
   }

@@ -1,4 +1,4 @@
-package io.metastore.raft.ratis;
+package io.metastore.raft.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Positions of a log whose answers the test gives. Entries are named by their sizes in bytes. */
-class GroupAppenderTest {
+class ProposeStageTest {
   private static final int WAITING_MAX = 100_000;
 
   private final List<List<Integer>> positions = new CopyOnWriteArrayList<>();
@@ -31,20 +31,16 @@ class GroupAppenderTest {
   private final List<CompletableFuture<Void>> outcomes = new ArrayList<>();
   private final List<CompletableFuture<Void>> writes = new CopyOnWriteArrayList<>();
   private final List<Thread> appenders = new CopyOnWriteArrayList<>();
-  private final GroupAppender appender =
-      new GroupAppender(this::log, TestTimer.SHARED, WAITING_MAX, () -> 0);
+  private final FakeRaftLog log = new FakeRaftLog();
+  private final ProposeStage stage =
+      new ProposeStage(
+          new ProposeStage.Limits(1, 1, WAITING_MAX), () -> log.leads, TestTimer.SHARED, () -> 0);
   private final TaskScope scope = TaskScope.open("test");
 
   @BeforeEach
   void start() {
-    scope.fork(
-        "propose",
-        () -> {
-          while (true) {
-            appender.trigger().await();
-            appender.flush();
-          }
-        });
+    log.appends = this::log;
+    scope.fork("propose", () -> stage.run(proposals -> {}, log));
   }
 
   @AfterEach
@@ -52,19 +48,18 @@ class GroupAppenderTest {
     scope.close();
   }
 
-  private GroupAppender.Appended log(byte[] group) {
+  private RaftLog.Appended log(byte[] group) {
     appenders.add(Thread.currentThread());
     writes.add(new CompletableFuture<>());
     answers.add(new CompletableFuture<>());
-    GroupAppender.Appended appended =
-        new GroupAppender.Appended(writes.getLast(), answers.getLast());
+    RaftLog.Appended appended = new RaftLog.Appended(writes.getLast(), answers.getLast());
     positions.add(
         EntryGroup.split(ByteBuffer.wrap(group)).stream().map(ByteBuffer::remaining).toList());
     return appended;
   }
 
   private void append(int size) {
-    outcomes.add(appender.append(new byte[size]));
+    outcomes.add(stage.append(new byte[size]));
   }
 
   private void awaitPositions(int count) {
@@ -105,14 +100,22 @@ class GroupAppenderTest {
 
   @Test
   void entriesThatComeWhileTheStoreIsBusyShareTheNextPosition() {
-    CompletableFuture<Void> applied = new CompletableFuture<>();
-    appender.trigger().pauseUntil(applied);
+    stage.storeApplies(true);
     append(1);
     append(2);
     assertEquals(List.of(), positions);
-    applied.complete(null);
+    stage.storeApplies(false);
     awaitPositions(1);
     assertEquals(List.of(List.of(1, 2)), positions);
+  }
+
+  @Test
+  void aDeposedLeaderDoesNotWaitForItsStore() {
+    stage.storeApplies(true);
+    append(1);
+    log.leads = false;
+    stage.leadershipChanged();
+    awaitPositions(1);
   }
 
   @Test
@@ -136,7 +139,7 @@ class GroupAppenderTest {
     assertEquals(List.of(List.of(1), List.of(WAITING_MAX)), positions);
     append(2);
     assertFalse(outcomes.get(3).isDone());
-    assertEquals(new Backlog("entries", 2, WAITING_MAX), appender.backlog());
+    assertEquals(new Backlog("entries", 2, WAITING_MAX), stage.backlog());
   }
 
   @Test

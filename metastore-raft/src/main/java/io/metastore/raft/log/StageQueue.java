@@ -1,0 +1,238 @@
+package io.metastore.raft.log;
+
+import io.metastore.core.consensus.Backlog;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+
+/**
+ * Bounded queue between any threads and the one loop that empties it (ADR 66).
+ *
+ * <p><b>A batch is what has arrived while its stage was busy.</b> No batch waits for a time, or for
+ * a caller. A batch stays in the queue's {@link Window} until it is answered, and a full window
+ * holds the next batch back.
+ *
+ * <p>The queue reports its changes, and the stage's {@link Wakeup} decides whether the stage runs.
+ *
+ * <p>Thread-safe. Only {@link #awaitAnswered} blocks. Closing twice is harmless.
+ */
+public final class StageQueue<T> {
+  /** Maximum number of elements in a batch. More would not make the batches fewer. */
+  public static final int COUNT_MAX = 1024;
+
+  /** Maximum size of a batch in bytes, unless a single element is larger. */
+  public static final long BYTES_MAX = 1L << 20;
+
+  /** Result of {@link #offer}. */
+  public enum Offer {
+    /** The element is in the queue. */
+    ACCEPTED,
+    /** The queue has no room. */
+    FULL,
+    /** The queue is closed. */
+    CLOSED
+  }
+
+  /**
+   * Elements that pass the stage together.
+   *
+   * @param elements oldest first; the list is the stage's own
+   * @param answered completed by the stage when the batch has its answer or is given up, which
+   *     makes room in the window
+   */
+  public record Batch<T>(List<T> elements, CompletableFuture<Void> answered) {}
+
+  private final int capacity;
+  private final ToLongFunction<T> size;
+  private final long capacityBytes;
+  private final Runnable changed;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition ending = lock.newCondition();
+  // Guarded by lock, like the fields below.
+  private final Deque<T> waiting = new ArrayDeque<>();
+  private final Window window = new Window();
+  private long waitingBytes;
+  private int pauses;
+  // These two are read without the lock.
+  private volatile boolean ready;
+  private volatile boolean closed;
+
+  /**
+   * Creates a queue.
+   *
+   * @param capacity maximum number of waiting elements, at least 1
+   * @param size size of an element in bytes; constant
+   * @param capacityBytes maximum size of the waiting elements; a single one may exceed it
+   * @param changed called without the queue's lock, after each change that leaves it ready or
+   *     closed
+   */
+  public StageQueue(int capacity, ToLongFunction<T> size, long capacityBytes, Runnable changed) {
+    this.capacity = capacity;
+    this.size = size;
+    this.capacityBytes = capacityBytes;
+    this.changed = changed;
+  }
+
+  /** Returns true if an element waits, and neither the window nor a pause holds it back. */
+  public boolean isReady() {
+    return ready;
+  }
+
+  /** Returns true if the queue accepts no more elements. */
+  public boolean isClosed() {
+    return closed;
+  }
+
+  /** Adds an element if there is room. */
+  public Offer offer(T element) {
+    return offer(element, false);
+  }
+
+  /**
+   * Adds an element.
+   *
+   * @param always true to add it even if there is no room
+   */
+  Offer offer(T element, boolean always) {
+    long bytes = size.applyAsLong(element);
+    return change(
+        () -> {
+          if (closed) {
+            return Offer.CLOSED;
+          }
+          boolean full = waiting.size() >= capacity || waitingBytes + bytes > capacityBytes;
+          if (full && !always && !waiting.isEmpty()) {
+            return Offer.FULL;
+          }
+          waiting.add(element);
+          waitingBytes += bytes;
+          return Offer.ACCEPTED;
+        });
+  }
+
+  /** Takes the oldest element, for a loop that is done with each element before the next. */
+  public Optional<T> poll() {
+    return ready ? change(() -> Optional.ofNullable(ready ? next() : null)) : Optional.empty();
+  }
+
+  /** Takes the next batch; empty unless the queue is ready. */
+  public Optional<Batch<T>> pollBatch() {
+    return ready ? change(() -> Optional.ofNullable(ready ? nextBatch() : null)) : Optional.empty();
+  }
+
+  private T next() {
+    waitingBytes -= size.applyAsLong(waiting.getFirst());
+    return waiting.removeFirst();
+  }
+
+  private Batch<T> nextBatch() {
+    List<T> elements = new ArrayList<>(Math.min(COUNT_MAX, waiting.size()));
+    long before = waitingBytes;
+    do {
+      elements.add(next());
+    } while (!waiting.isEmpty()
+        && elements.size() < COUNT_MAX
+        && before - waitingBytes + size.applyAsLong(waiting.getFirst()) <= BYTES_MAX);
+    Window.Slot slot = window.add(before - waitingBytes);
+    Batch<T> batch = new Batch<>(elements, new CompletableFuture<>());
+    var unused = batch.answered().thenRun(() -> update(slot::answered));
+    return batch;
+  }
+
+  /** Holds the elements back until a future has completed, normally or not. */
+  void pauseUntil(CompletableFuture<?> resumed) {
+    update(() -> pauses++);
+    var unused = resumed.whenComplete((done, failure) -> update(() -> pauses--));
+  }
+
+  private void update(Runnable change) {
+    boolean unused =
+        change(
+            () -> {
+              change.run();
+              return true;
+            });
+  }
+
+  private <R> R change(Supplier<R> change) {
+    R result;
+    boolean reported;
+    lock.lock();
+    try {
+      result = change.get();
+      ready = !waiting.isEmpty() && pauses == 0 && window.isOpen();
+      reported = ready || closed;
+      if (closed) {
+        ending.signalAll();
+      }
+    } finally {
+      lock.unlock();
+    }
+    if (reported) {
+      changed.run();
+    }
+    return result;
+  }
+
+  /** Returns the waiting elements, oldest first. */
+  List<T> waiting() {
+    lock.lock();
+    try {
+      return List.copyOf(waiting);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Returns the size of the waiting elements. */
+  Backlog backlog(String name) {
+    lock.lock();
+    try {
+      return new Backlog(name, waitingBytes, capacityBytes);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Accepts no more elements. Those in the queue can still be taken. */
+  public void close() {
+    update(() -> closed = true);
+  }
+
+  /** Closes the queue, and takes all remaining elements. */
+  public List<T> closeAndDrain() {
+    return change(
+        () -> {
+          closed = true;
+          List<T> left = List.copyOf(waiting);
+          waiting.clear();
+          waitingBytes = 0;
+          return left;
+        });
+  }
+
+  /** Waits until a closed queue is empty and all batches are answered. Returns false if not yet. */
+  boolean awaitAnswered(long nanos) throws InterruptedException {
+    lock.lockInterruptibly();
+    try {
+      long left = nanos;
+      while (!isAnswered() && left > 0) {
+        left = ending.awaitNanos(left);
+      }
+      return isAnswered();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private boolean isAnswered() {
+    return closed && waiting.isEmpty() && window.isEmpty();
+  }
+}

@@ -83,6 +83,7 @@
 
     <assertj.version>3.27.7</assertj.version>
     <checkstyle.version>13.11.0</checkstyle.version>
+    <corretto-crypto.version>2.5.0</corretto-crypto.version>
     <errorprone.version>2.52.0</errorprone.version>
     <htm.version>3.1.1</htm.version>
     <!-- 10.26.5 to 10.26.9 accept JSON objects as elements. -->

@@ -13,8 +13,9 @@
   <description>Server program with gRPC, HTTP, settings and command line, and its distribution.</description>
 
   <properties>
-    <!-- Platform of the runtime and of RocksDB's library: that of the build machine. -->
+    <!-- Platform of the runtime and of the native libraries: that of the build machine. -->
     <native.platform>linux64</native.platform>
+    <crypto.platform>linux-x86_64</crypto.platform>
   </properties>
 
   <dependencies>
@@ -187,6 +188,39 @@
               <overWriteReleases>true</overWriteReleases>
             </configuration>
           </execution>
+          <execution>
+            <!-- No dependency, because only the distribution has this library. -->
+            <id>crypto-library</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>software.amazon.cryptools</groupId>
+                  <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+                  <version>${corretto-crypto.version}</version>
+                  <classifier>${crypto.platform}</classifier>
+                  <includes>com/**</includes>
+                  <excludes>**/*.so</excludes>
+                  <outputDirectory>${project.build.directory}/crypto/${corretto-crypto.version}</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>software.amazon.cryptools</groupId>
+                  <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+                  <version>${corretto-crypto.version}</version>
+                  <classifier>${crypto.platform}</classifier>
+                  <includes>**/*.so</includes>
+                  <outputDirectory>${project.build.directory}/crypto</outputDirectory>
+                  <fileMappers>
+                    <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
+                  </fileMappers>
+                </artifactItem>
+              </artifactItems>
+              <overWriteReleases>true</overWriteReleases>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <!-- The plug-in also writes the main class into the module descriptor, for java -m io.metastore.app. -->
@@ -280,6 +314,27 @@
                 <argument>--date=2000-01-01T00:00:00Z</argument>
                 <argument>module-info.class</argument>
                 <argument>org</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <!--
+              The classes alone. The JVM would check the original's signature at each start, keep its classes out of the
+              start cache, and load its native library whenever it looks for any provider.
+            -->
+            <id>crypto-classes</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/jar</executable>
+              <workingDirectory>${project.build.directory}/crypto/${corretto-crypto.version}</workingDirectory>
+              <arguments>
+                <argument>--create</argument>
+                <argument>--file=${project.build.directory}/crypto/classes.jar</argument>
+                <argument>--date=2000-01-01T00:00:00Z</argument>
+                <argument>com</argument>
               </arguments>
             </configuration>
           </execution>
@@ -385,6 +440,7 @@
       </activation>
       <properties>
         <native.platform>linux-aarch64</native.platform>
+        <crypto.platform>linux-aarch_64</crypto.platform>
       </properties>
     </profile>
   </profiles>

@@ -101,6 +101,18 @@
       <destName>metastore-rocksdbjni-${project.version}.jar</destName>
       <fileMode>0644</fileMode>
     </file>
+    <file>
+      <source>${project.build.directory}/crypto/classes.jar</source>
+      <outputDirectory>lib</outputDirectory>
+      <destName>AmazonCorrettoCryptoProvider-${corretto-crypto.version}.jar</destName>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <!-- The JVM finds it here without an option, and it has the platform of the runtime. -->
+      <source>${project.build.directory}/crypto/libamazonCorrettoCryptoProvider.so</source>
+      <outputDirectory>runtime/lib</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
   </files>
 
   <dependencySets>

@@ -1,6 +1,7 @@
 package io.metastore.app;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.metastore.testkit.Await;
@@ -29,6 +30,7 @@ class WarmUpIT {
           "org.apache.ratis.proto.RaftProtos$AppendEntriesReplyProto");
 
   private static final String TLS_RECORDS = "sun.security.ssl.SSLSocketInputRecord";
+  private static final String NATIVE_AES = "com.amazon.corretto.crypto.provider.AesGcmSpi::";
 
   @TempDir private Path folder;
 
@@ -36,16 +38,15 @@ class WarmUpIT {
   void pathsOfRequestsAndOfReplicationAreCompiledWithoutARequest() throws Exception {
     assumeTrue(Files.exists(Command.home().resolve("cache/start.aot")), "needs the start cache");
     Path compiled = folder.resolve("compiled");
-    Map<String, String> options =
-        Map.of("METASTORE_JAVA_OPTS", "-Xlog:jit+compilation=debug:file=" + compiled);
-    try (ServerProcess server = ServerProcess.start(folder, options)) {
+    try (ServerProcess server = ServerProcess.start(folder, options(compiled))) {
       server.awaitLine("ready to serve client requests");
       assertFalse(server.errors().contains("warm-up"), server.errors());
-      // On an overloaded machine the member stops waiting for the compilers.
+      // On an overloaded machine, compilers that get no processor look idle.
       for (String name : UNUSED) {
         Await.until(name + " is compiled", () -> text(compiled).contains(name));
       }
       assertFalse(text(compiled).contains(TLS_RECORDS));
+      assertFalse(hasNativeCrypto(server));
     }
   }
 
@@ -53,13 +54,24 @@ class WarmUpIT {
   void tlsIsCompiledWithoutAConnectionIfTheMemberUsesIt() throws Exception {
     assumeTrue(Files.exists(Command.home().resolve("cache/start.aot")), "needs the start cache");
     Path compiled = folder.resolve("compiled");
-    Map<String, String> options =
-        Map.of("METASTORE_JAVA_OPTS", "-Xlog:jit+compilation=debug:file=" + compiled);
     String url = "--listen-metrics-urls=https://127.0.0.1:" + FreePorts.next();
-    try (ServerProcess server = ServerProcess.start(folder, options, "--auto-tls", url)) {
+    try (ServerProcess server = ServerProcess.start(folder, options(compiled), "--auto-tls", url)) {
       server.awaitLine("ready to serve client requests");
       Await.until("TLS is compiled", () -> text(compiled).contains(TLS_RECORDS));
+      assertTrue(hasNativeCrypto(server), server.errors());
+      Await.until("the training used native AES", () -> text(compiled).contains(NATIVE_AES));
     }
+  }
+
+  /** Returns the variables for a log of compilations, and for time to initialise all classes. */
+  private static Map<String, String> options(Path compiled) {
+    return Map.of(
+        "METASTORE_JAVA_OPTS",
+        "-Dmetastore.warm-up-seconds=120 -Xlog:jit+compilation=debug:file=" + compiled);
+  }
+
+  private static boolean hasNativeCrypto(ServerProcess server) {
+    return text(Path.of("/proc/" + server.pid() + "/maps")).contains("CorrettoCryptoProvider.so");
   }
 
   private static String text(Path file) {

@@ -190,13 +190,16 @@ final class ServeCommand implements Callable<Integer> {
       ServerConfig config, StorageEngineProvider engine, ServiceNotifier notifier, WarmUp warmUp)
       throws InterruptedException {
     ProcessEnd end = new ProcessEnd(notifier::stopping);
+    ServerConfig.Tls tls = config.service().tls();
+    boolean usesTls = tls.clients().tls().isPresent() || tls.peers().port().options().isPresent();
+    if (usesTls) {
+      NativeCrypto.install();
+    }
     Server.NodeStarter nodes =
         options -> {
           // The node is first, so that it votes and replicates during the warm-up.
           Node node = Node.start(options);
-          ServerConfig.Tls tls = config.service().tls();
-          warmUp.initializeClasses(
-              tls.clients().tls().isPresent() || tls.peers().port().options().isPresent());
+          warmUp.initializeClasses(usesTls);
           return node;
         };
     try {

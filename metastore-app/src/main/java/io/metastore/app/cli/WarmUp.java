@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import javax.management.JMException;
 import javax.management.JMRuntimeException;
@@ -34,8 +35,12 @@ final class WarmUp {
 
   private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
 
-  /** Under load the compilers stay busy for minutes, so the wait for them has a limit. */
-  private static final Duration WAIT_MAX = Duration.ofSeconds(5);
+  /**
+   * Limit of the initialisation of classes and the wait for the compilers together. Under load the
+   * compilers stay busy for minutes.
+   */
+  private static final Duration TIME_MAX =
+      Duration.ofSeconds(Integer.getInteger("metastore.warm-up-seconds", 10));
 
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(100);
 
@@ -47,7 +52,8 @@ final class WarmUp {
 
   private static final Pattern TLS_CLASS =
       Pattern.compile(
-          "sun.security|com.sun.crypto|javax.crypto|javax.net.ssl|io.netty.handler.ssl");
+          "sun.security|com.sun.crypto|javax.crypto|javax.net.ssl|io.netty.handler.ssl"
+              + "|com.amazon.corretto");
 
   /** The JVM's compilers. */
   interface Compilers {
@@ -63,10 +69,15 @@ final class WarmUp {
 
   private final Compilers compilers;
   private final List<String> classes;
+  private final LongSupplier nanoTime;
   private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
-  private WarmUp(Compilers compilers, List<String> classes) {
+  /** Belongs to the one thread that warms up. */
+  private long deadlineNanos;
+
+  private WarmUp(Compilers compilers, LongSupplier nanoTime, List<String> classes) {
     this.compilers = compilers;
+    this.nanoTime = nanoTime;
     this.classes = classes;
     if (classes.isEmpty()) {
       finished.complete(null);
@@ -92,10 +103,10 @@ final class WarmUp {
 
   /** Begins a warm-up with the files that {@code bin/make-start-cache} has written to a folder. */
   static WarmUp begin(String folder) {
-    return begin(folder, new HotSpot());
+    return begin(folder, new HotSpot(), System::nanoTime);
   }
 
-  static WarmUp begin(String folder, Compilers compilers) {
+  static WarmUp begin(String folder, Compilers compilers, LongSupplier nanoTime) {
     if (!folder.isEmpty()) {
       try {
         List<String> classes = Files.readAllLines(Path.of(folder, "start.classes"));
@@ -103,7 +114,7 @@ final class WarmUp {
           // With this directive, a thread that asks for a compilation by C1 waits for it. Otherwise
           // thousands would be queued, and C1 would spend half of its time searching the queue.
           compilers.addDirective(Path.of(folder, "start.directive"));
-          return new WarmUp(compilers, classes);
+          return new WarmUp(compilers, nanoTime, classes);
         }
       } catch (IOException | JMException | JMRuntimeException e) {
         LOG.atWarn()
@@ -112,7 +123,7 @@ final class WarmUp {
             .log("no warm-up, so the first requests are slow; run bin/make-start-cache");
       }
     }
-    return new WarmUp(compilers, List.of());
+    return new WarmUp(compilers, nanoTime, List.of());
   }
 
   /** Returns a future that completes when the warm-up is over. It never fails. */
@@ -122,14 +133,17 @@ final class WarmUp {
 
   /**
    * Initialises the classes, in the order of the training. Call this before the client port opens:
-   * two threads that initialise a library's classes in different orders can deadlock.
+   * two threads that initialise a library's classes in different orders can deadlock. The time of
+   * the warm-up counts from this call, because the node may have replayed its log for long.
    *
    * @param tls false to leave out the classes of TLS, and with them its methods
    */
   void initializeClasses(boolean tls) {
+    deadlineNanos = nanoTime.getAsLong() + TIME_MAX.toNanos();
     for (String name : classes) {
-      if (Thread.currentThread().isInterrupted()) {
-        return; // a signal stops the server
+      // A signal that stops the server interrupts this thread.
+      if (Thread.currentThread().isInterrupted() || !hasTime()) {
+        return;
       }
       if (!tls && TLS_CLASS.matcher(name).lookingAt()) {
         continue;
@@ -153,8 +167,8 @@ final class WarmUp {
       return;
     }
     try {
-      long looks = WAIT_MAX.dividedBy(LOOK_INTERVAL);
-      for (int quiet = 0; quiet < QUIET_LOOKS && looks > 0 && !needless.getAsBoolean(); looks--) {
+      int quiet = 0;
+      while (quiet < QUIET_LOOKS && hasTime() && !needless.getAsBoolean()) {
         quiet = compilers.observe(LOOK_INTERVAL) < BUSY_MILLIS ? quiet + 1 : 0;
       }
       compilers.removeDirective();
@@ -165,6 +179,10 @@ final class WarmUp {
     } finally {
       finished.complete(null);
     }
+  }
+
+  private boolean hasTime() {
+    return nanoTime.getAsLong() - deadlineNanos < 0;
   }
 
   /** Compilers of this JVM, through the diagnostic commands that {@code jcmd} also uses. */

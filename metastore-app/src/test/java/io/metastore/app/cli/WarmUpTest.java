@@ -10,8 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.junit.jupiter.api.Test;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests of the steps of a warm-up. {@code WarmUpIT} tests its effect. */
 class WarmUpTest {
   private static final AtomicBoolean INITIALIZED = new AtomicBoolean();
+  private static final AtomicBoolean LATE_INITIALIZED = new AtomicBoolean();
 
   /** Directive that changes nothing in the JVM of the tests. */
   private static final String DIRECTIVE =
@@ -34,6 +37,15 @@ class WarmUpTest {
     }
 
     private Listed() {}
+  }
+
+  /** Class that a warm-up has no time for. */
+  static final class Late {
+    static {
+      LATE_INITIALIZED.set(true);
+    }
+
+    private Late() {}
   }
 
   /** Compilers that are busy for some time, except in the third interval. */
@@ -71,10 +83,15 @@ class WarmUpTest {
     return cache.toString();
   }
 
+  /** Begins a warm-up whose time passes only while it observes the compilers. */
+  private static WarmUp begin(String cache, FakeCompilers compilers) {
+    return WarmUp.begin(cache, compilers, () -> compilers.observed.toNanos());
+  }
+
   @Test
   void classesAreInitializedAndUnknownOnesSkipped() throws Exception {
     WarmUp warmUp =
-        WarmUp.begin(
+        begin(
             cache("jdk.proxy1.$Proxy999", "", Listed.class.getName()),
             new FakeCompilers(Duration.ZERO));
     Thread.currentThread().interrupt();
@@ -88,9 +105,10 @@ class WarmUpTest {
   @Test
   void endsWhenTheCompilersHaveLittleToDo() throws Exception {
     FakeCompilers compilers = new FakeCompilers(Duration.ofSeconds(1));
-    WarmUp warmUp = WarmUp.begin(cache("java.lang.String"), compilers);
+    WarmUp warmUp = begin(cache("java.lang.String"), compilers);
     assertFalse(warmUp.finished().isDone());
     assertEquals(1, compilers.directives.size());
+    warmUp.initializeClasses(false);
     warmUp.finish(() -> false);
     assertTrue(warmUp.finished().isDone());
     assertEquals(Duration.ofMillis(1200), compilers.observed);
@@ -98,18 +116,40 @@ class WarmUpTest {
   }
 
   @Test
-  void busyCompilersDelayReadinessByFiveSecondsAtMost() throws Exception {
+  void busyCompilersDelayReadinessByTenSecondsAtMost() throws Exception {
     FakeCompilers compilers = new FakeCompilers(Duration.ofHours(1));
-    WarmUp warmUp = WarmUp.begin(cache("java.lang.String"), compilers);
+    WarmUp warmUp = begin(cache("java.lang.String"), compilers);
+    warmUp.initializeClasses(false);
     warmUp.finish(() -> false);
     assertTrue(warmUp.finished().isDone());
-    assertEquals(Duration.ofSeconds(5), compilers.observed);
+    assertEquals(Duration.ofSeconds(10), compilers.observed);
+  }
+
+  @Test
+  void classesAndCompilersShareTheTenSeconds() throws Exception {
+    FakeCompilers compilers = new FakeCompilers(Duration.ofHours(1));
+    List<String> classes = new ArrayList<>(Collections.nCopies(20, "java.lang.String"));
+    classes.add(Late.class.getName());
+    AtomicLong clock = new AtomicLong();
+    WarmUp warmUp =
+        WarmUp.begin(
+            cache(classes.toArray(String[]::new)),
+            compilers,
+            () -> clock.addAndGet(Duration.ofSeconds(1).toNanos()));
+    warmUp.initializeClasses(false);
+    warmUp.finish(() -> false);
+    assertFalse(LATE_INITIALIZED.get());
+    assertEquals(Duration.ZERO, compilers.observed);
+    assertTrue(warmUp.finished().isDone());
+    assertEquals(List.of(), compilers.directives);
   }
 
   @Test
   void serverThatHasEndedDoesNotWait() throws Exception {
     FakeCompilers compilers = new FakeCompilers(Duration.ofHours(1));
-    WarmUp.begin(cache("java.lang.String"), compilers).finish(() -> true);
+    WarmUp warmUp = begin(cache("java.lang.String"), compilers);
+    warmUp.initializeClasses(false);
+    warmUp.finish(() -> true);
     assertEquals(Duration.ZERO, compilers.observed);
   }
 
@@ -117,7 +157,7 @@ class WarmUpTest {
   void withoutAListOfClassesThereIsNoWarmUp() throws Exception {
     for (String cache : List.of("", folder.resolve("missing").toString(), cache())) {
       FakeCompilers compilers = new FakeCompilers(Duration.ofHours(1));
-      WarmUp warmUp = WarmUp.begin(cache, compilers);
+      WarmUp warmUp = begin(cache, compilers);
       assertTrue(warmUp.finished().isDone(), cache);
       warmUp.finish(() -> false);
       assertEquals(Duration.ZERO, compilers.observed, cache);

@@ -1,5 +1,5 @@
 /**
- * The load generator, {@code metastore bench}. It uses etcd's messages and Netty, and nothing of
+ * The load generator, {@code metastore bench}. It uses etcd's messages and gRPC, and nothing of
  * our server, so it can load any server with etcd's API.
  */
 // The export names a module that is built after this one.
@@ -9,6 +9,7 @@ module io.metastore.bench {
   requires HdrHistogram;
   requires info.picocli;
   requires io.grpc;
+  requires io.grpc.netty;
   requires io.netty.buffer;
   requires io.netty.codec;
   requires io.netty.codec.http2;

@@ -1,6 +1,6 @@
 package io.metastore.bench;
 
-import io.metastore.bench.http2.ServerAddress;
+import io.metastore.bench.client.ServerAddress;
 import io.metastore.bench.load.Arrivals;
 import io.metastore.bench.load.HistoryShape;
 import io.metastore.bench.load.ListKind;

@@ -1,8 +1,8 @@
 package io.metastore.bench;
 
-import io.metastore.bench.http2.Connection;
-import io.metastore.bench.http2.ConnectionPool;
-import io.metastore.bench.http2.Requester;
+import io.metastore.bench.client.Connection;
+import io.metastore.bench.client.ConnectionPool;
+import io.metastore.bench.client.Requester;
 import io.metastore.bench.load.AckLog;
 import io.metastore.bench.load.ClosedLoop;
 import io.metastore.bench.load.KeySequence;
@@ -63,7 +63,7 @@ final class BenchRun {
   }
 
   /** Returns the connections, in the order of their endpoints. */
-  List<? extends Connection> connections() {
+  List<Connection> connections() {
     return pool.all();
   }
 

@@ -1,6 +1,6 @@
 package io.metastore.bench;
 
-import io.metastore.bench.http2.EtcdMethod;
+import io.metastore.bench.client.EtcdMethod;
 import io.metastore.bench.load.AckLog;
 import io.metastore.bench.load.Limits;
 import io.metastore.bench.load.Loop;

@@ -1,7 +1,7 @@
 package io.metastore.bench;
 
-import io.metastore.bench.http2.ConnectionPool;
-import io.metastore.bench.http2.ServerAddress;
+import io.metastore.bench.client.ConnectionPool;
+import io.metastore.bench.client.ServerAddress;
 import io.metastore.core.tls.ClientTls;
 import io.metastore.core.tls.KeyFiles;
 import io.metastore.core.tls.TlsException;
@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 
 /** Options for the servers: {@code --endpoints}, and etcdctl's options for certificates. */
 final class EndpointsOption implements CheckedOptions {
-  private static final Duration CONNECT_MAX = Duration.ofSeconds(10);
+  private static final Duration CONNECT_MAX = Duration.ofSeconds(30);
 
   @Option(
       names = "--endpoints",

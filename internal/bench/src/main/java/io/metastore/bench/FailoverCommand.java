@@ -1,6 +1,6 @@
 package io.metastore.bench;
 
-import io.metastore.bench.http2.Requester;
+import io.metastore.bench.client.Requester;
 import io.metastore.bench.load.Arrivals;
 import io.metastore.bench.load.Limits;
 import io.metastore.bench.load.Loop;

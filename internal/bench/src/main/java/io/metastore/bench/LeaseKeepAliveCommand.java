@@ -1,7 +1,7 @@
 package io.metastore.bench;
 
-import io.metastore.bench.http2.Connection;
-import io.metastore.bench.http2.StreamRequester;
+import io.metastore.bench.client.Connection;
+import io.metastore.bench.client.StreamRequester;
 import io.metastore.bench.load.LeaseWorkloads;
 import io.metastore.bench.load.Limits;
 import io.metastore.bench.load.Measurements;
@@ -67,7 +67,7 @@ final class LeaseKeepAliveCommand extends CheckedCommand {
   private int run(BenchRun run) throws IOException, InterruptedException {
     LeaseWorkloads set = new LeaseWorkloads((int) leases, ttl);
     run.prepare("grant", set.grant(), leases, GRANT_CLIENTS);
-    List<? extends Connection> connections = run.connections();
+    List<Connection> connections = run.connections();
     List<StreamRequester> requesters =
         IntStream.range(0, (int) streams)
             .mapToObj(i -> new StreamRequester(connections.get(i % connections.size())))

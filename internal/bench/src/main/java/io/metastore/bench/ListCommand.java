@@ -1,6 +1,6 @@
 package io.metastore.bench;
 
-import io.metastore.bench.http2.Connection;
+import io.metastore.bench.client.Connection;
 import io.metastore.bench.load.AckLog;
 import io.metastore.bench.load.ClosedLoop;
 import io.metastore.bench.load.KeySequence;
@@ -163,7 +163,7 @@ final class ListCommand extends CheckedCommand {
 
   private void measurePuts(BenchRun run, Lister lister) throws InterruptedException {
     Workload puts = Workload.puts(keys.keys(), keys.valueSize(), AckLog.none());
-    List<? extends Connection> writing = List.of(run.connections().getLast());
+    List<Connection> writing = List.of(run.connections().getLast());
     Limits limits = new Limits(Long.MAX_VALUE, putTime, putRate, options.giveUp());
     addPuts("putsWithoutList", run.measure("puts", puts, writing, PUT_CLIENTS, limits));
     for (ListKind kind : putsDuring) {

@@ -1,7 +1,7 @@
 package io.metastore.bench;
 
-import io.metastore.bench.http2.Connection;
-import io.metastore.bench.http2.Requester;
+import io.metastore.bench.client.Connection;
+import io.metastore.bench.client.Requester;
 import io.metastore.bench.load.Arrivals;
 import io.metastore.bench.load.ClosedLoop;
 import io.metastore.bench.load.Limits;
@@ -71,7 +71,7 @@ final class LoadOptions implements CheckedOptions {
   }
 
   /** Returns a run of a workload by these clients or with these arrivals. */
-  Loop loop(Workload workload, Limits limits, List<? extends Connection> open) {
+  Loop loop(Workload workload, Limits limits, List<Connection> open) {
     List<? extends Requester> connections =
         reconnect ? open.stream().map(Connection::reconnecting).toList() : open;
     Requester inTurns = Requester.inTurns(connections);

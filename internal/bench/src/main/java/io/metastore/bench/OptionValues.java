@@ -1,6 +1,6 @@
 package io.metastore.bench;
 
-import io.metastore.bench.http2.ServerAddress;
+import io.metastore.bench.client.ServerAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;

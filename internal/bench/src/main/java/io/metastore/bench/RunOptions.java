@@ -1,7 +1,7 @@
 package io.metastore.bench;
 
-import io.metastore.bench.http2.ConnectionPool;
-import io.metastore.bench.http2.ServerAddress;
+import io.metastore.bench.client.ConnectionPool;
+import io.metastore.bench.client.ServerAddress;
 import io.metastore.bench.load.Limits;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.metastore.bench;
 
-import io.metastore.bench.http2.ConnectionPool;
+import io.metastore.bench.client.ConnectionPool;
 import io.metastore.bench.load.AckLog;
 import io.metastore.bench.load.ClosedLoop;
 import io.metastore.bench.load.Limits;

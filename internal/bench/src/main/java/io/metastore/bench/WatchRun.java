@@ -1,6 +1,6 @@
 package io.metastore.bench;
 
-import io.metastore.bench.http2.Connection;
+import io.metastore.bench.client.Connection;
 import io.metastore.bench.load.ClosedLoop;
 import io.metastore.bench.load.Limits;
 import io.metastore.bench.load.Measurements;
@@ -61,8 +61,8 @@ record WatchRun(
   }
 
   private int run(BenchRun run) throws IOException, InterruptedException {
-    List<? extends Connection> watching = run.connections().subList(0, options.conns());
-    List<? extends Connection> writing =
+    List<Connection> watching = run.connections().subList(0, options.conns());
+    List<Connection> writing =
         run.connections().subList(options.conns(), options.conns() + 1);
     long opening = System.nanoTime();
     WatchFleet fleet = WatchFleet.open(plan, watching);
@@ -124,7 +124,7 @@ record WatchRun(
       BenchRun run,
       WatchFleet fleet,
       WatchedPuts puts,
-      List<? extends Connection> writing,
+      List<Connection> writing,
       Limits limits)
       throws IOException, InterruptedException {
     long end = System.nanoTime() + options.warmup().toNanos();

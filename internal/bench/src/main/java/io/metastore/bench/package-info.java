@@ -8,7 +8,7 @@
  * waits and shows progress while the event loops of the connections send and receive.
  *
  * <p>The packages below depend on each other in one direction: {@code result} prints the
- * measurements of {@code load}, and {@code load} sends its requests through {@code http2}. {@code
+ * measurements of {@code load}, and {@code load} sends its requests through {@code client}. {@code
  * delay} stands alone. Only this package uses picocli. The load generator uses etcd's messages and
  * a few utilities of metastore-protocol, and nothing else of the server.
  */

@@ -3,7 +3,7 @@ package io.metastore.bench;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.metastore.bench.http2.EtcdMethod;
+import io.metastore.bench.client.EtcdMethod;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.LeaseGrantResponse;
 import io.metastore.core.message.LeaseKeepAliveRequest;

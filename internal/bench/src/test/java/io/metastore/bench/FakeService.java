@@ -6,7 +6,7 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCalls;
-import io.metastore.bench.http2.EtcdMethod;
+import io.metastore.bench.client.EtcdMethod;
 
 /** Builder of a gRPC service that answers some of etcd's calls. */
 final class FakeService {

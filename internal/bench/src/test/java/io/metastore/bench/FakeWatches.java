@@ -3,7 +3,7 @@ package io.metastore.bench;
 import com.google.protobuf.ByteString;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
-import io.metastore.bench.http2.EtcdMethod;
+import io.metastore.bench.client.EtcdMethod;
 import io.metastore.core.message.Event;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.WatchCreateRequest;

@@ -1,6 +1,6 @@
 package io.metastore.bench.load;
 
-import io.metastore.bench.http2.Requester;
+import io.metastore.bench.client.Requester;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;

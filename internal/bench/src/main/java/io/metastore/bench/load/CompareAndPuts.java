@@ -3,8 +3,8 @@ package io.metastore.bench.load;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.UnsafeByteOperations;
-import io.metastore.bench.http2.Connection;
-import io.metastore.bench.http2.EtcdMethod;
+import io.metastore.bench.client.Connection;
+import io.metastore.bench.client.EtcdMethod;
 import io.metastore.core.message.Compare;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.PutRequest;
@@ -56,7 +56,7 @@ public final class CompareAndPuts extends Workload {
   }
 
   /** Reads the keys' revisions, and requests the watches with {@code prev_kv} from there on. */
-  public WatchFleet listAndWatch(List<? extends Connection> connections)
+  public WatchFleet listAndWatch(List<Connection> connections)
       throws IOException, InterruptedException {
     byte[] list =
         RangeRequest.newBuilder()

@@ -1,7 +1,7 @@
 package io.metastore.bench.load;
 
-import io.metastore.bench.http2.Connection;
-import io.metastore.bench.http2.EtcdMethod;
+import io.metastore.bench.client.Connection;
+import io.metastore.bench.client.EtcdMethod;
 import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.WatchCreateRequest;
 import java.io.IOException;
@@ -57,7 +57,7 @@ public final class History extends Workload {
   /** Opens all watches at once, and waits for their events. Every put must have succeeded. */
   public Replay replay(
       HistoryShape shape,
-      List<? extends Connection> connections,
+      List<Connection> connections,
       Duration giveUp,
       Progress progress)
       throws InterruptedException {

@@ -1,6 +1,6 @@
 package io.metastore.bench.load;
 
-import io.metastore.bench.http2.EtcdMethod;
+import io.metastore.bench.client.EtcdMethod;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.LeaseGrantResponse;
 import io.metastore.core.message.LeaseKeepAliveRequest;

@@ -1,8 +1,8 @@
 package io.metastore.bench.load;
 
 import com.google.protobuf.ByteString;
-import io.metastore.bench.http2.Connection;
-import io.metastore.bench.http2.EtcdMethod;
+import io.metastore.bench.client.Connection;
+import io.metastore.bench.client.EtcdMethod;
 import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeRequest.SortOrder;

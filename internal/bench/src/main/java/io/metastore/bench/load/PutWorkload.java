@@ -1,7 +1,7 @@
 package io.metastore.bench.load;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.metastore.bench.http2.EtcdMethod;
+import io.metastore.bench.client.EtcdMethod;
 import io.metastore.core.message.PutRequest;
 import java.util.Optional;
 

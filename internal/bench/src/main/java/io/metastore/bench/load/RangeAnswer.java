@@ -2,12 +2,13 @@ package io.metastore.bench.load;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
-import io.metastore.bench.http2.Connection;
+import io.metastore.bench.client.Connection;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.ResponseHeader;
+import java.io.EOFException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CountDownLatch;
@@ -15,23 +16,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Summary of a {@link RangeResponse} that is decoded while it arrives. It holds one record at a
- * time, so the answer may have any size.
+ * Summary of a {@link RangeResponse}. It copies no values to the heap.
  *
  * <p>The connection's event loop writes it. Another thread may read it after {@link #await}.
  */
 final class RangeAnswer implements Connection.LargeReply {
-  /** Longest beginning of a field: its tag, and its length or its number. */
-  private static final int FIELD_HEAD_BYTES_MAX = 15;
-
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile long heardNanos = System.nanoTime();
   private @Nullable String error;
-
-  /** Bytes that are not decoded yet: at most one field and one piece. */
-  private byte[] buffer = new byte[0];
-
-  private int filled;
 
   private long bytes;
   private long revision;
@@ -45,28 +37,25 @@ final class RangeAnswer implements Connection.LargeReply {
   private boolean ascending = true;
 
   @Override
-  public void onPiece(ByteBuffer piece) {
+  public void onProgress() {
     heardNanos = System.nanoTime();
-    int length = piece.remaining();
-    bytes += length;
-    if (error == null) {
-      if (filled + length > buffer.length) {
-        buffer = Arrays.copyOf(buffer, 2 * (filled + length));
+  }
+
+  @Override
+  public void read(InputStream answer) {
+    CodedInputStream in = CodedInputStream.newInstance(answer);
+    try {
+      for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+        field(tag, in);
       }
-      piece.get(buffer, filled, length);
-      filled += length;
-      decode(FIELD_HEAD_BYTES_MAX);
+      bytes = in.getTotalBytesRead();
+    } catch (IOException e) {
+      error = Workload.MALFORMED;
     }
   }
 
   @Override
-  public void onEnd() {
-    if (error == null) {
-      decode(1);
-    }
-    if (filled > 0) {
-      error = Workload.MALFORMED;
-    }
+  public void onMessage(byte[] nothing) {
     ended.countDown();
   }
 
@@ -76,48 +65,22 @@ final class RangeAnswer implements Connection.LargeReply {
     ended.countDown();
   }
 
-  /** Decodes complete fields while at least {@code leastBytes} are left. */
-  private void decode(int leastBytes) {
-    CodedInputStream in = CodedInputStream.newInstance(buffer, 0, filled);
-    int decoded = 0;
-    try {
-      while (filled - decoded >= leastBytes && field(in)) {
-        decoded = in.getTotalBytesRead();
-      }
-    } catch (IOException e) {
-      error = Workload.MALFORMED;
-    }
-    if (decoded > 0) {
-      System.arraycopy(buffer, decoded, buffer, 0, filled - decoded);
-      filled -= decoded;
-    }
-  }
-
-  /** Decodes the next field; returns false if a part of it has not arrived. */
-  private boolean field(CodedInputStream in) throws IOException {
-    int tag = in.readTag();
-    int field = WireFormat.getTagFieldNumber(tag);
-    if (WireFormat.getTagWireType(tag) != WireFormat.WIRETYPE_LENGTH_DELIMITED) {
-      switch (field) {
-        case RangeResponse.MORE_FIELD_NUMBER -> more = in.readBool();
-        case RangeResponse.COUNT_FIELD_NUMBER -> count = in.readInt64();
-        default -> in.skipField(tag);
-      }
-      return true;
-    }
-    int length = in.readRawVarint32();
-    if (length > filled - in.getTotalBytesRead()) {
-      return false;
-    }
-    int outer = in.pushLimit(length);
-    switch (field) {
+  private void field(int tag, CodedInputStream in) throws IOException {
+    switch (WireFormat.getTagFieldNumber(tag)) {
       case RangeResponse.HEADER_FIELD_NUMBER ->
-          revision = ResponseHeader.parseFrom(in).getRevision();
-      case RangeResponse.KVS_FIELD_NUMBER -> record(in);
-      default -> in.skipRawBytes(length);
+          revision = ResponseHeader.parseFrom(in.readBytes()).getRevision();
+      case RangeResponse.KVS_FIELD_NUMBER -> {
+        int outer = in.pushLimit(in.readRawVarint32());
+        record(in);
+        if (in.getBytesUntilLimit() > 0) {
+          throw new EOFException();
+        }
+        in.popLimit(outer);
+      }
+      case RangeResponse.MORE_FIELD_NUMBER -> more = in.readBool();
+      case RangeResponse.COUNT_FIELD_NUMBER -> count = in.readInt64();
+      default -> in.skipField(tag);
     }
-    in.popLimit(outer);
-    return true;
   }
 
   private void record(CodedInputStream in) throws IOException {

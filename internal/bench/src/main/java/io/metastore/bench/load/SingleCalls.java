@@ -1,8 +1,8 @@
 package io.metastore.bench.load;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.metastore.bench.http2.EtcdMethod;
-import io.metastore.bench.http2.Requester;
+import io.metastore.bench.client.EtcdMethod;
+import io.metastore.bench.client.Requester;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import java.io.IOException;
@@ -34,22 +34,12 @@ public final class SingleCalls {
   /** Sends a request. The future fails with an {@link IOException} if the request does. */
   public static CompletableFuture<byte[]> send(
       Requester requester, EtcdMethod method, byte[] request) {
-    CompletableFuture<byte[]> answer = new CompletableFuture<>();
-    requester.send(
-        method,
-        request,
-        new Requester.Reply() {
-          @Override
-          public void onMessage(byte[] message) {
-            answer.complete(message);
-          }
-
-          @Override
-          public void onError(String text) {
-            answer.completeExceptionally(new IOException(method.path() + " failed: " + text));
-          }
-        });
-    return answer;
+    return requester
+        .ask(method, request)
+        .exceptionallyCompose(
+            failure ->
+                CompletableFuture.failedFuture(
+                    new IOException(method.path() + " failed: " + failure.getMessage())));
   }
 
   /** Waits for an answer for up to ten seconds. */

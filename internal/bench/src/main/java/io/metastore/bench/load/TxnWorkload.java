@@ -3,7 +3,7 @@ package io.metastore.bench.load;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.UnsafeByteOperations;
-import io.metastore.bench.http2.EtcdMethod;
+import io.metastore.bench.client.EtcdMethod;
 import io.metastore.core.message.Compare;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.RangeRequest;

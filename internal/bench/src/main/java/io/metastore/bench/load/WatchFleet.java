@@ -1,7 +1,7 @@
 package io.metastore.bench.load;
 
-import io.metastore.bench.http2.Connection;
-import io.metastore.bench.http2.EtcdMethod;
+import io.metastore.bench.client.Connection;
+import io.metastore.bench.client.EtcdMethod;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.task.TaskScope;
 import java.time.Duration;
@@ -45,14 +45,14 @@ public final class WatchFleet {
   }
 
   /** Requests all watches. Stream i is on connection i modulo their number. */
-  public static WatchFleet open(WatchPlan plan, List<? extends Connection> connections) {
+  public static WatchFleet open(WatchPlan plan, List<Connection> connections) {
     return open(plan, connections, watcher -> WatchCreateRequest.newBuilder());
   }
 
   /** Requests all watches, each with the options that a function returns for its watcher. */
   static WatchFleet open(
       WatchPlan plan,
-      List<? extends Connection> connections,
+      List<Connection> connections,
       IntFunction<WatchCreateRequest.Builder> options) {
     WatchFleet fleet = new WatchFleet(plan);
     for (int stream = 0; stream < plan.streams(); stream++) {

@@ -31,33 +31,33 @@ final class WatchMessage {
    *
    * @throws IOException if it is malformed
    */
-  void read(byte[] buffer, int offset, int length) throws IOException {
+  void read(byte[] buffer) throws IOException {
     watchId = 0;
     created = false;
     canceled = false;
     reason = "";
     events = 0;
     withoutPrevious = 0;
-    CodedInputStream in = CodedInputStream.newInstance(buffer, offset, length);
+    CodedInputStream in = CodedInputStream.newInstance(buffer);
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       switch (WireFormat.getTagFieldNumber(tag)) {
         case WatchResponse.WATCH_ID_FIELD_NUMBER -> watchId = in.readInt64();
         case WatchResponse.CREATED_FIELD_NUMBER -> created = in.readBool();
         case WatchResponse.CANCELED_FIELD_NUMBER -> canceled = in.readBool();
         case WatchResponse.CANCEL_REASON_FIELD_NUMBER -> reason = in.readString();
-        case WatchResponse.EVENTS_FIELD_NUMBER -> event(in, buffer, offset);
+        case WatchResponse.EVENTS_FIELD_NUMBER -> event(in, buffer);
         default -> in.skipField(tag);
       }
     }
   }
 
-  private void event(CodedInputStream in, byte[] buffer, int offset) throws IOException {
+  private void event(CodedInputStream in, byte[] buffer) throws IOException {
     int outer = in.pushLimit(in.readRawVarint32());
     boolean previous = false;
     version = 0;
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       if (WireFormat.getTagFieldNumber(tag) == Event.KV_FIELD_NUMBER) {
-        keyValue(in, buffer, offset);
+        keyValue(in, buffer);
       } else {
         previous |= WireFormat.getTagFieldNumber(tag) == Event.PREV_KV_FIELD_NUMBER;
         in.skipField(tag);
@@ -69,7 +69,7 @@ final class WatchMessage {
     in.popLimit(outer);
   }
 
-  private void keyValue(CodedInputStream in, byte[] buffer, int offset) throws IOException {
+  private void keyValue(CodedInputStream in, byte[] buffer) throws IOException {
     if (events == revisions.length) {
       revisions = Arrays.copyOf(revisions, 2 * events);
       sent = Arrays.copyOf(sent, 2 * events);
@@ -83,7 +83,7 @@ final class WatchMessage {
         case KeyValue.VALUE_FIELD_NUMBER -> {
           int size = in.readRawVarint32();
           if (size >= Long.BYTES) {
-            sent[events] = WatchedPuts.sentNanos(buffer, offset + in.getTotalBytesRead());
+            sent[events] = WatchedPuts.sentNanos(buffer, in.getTotalBytesRead());
           }
           in.skipRawBytes(size);
         }

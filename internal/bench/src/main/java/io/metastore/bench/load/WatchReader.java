@@ -1,6 +1,6 @@
 package io.metastore.bench.load;
 
-import io.metastore.bench.http2.Connection;
+import io.metastore.bench.client.Connection;
 import java.io.IOException;
 
 /**
@@ -32,10 +32,10 @@ final class WatchReader implements Connection.Receiver {
   }
 
   @Override
-  public void onMessage(byte[] buffer, int offset, int length) {
+  public void onMessage(byte[] encoded) {
     long now = System.nanoTime();
     try {
-      message.read(buffer, offset, length);
+      message.read(encoded);
     } catch (IOException e) {
       fleet.failed("malformed response: " + e.getMessage());
       return;

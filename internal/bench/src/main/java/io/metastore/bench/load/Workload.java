@@ -2,7 +2,7 @@ package io.metastore.bench.load;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
-import io.metastore.bench.http2.EtcdMethod;
+import io.metastore.bench.client.EtcdMethod;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.metastore.bench.load;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.metastore.bench.http2.EtcdMethod;
-import io.metastore.bench.http2.Requester;
+import io.metastore.bench.client.EtcdMethod;
+import io.metastore.bench.client.Requester;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.time.Duration;

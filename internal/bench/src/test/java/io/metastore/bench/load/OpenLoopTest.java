@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.bench.http2.EtcdMethod;
-import io.metastore.bench.http2.Requester;
+import io.metastore.bench.client.EtcdMethod;
+import io.metastore.bench.client.Requester;
 import io.metastore.core.task.TaskScope;
 import java.io.IOException;
 import java.io.PrintWriter;

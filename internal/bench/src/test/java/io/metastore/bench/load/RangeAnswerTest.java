@@ -8,8 +8,8 @@ import com.google.protobuf.ByteString;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.ResponseHeader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -33,43 +33,34 @@ final class RangeAnswerTest {
         .build();
   }
 
-  @Test
-  void piecesOfAnySizeGiveTheSameSummary() throws Exception {
-    for (int size = 1; size <= ENCODED.length; size++) {
-      RangeAnswer answer = new RangeAnswer();
-      for (int at = 0; at < ENCODED.length; at += size) {
-        answer.onPiece(ByteBuffer.wrap(ENCODED, at, Math.min(size, ENCODED.length - at)));
-      }
-      answer.onEnd();
-      answer.await(PATIENCE);
-      assertEquals(900, answer.revision());
-      assertEquals(1L << 40, answer.count());
-      assertEquals(2, answer.records());
-      assertEquals(300, answer.valueBytes());
-      assertEquals(9, answer.modRevisionMax());
-      assertTrue(answer.more() && answer.ascends(new byte[] {1}, new byte[] {2}));
-    }
+  private static RangeAnswer answer(int length) {
+    RangeAnswer answer = new RangeAnswer();
+    answer.read(new ByteArrayInputStream(ENCODED, 0, length));
+    answer.onMessage(new byte[0]);
+    return answer;
   }
 
   @Test
-  void anAnswerMayBeLargerThanAnyArray() throws Exception {
-    byte[] field = RangeResponse.newBuilder().addKvs(record(1, 1 << 16)).build().toByteArray();
-    RangeAnswer answer = new RangeAnswer();
-    for (int i = 0; i < 40_000; i++) {
-      answer.onPiece(ByteBuffer.wrap(field));
-    }
-    answer.onEnd();
+  void theSummaryHasAllRecords() throws Exception {
+    RangeAnswer answer = answer(ENCODED.length);
     answer.await(PATIENCE);
-    assertEquals(40_000L << 16, answer.valueBytes());
+    assertEquals(ENCODED.length, answer.bytes());
+    assertEquals(900, answer.revision());
+    assertEquals(1L << 40, answer.count());
+    assertEquals(2, answer.records());
+    assertEquals(300, answer.valueBytes());
+    assertEquals(9, answer.modRevisionMax());
+    assertTrue(answer.more() && answer.ascends(new byte[] {1}, new byte[] {2}));
   }
 
   @Test
   void anAnswerThatEndsWithinARecordIsMalformed() {
-    RangeAnswer answer = new RangeAnswer();
-    answer.onPiece(ByteBuffer.wrap(ENCODED, 0, 100));
-    answer.onEnd();
-    IOException failure = assertThrows(IOException.class, () -> answer.await(PATIENCE));
-    assertEquals(Workload.MALFORMED, failure.getMessage());
+    // The first record begins after the header's five bytes.
+    for (int length = 6; length < 300; length++) {
+      RangeAnswer answer = answer(length);
+      IOException failure = assertThrows(IOException.class, () -> answer.await(PATIENCE));
+      assertEquals(Workload.MALFORMED, failure.getMessage());
+    }
   }
 
   @Test

@@ -3,18 +3,14 @@ package io.metastore.core.tls;
 import java.nio.file.Path;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocketFactory;
 
 /** TLS of a client that runs for a short time, and so reads its files once. Thread-safe. */
 public final class ClientTls {
   private final SSLContext context;
-  private final SSLParameters parameters;
 
-  private ClientTls(SSLContext context, SSLParameters parameters) {
+  private ClientTls(SSLContext context) {
     this.context = context;
-    this.parameters = parameters;
   }
 
   /**
@@ -33,19 +29,8 @@ public final class ClientTls {
   public static ClientTls read(Files files) throws TlsException {
     TlsOptions options = TlsOptions.ofClient(files);
     try (TlsCredentials credentials = TlsCredentials.open("servers", options)) {
-      return new ClientTls(credentials.context(), credentials.clientParameters());
+      return new ClientTls(credentials.context());
     }
-  }
-
-  /** Returns an engine for one connection that uses an application protocol, such as {@code h2}. */
-  public SSLEngine engine(String host, int port, String protocol) {
-    SSLEngine engine = context.createSSLEngine(host, port);
-    engine.setUseClientMode(true);
-    engine.setSSLParameters(parameters);
-    SSLParameters own = engine.getSSLParameters();
-    own.setApplicationProtocols(new String[] {protocol});
-    engine.setSSLParameters(own);
-    return engine;
   }
 
   /** Returns the factory of connections, for libraries that set the parameters themselves. */

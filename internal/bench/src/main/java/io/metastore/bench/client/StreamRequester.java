@@ -1,6 +1,5 @@
-package io.metastore.bench.http2;
+package io.metastore.bench.client;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -51,10 +50,10 @@ public final class StreamRequester implements Requester {
     }
 
     @Override
-    public void onMessage(byte[] buffer, int offset, int length) {
+    public void onMessage(byte[] message) {
       Reply reply = outstanding.getAndSet(null);
       if (reply != null) {
-        reply.onMessage(Arrays.copyOfRange(buffer, offset, offset + length));
+        reply.onMessage(message);
       }
     }
 

@@ -1,6 +1,8 @@
-package io.metastore.bench.http2;
+package io.metastore.bench.client;
 
+import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Sender of requests: a connection, or a stream. Thread-safe. */
@@ -13,6 +15,26 @@ public interface Requester {
    *     at once, on the caller's thread
    */
   void send(EtcdMethod method, byte[] message, Reply reply);
+
+  /** Sends one request. If it fails, the future has an {@link IOException} with the text. */
+  default CompletableFuture<byte[]> ask(EtcdMethod method, byte[] message) {
+    CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    send(
+        method,
+        message,
+        new Reply() {
+          @Override
+          public void onMessage(byte[] received) {
+            answer.complete(received);
+          }
+
+          @Override
+          public void onError(String text) {
+            answer.completeExceptionally(new IOException(text));
+          }
+        });
+    return answer;
+  }
 
   /** Returns a requester that gives each request to the next of some, as etcd's Go client does. */
   static Requester inTurns(List<? extends Requester> requesters) {

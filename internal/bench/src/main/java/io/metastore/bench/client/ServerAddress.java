@@ -1,4 +1,4 @@
-package io.metastore.bench.http2;
+package io.metastore.bench.client;
 
 /**
  * Address of a server for clients, as on the command line.

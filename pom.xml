@@ -31,9 +31,9 @@
     <module>internal/core</module>
     <module>metastore-raft</module>
     <module>internal/transport-grpc</module>
-    <module>internal/bench</module>
     <module>internal/client-plain</module>
     <module>internal/tools</module>
+    <module>internal/bench</module>
     <module>metastore-app</module>
     <module>libraries/client</module>
     <module>libraries/embedded</module>

@@ -1,11 +1,12 @@
 /**
- * The load generator, {@code metastore bench}. It uses etcd's messages and gRPC, and nothing of
- * our server, so it can load any server with etcd's API.
+ * The load generator, {@code metastore bench}. It uses etcd's messages and gRPC, and nothing of our
+ * server, so it can load any server with etcd's API.
  */
 // The export names a module that is built after this one.
 @SuppressWarnings("module")
 module io.metastore.bench {
   requires io.metastore.protocol;
+  requires io.metastore.tools;
   requires HdrHistogram;
   requires info.picocli;
   requires io.grpc;

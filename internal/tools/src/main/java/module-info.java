@@ -16,15 +16,25 @@ module io.metastore.tools {
       io.metastore.app;
   exports io.metastore.tools.command to
       io.metastore.app;
+  exports io.metastore.tools.context to
+      io.metastore.app,
+      io.metastore.bench;
   exports io.metastore.tools.lines to
       io.metastore.app;
   exports io.metastore.tools.migrate to
       io.metastore.app;
-  exports io.metastore.tools.terminal to
+  exports io.metastore.tools.operation to
       io.metastore.app;
+  exports io.metastore.tools.terminal to
+      io.metastore.app,
+      io.metastore.bench;
 
   opens io.metastore.tools to
       info.picocli;
   opens io.metastore.tools.command to
+      info.picocli;
+  opens io.metastore.tools.context to
+      info.picocli;
+  opens io.metastore.tools.operation to
       info.picocli;
 }

@@ -77,7 +77,7 @@ final class BatchCommand extends CheckedCommand {
     if (words.getFirst().equals("batch")) {
       return refuse("a batch cannot run another", line);
     }
-    return BenchCommand.commandLine()
+    return BenchCommand.commandLine(BenchCommand.streams(command()))
         .setOut(command().getOut())
         .setErr(command().getErr())
         .execute(words.toArray(String[]::new));

@@ -1,9 +1,9 @@
 package io.metastore.bench;
 
-import io.metastore.bench.client.ServerAddress;
 import io.metastore.bench.load.Arrivals;
 import io.metastore.bench.load.HistoryShape;
 import io.metastore.bench.load.ListKind;
+import io.metastore.tools.terminal.StandardStreams;
 import java.time.Duration;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -40,21 +40,29 @@ import picocli.CommandLine.Command;
       "Try 'metastore bench put --help'. docs/internals/benchmarking.md has the method.",
     })
 public final class BenchCommand extends CommandWithHelp {
-  private BenchCommand() {}
+  private final StandardStreams streams;
+
+  private BenchCommand(StandardStreams streams) {
+    this.streams = streams;
+  }
+
+  /** Returns the environment and the terminal of a subcommand. */
+  static StandardStreams streams(CommandLine subcommand) {
+    return subcommand.getParent().<BenchCommand>getCommand().streams;
+  }
 
   /**
    * Returns the command with its subcommands, on its own or for a larger command line. An invalid
    * option gives one line on standard error.
    */
-  public static CommandLine commandLine() {
+  public static CommandLine commandLine(StandardStreams streams) {
     OptionValues.Count count = new OptionValues.Count();
     OptionValues.Rate rate = new OptionValues.Rate();
-    return new CommandLine(new BenchCommand())
+    return new CommandLine(new BenchCommand(streams))
         .registerConverter(long.class, count)
         .registerConverter(Long.class, count)
         .registerConverter(double.class, rate)
         .registerConverter(Duration.class, new OptionValues.Time())
-        .registerConverter(ServerAddress.class, new OptionValues.Address())
         .registerConverter(Arrivals.class, new OptionValues.Choice<>(Arrivals.values()))
         .registerConverter(ListKind.class, new OptionValues.Choice<>(ListKind.values()))
         .registerConverter(HistoryShape.class, new OptionValues.Choice<>(HistoryShape.values()))

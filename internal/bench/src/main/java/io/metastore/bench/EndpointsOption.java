@@ -5,79 +5,90 @@ import io.metastore.bench.client.ServerAddress;
 import io.metastore.core.tls.ClientTls;
 import io.metastore.core.tls.KeyFiles;
 import io.metastore.core.tls.TlsException;
+import io.metastore.tools.context.AccessFlags;
+import io.metastore.tools.context.ClusterAccess;
+import io.metastore.tools.terminal.CommandFailure;
+import io.metastore.tools.terminal.SafeText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
+import java.util.stream.Stream;
+import picocli.CommandLine.Mixin;
 
-/** Options for the servers: {@code --endpoints}, and etcdctl's options for certificates. */
+/**
+ * Options for the servers: the connection flags of all commands. Unlike a client, a run may mix
+ * endpoints with and without TLS.
+ */
 final class EndpointsOption implements CheckedOptions {
   private static final Duration CONNECT_MAX = Duration.ofSeconds(30);
 
-  @Option(
-      names = "--endpoints",
-      paramLabel = "<host:port>",
-      split = ",",
-      defaultValue = "127.0.0.1:2379",
-      description =
-          "Servers, separated by commas; connections take turns (${DEFAULT-VALUE}). With https://"
-              + " before it, TLS is used.")
-  private List<ServerAddress> endpoints = List.of();
+  @Mixin private AccessFlags flags = new AccessFlags();
 
-  @Option(
-      names = "--cacert",
-      paramLabel = "<file>",
-      description = "Certificates of trusted authorities (those of the JDK).")
-  private @Nullable Path authorities;
-
-  @Option(
-      names = "--cert",
-      paramLabel = "<file>",
-      description = "Certificate of this client (none).")
-  private @Nullable Path certificate;
-
-  @Option(names = "--key", paramLabel = "<file>", description = "Key of the certificate.")
-  private @Nullable Path key;
-
-  private @Nullable ClientTls tls;
+  private ConnectionPool.Servers servers =
+      new ConnectionPool.Servers(List.of(), Optional.empty(), Optional.empty());
 
   List<ServerAddress> list() {
-    return endpoints;
+    return servers.endpoints();
   }
 
   @Override
   public void check(OptionChecks checks) {
-    boolean secure = endpoints.stream().anyMatch(ServerAddress::secure);
-    checks.allow(
-        secure || (authorities == null && certificate == null && key == null),
-        "--endpoints",
-        endpoints,
-        "must begin with https:// if there are certificates");
-    if (secure) {
-      if ((certificate == null) != (key == null)) {
-        throw checks.refused("--cert and --key must be given together");
-      }
-      try {
-        tls = ClientTls.read(new ClientTls.Files(Optional.ofNullable(authorities), identity()));
-      } catch (TlsException e) {
-        throw checks.refused(String.valueOf(e.getMessage()));
-      }
+    try {
+      ClusterAccess access = flags.resolveNamed(checks.streams());
+      List<ServerAddress> endpoints = endpoints(access, checks);
+      boolean secure = endpoints.stream().anyMatch(ServerAddress::secure);
+      checks.allow(
+          secure || !hasCertificates(access),
+          "--endpoints",
+          endpoints,
+          "must begin with https:// if there are certificates");
+      servers =
+          new ConnectionPool.Servers(
+              endpoints,
+              secure ? Optional.of(tls(access)) : Optional.empty(),
+              access.user(checks.streams()));
+    } catch (CommandFailure | IOException | TlsException e) {
+      throw checks.refused(SafeText.of(String.valueOf(e.getMessage())));
     }
   }
 
-  private Optional<KeyFiles> identity() {
-    return certificate == null || key == null
-        ? Optional.empty()
-        : Optional.of(new KeyFiles(certificate, key));
+  private List<ServerAddress> endpoints(ClusterAccess access, OptionChecks checks) {
+    List<String> typed = new ArrayList<>(access.endpoints());
+    while (typed.size() > 1 && typed.getLast().isEmpty()) {
+      typed.removeLast();
+    }
+    // Beside an endpoint with https://, one without a scheme is plain, unless a context has both.
+    boolean mixed = !flags.namesContext() && typed.stream().anyMatch(e -> e.startsWith("https://"));
+    try {
+      return typed.stream()
+          .map(e -> ServerAddress.of(e, hasCertificates(access) && !mixed))
+          .toList();
+    } catch (IllegalArgumentException e) {
+      throw checks.refused("Invalid value for option '--endpoints': " + e.getMessage());
+    }
+  }
+
+  private static boolean hasCertificates(ClusterAccess access) {
+    return Stream.of("cacert", "cert", "key").anyMatch(name -> access.get(name).isPresent());
+  }
+
+  private static ClientTls tls(ClusterAccess access) throws TlsException {
+    Optional<Path> certificate = access.get("cert").map(Path::of);
+    Optional<Path> key = access.get("key").map(Path::of);
+    if (certificate.isPresent() != key.isPresent()) {
+      throw CommandFailure.usage("--cert and --key must be given together");
+    }
+    return ClientTls.read(
+        new ClientTls.Files(
+            access.get("cacert").map(Path::of),
+            certificate.map(own -> new KeyFiles(own, key.orElseThrow()))));
   }
 
   /** Connects to the servers in turn. See {@link ConnectionPool#open}. */
   ConnectionPool connect(int connections, int threads) throws IOException, InterruptedException {
-    ConnectionPool.Servers servers =
-        new ConnectionPool.Servers(endpoints, Optional.ofNullable(tls));
     return ConnectionPool.open(servers, connections, threads, CONNECT_MAX);
   }
 }

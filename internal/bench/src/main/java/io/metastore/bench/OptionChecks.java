@@ -1,5 +1,6 @@
 package io.metastore.bench;
 
+import io.metastore.tools.terminal.StandardStreams;
 import java.time.Duration;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
@@ -11,6 +12,10 @@ final class OptionChecks {
   /** Creates checks for the options of a command. */
   OptionChecks(CommandLine command) {
     this.command = command;
+  }
+
+  StandardStreams streams() {
+    return BenchCommand.streams(command);
   }
 
   void between(String option, long value, long min, long max) {

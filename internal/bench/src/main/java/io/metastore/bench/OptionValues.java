@@ -1,6 +1,5 @@
 package io.metastore.bench;
 
-import io.metastore.bench.client.ServerAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -61,18 +60,6 @@ final class OptionValues {
         case "m" -> Duration.ofMinutes(amount);
         default -> Duration.ofHours(amount);
       };
-    }
-  }
-
-  /** Parser of addresses of servers. */
-  static final class Address implements ITypeConverter<ServerAddress> {
-    @Override
-    public ServerAddress convert(String text) {
-      try {
-        return ServerAddress.of(text);
-      } catch (IllegalArgumentException e) {
-        throw new TypeConversionException(e.getMessage());
-      }
     }
   }
 

@@ -62,8 +62,7 @@ record WatchRun(
 
   private int run(BenchRun run) throws IOException, InterruptedException {
     List<Connection> watching = run.connections().subList(0, options.conns());
-    List<Connection> writing =
-        run.connections().subList(options.conns(), options.conns() + 1);
+    List<Connection> writing = run.connections().subList(options.conns(), options.conns() + 1);
     long opening = System.nanoTime();
     WatchFleet fleet = WatchFleet.open(plan, watching);
     if (!fleet.awaitCreated(options.giveUp(), run.progress("creating watches"))) {
@@ -121,11 +120,7 @@ record WatchRun(
    * without a rate, the server would build up a backlog of events that lasts much longer.
    */
   private void warmUp(
-      BenchRun run,
-      WatchFleet fleet,
-      WatchedPuts puts,
-      List<Connection> writing,
-      Limits limits)
+      BenchRun run, WatchFleet fleet, WatchedPuts puts, List<Connection> writing, Limits limits)
       throws IOException, InterruptedException {
     long end = System.nanoTime() + options.warmup().toNanos();
     for (long left = end - System.nanoTime(); left > 0; left = end - System.nanoTime()) {

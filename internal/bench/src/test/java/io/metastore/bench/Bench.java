@@ -1,5 +1,6 @@
 package io.metastore.bench;
 
+import io.metastore.tools.terminal.StandardStreams;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
@@ -17,7 +18,9 @@ record Bench(int exitCode, String out, String err) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     CommandLine command =
-        BenchCommand.commandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(err));
+        BenchCommand.commandLine(StandardStreams.detached(System.out, System.err, Map.of()))
+            .setOut(new PrintWriter(out))
+            .setErr(new PrintWriter(err));
     int exitCode = command.execute(args);
     return new Bench(exitCode, out.toString(), err.toString());
   }

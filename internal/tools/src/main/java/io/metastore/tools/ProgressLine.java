@@ -38,7 +38,7 @@ public final class ProgressLine implements RemoteSnapshot.Progress, AutoCloseabl
   }
 
   /** Returns true if there is a terminal. */
-  boolean isVisible() {
+  public boolean isVisible() {
     return visible;
   }
 

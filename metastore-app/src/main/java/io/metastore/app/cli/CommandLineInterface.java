@@ -18,10 +18,11 @@ import io.metastore.raft.options.FileErrors;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.options.SystemText;
 import io.metastore.tools.ExitCodes;
-import io.metastore.tools.MigrateCommand;
-import io.metastore.tools.UpgradeCommand;
 import io.metastore.tools.command.ClientCommands;
 import io.metastore.tools.command.QuickGet;
+import io.metastore.tools.operation.MigrateCommand;
+import io.metastore.tools.operation.UpgradeCommand;
+import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.SafeText;
 import io.metastore.tools.terminal.StandardStreams;
 import java.io.IOException;
@@ -127,10 +128,10 @@ public final class CommandLineInterface {
     servers.put("dev", () -> new DevCommand(out));
     servers.put("engines", () -> new EnginesCommand(environment, out));
     Map<String, Supplier<Object>> cluster = ClientCommands.forCluster(streams);
-    cluster.put("snapshot", () -> SnapshotCommand.commandLine(environment, out));
-    cluster.put("migrate", () -> new MigrateCommand(out));
-    cluster.put("upgrade", () -> UpgradeCommand.commandLine(out));
-    cluster.put("bench", BenchCommand::commandLine);
+    cluster.put("snapshot", () -> SnapshotCommand.commandLine(out, streams));
+    cluster.put("migrate", () -> new MigrateCommand(out, streams));
+    cluster.put("upgrade", () -> UpgradeCommand.commandLine(out, streams));
+    cluster.put("bench", () -> BenchCommand.commandLine(streams));
     Map<String, Supplier<Object>> other =
         ClientCommands.forSetup(streams, name -> commandLine(List.of(name), out, streams));
     other.put("version", () -> new VersionCommand(out));
@@ -274,6 +275,10 @@ public final class CommandLineInterface {
         return ExitCodes.UNAVAILABLE;
       }
       return e instanceof StartException refusal ? exitCode(refusal) : ExitCodes.USAGE;
+    }
+    if (e instanceof CommandFailure failure) {
+      report(command, SafeText.of(firstLine(failure)));
+      return failure.exitCode();
     }
     if (e instanceof IOException failure) {
       String reason = FileErrors.describe(failure);

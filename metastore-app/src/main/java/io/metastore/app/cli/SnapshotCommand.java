@@ -2,8 +2,8 @@ package io.metastore.app.cli;
 
 import io.metastore.tools.SnapshotStatusCommand;
 import io.metastore.tools.SnapshotVerifyCommand;
+import io.metastore.tools.terminal.StandardStreams;
 import java.io.PrintStream;
-import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -28,11 +28,11 @@ final class SnapshotCommand implements Runnable {
 
   private SnapshotCommand() {}
 
-  static CommandLine commandLine(Map<String, String> environment, PrintStream out) {
+  static CommandLine commandLine(PrintStream out, StandardStreams streams) {
     return new CommandLine(new SnapshotCommand())
-        .addSubcommand(new SnapshotSaveCommand(environment, out))
+        .addSubcommand(new SnapshotSaveCommand(out, streams))
         .addSubcommand(new SnapshotStatusCommand(out))
-        .addSubcommand(SnapshotRestoreCommand.commandLine(environment, out))
+        .addSubcommand(SnapshotRestoreCommand.commandLine(streams.environment(), out))
         .addSubcommand(new SnapshotVerifyCommand(out));
   }
 

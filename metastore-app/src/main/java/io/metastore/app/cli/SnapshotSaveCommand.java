@@ -13,10 +13,11 @@ import io.metastore.protocol.file.NewFile;
 import io.metastore.raft.backup.StoppedMember;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.StartException;
-import io.metastore.tools.MemberOption;
 import io.metastore.tools.ProgressLine;
 import io.metastore.tools.SnapshotFigures;
 import io.metastore.tools.SnapshotFormats;
+import io.metastore.tools.context.AccessFlags;
+import io.metastore.tools.terminal.StandardStreams;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -42,10 +43,10 @@ import picocli.CommandLine.Spec;
     description = {
       "Save the store of a running member to a file.",
       "The member goes on working. The file gets its name when it is complete, on the disk and"
-          + " checked. An etcd server can be saved as well."
+          + " checked. An etcd server can be saved as well. --endpoints must be one member."
     })
 final class SnapshotSaveCommand implements Callable<Integer> {
-  private final Map<String, String> environment;
+  private final StandardStreams streams;
   private final PrintStream out;
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -53,7 +54,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
   @Parameters(paramLabel = "<file>", description = "File to write.")
   private Path file = Path.of("");
 
-  @Mixin private MemberOption member = new MemberOption();
+  @Mixin private AccessFlags member = new AccessFlags();
 
   @Option(
       names = "--data-dir",
@@ -84,14 +85,19 @@ final class SnapshotSaveCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print the figures of the snapshot as a JSON object.")
   private boolean json;
 
-  SnapshotSaveCommand(Map<String, String> environment, PrintStream out) {
-    this.environment = environment;
+  SnapshotSaveCommand(PrintStream out, StandardStreams streams) {
+    this.streams = streams;
     this.out = out;
   }
 
   @Override
   public Integer call() throws ConfigException, StartException, IOException {
-    ConnectOptions connection = member.connection();
+    ConnectOptions connection = member.resolveNamed(streams).connection(streams);
+    if (connection.endpoints().size() > 1) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--endpoints must be one member, because members may be at different revisions");
+    }
     if (requireCurrent && !dataDirectory.isEmpty()) {
       throw new ParameterException(
           spec.commandLine(), "--require-current needs a running member, not --data-dir");
@@ -147,7 +153,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
   }
 
   private void copyStopped(NewFile to) throws ConfigException, StartException, IOException {
-    ServerConfig config = ServerConfig.of(Map.of("data-dir", dataDirectory), environment);
+    ServerConfig config = ServerConfig.of(Map.of("data-dir", dataDirectory), streams.environment());
     Path directory = config.member().dataDirectory();
     EngineOptions engine =
         new EngineOptions(

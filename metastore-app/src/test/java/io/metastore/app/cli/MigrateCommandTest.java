@@ -19,7 +19,7 @@ final class MigrateCommandTest {
       value = {
         "| --from",
         "--from=http://a:1 | --to is missing",
-        "--from=a:1 --to=http://b:2 | --from=a:1: a:1 is not of the form http://host:port",
+        "--from=ftp://a:1 --to=http://b:2 | --from=ftp://a:1: ftp://a:1 is not of the form",
         "--from=http://a:1 --to=http://b | --to=http://b: http://b is not of the form",
         "--from=http://a:1 --to=http://b:2 --lease-time=0 | --lease-time must be at least 1: 0",
         "--from=http://a:1 --to=http://b:2 --to-user=root | --to-user needs a name and a password",

@@ -11,10 +11,14 @@ import io.grpc.Status;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,10 +26,11 @@ import org.jspecify.annotations.Nullable;
  * request starts an attempt to connect again. Thread-safe.
  */
 public final class Connection implements Requester {
-  private static final List<MethodDescriptor<byte[], byte[]>> METHODS =
-      List.of(EtcdMethod.values()).stream().map(EtcdMethod::describe).toList();
+  private static final Map<EtcdMethod, MethodDescriptor<byte[], byte[]>> METHODS =
+      Arrays.stream(EtcdMethod.values()).collect(Collectors.toMap(m -> m, EtcdMethod::describe));
 
   private final Supplier<ManagedChannel> channels;
+  private final Supplier<Metadata> headers;
   private final EventLoop loop;
   private final ManagedChannel channel;
 
@@ -53,9 +58,10 @@ public final class Connection implements Requester {
     void read(InputStream answer);
   }
 
-  /** Creates a connection with a channel that runs on an event loop. */
-  Connection(Supplier<ManagedChannel> channels, EventLoop loop) {
+  /** Creates a connection with a channel that runs on an event loop, and headers for each call. */
+  Connection(Supplier<ManagedChannel> channels, Supplier<Metadata> headers, EventLoop loop) {
     this.channels = channels;
+    this.headers = headers;
     this.loop = loop;
     this.channel = channels.get();
   }
@@ -80,7 +86,10 @@ public final class Connection implements Requester {
 
   @Override
   public void send(EtcdMethod method, byte[] message, Reply reply) {
-    send(channel.newCall(METHODS.get(method.ordinal()), CallOptions.DEFAULT), message, reply);
+    send(
+        channel.newCall(Objects.requireNonNull(METHODS.get(method)), CallOptions.DEFAULT),
+        message,
+        reply);
   }
 
   /** Sends one request whose answer may be large, and returns at once. */
@@ -136,7 +145,7 @@ public final class Connection implements Requester {
             }
           }
         },
-        new Metadata());
+        headers.get());
     call.request(1);
     call.sendMessage(message);
     call.halfClose();
@@ -160,7 +169,7 @@ public final class Connection implements Requester {
             receiver.onError(status.isOk() ? "stream ended by the server" : failure(status));
           }
         },
-        new Metadata());
+        headers.get());
     call.request(Integer.MAX_VALUE);
     // A call is not thread-safe, so only the event loop sends.
     return messages -> loop.execute(() -> messages.forEach(call::sendMessage));
@@ -179,7 +188,7 @@ public final class Connection implements Requester {
   /** Returns a requester that opens another connection to the same server for each request. */
   public Requester reconnecting() {
     return (method, message, reply) -> {
-      Connection once = new Connection(channels, loop);
+      Connection once = new Connection(channels, headers, loop);
       once.send(method, message, reply);
       // The channel ends after its only call.
       once.channel.shutdown();

@@ -5,8 +5,13 @@ import io.grpc.Codec;
 import io.grpc.DecompressorRegistry;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettySslContextChannelCredentials;
+import io.metastore.api.ConnectOptions;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.core.message.AuthenticateRequest;
+import io.metastore.core.message.AuthenticateResponse;
 import io.metastore.core.tls.ClientTls;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -39,8 +44,14 @@ public final class ConnectionPool implements AutoCloseable {
   private static final DecompressorRegistry NO_COMPRESSION =
       DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false);
 
+  private static final Metadata.Key<String> TOKEN =
+      Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+
   private final EventLoopGroup loops;
   private final List<Connection> connections = new ArrayList<>();
+
+  // Set before the first measured call; empty without a login.
+  private volatile String token = "";
 
   private ConnectionPool(int threads) {
     loops = new MultiThreadIoEventLoopGroup(threads, NioIoHandler.newFactory());
@@ -50,8 +61,10 @@ public final class ConnectionPool implements AutoCloseable {
    * Servers to connect to.
    *
    * @param tls certificates; needed if an endpoint is secure
+   * @param user logs in once, before the run
    */
-  public record Servers(List<ServerAddress> endpoints, Optional<ClientTls> tls) {}
+  public record Servers(
+      List<ServerAddress> endpoints, Optional<ClientTls> tls, Optional<ConnectOptions.User> user) {}
 
   /**
    * Opens all connections and waits until each is ready.
@@ -72,6 +85,9 @@ public final class ConnectionPool implements AutoCloseable {
       for (int i = 0; i < count; i++) {
         await(ready.get(i), "cannot connect to " + endpoints.get(i % endpoints.size()), deadline);
       }
+      if (servers.user().isPresent()) {
+        pool.logIn(servers.user().get(), System.nanoTime() + timeout.toNanos());
+      }
       opened = true;
       return pool;
     } finally {
@@ -79,6 +95,29 @@ public final class ConnectionPool implements AutoCloseable {
         pool.close();
       }
     }
+  }
+
+  private void logIn(ConnectOptions.User user, long deadlineNanos)
+      throws IOException, InterruptedException {
+    AuthenticateRequest request =
+        AuthenticateRequest.newBuilder().setName(user.name()).setPassword(user.password()).build();
+    var answer = connections.getFirst().ask(EtcdMethod.AUTHENTICATE, request.toByteArray());
+    try {
+      byte[] encoded = await(answer, "cannot log in as " + user.name(), deadlineNanos);
+      token = AuthenticateResponse.parseFrom(encoded).getToken();
+    } catch (IOException e) {
+      if (!String.valueOf(e.getMessage()).endsWith(ErrorCode.AUTH_NOT_ENABLED.text())) {
+        throw e;
+      }
+    }
+  }
+
+  private Metadata headers() {
+    Metadata headers = new Metadata();
+    if (!token.isEmpty()) {
+      headers.put(TOKEN, token);
+    }
+    return headers;
   }
 
   private CompletableFuture<Void> add(ServerAddress endpoint, Servers servers) {
@@ -94,7 +133,8 @@ public final class ConnectionPool implements AutoCloseable {
     String authority =
         endpoint.secure() ? endpoint.toString().replaceFirst(":\\d+$", "") : endpoint.toString();
     EventLoop loop = loops.next();
-    Connection connection = new Connection(() -> channel(address, authority, credentials, loop), loop);
+    Connection connection =
+        new Connection(() -> channel(address, authority, credentials, loop), this::headers, loop);
     connections.add(connection);
     CompletableFuture<Void> ready = new CompletableFuture<>();
     connection.connect(ready);

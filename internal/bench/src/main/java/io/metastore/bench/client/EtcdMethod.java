@@ -5,6 +5,7 @@ import io.grpc.MethodDescriptor.MethodType;
 
 /** Methods of etcd's services that the load generator calls. */
 public enum EtcdMethod {
+  AUTHENTICATE("Auth/Authenticate"),
   PUT("KV/Put"),
   RANGE("KV/Range"),
   DELETE_RANGE("KV/DeleteRange"),

@@ -12,11 +12,12 @@ public record ServerAddress(String host, int port, boolean secure) {
    * Parses {@code host:port}, with or without {@code http://} or {@code https://} before it, as
    * etcd's tools do.
    *
+   * @param secureByDefault true if a text without a scheme means TLS
    * @throws IllegalArgumentException if the text has another form; the message is for the user
    */
-  public static ServerAddress of(String text) {
-    boolean secure = text.startsWith(SECURE);
-    String address = text.replaceFirst("^https?://", "");
+  public static ServerAddress of(String text, boolean secureByDefault) {
+    boolean secure = text.contains("://") ? text.startsWith(SECURE) : secureByDefault;
+    String address = text.replaceFirst("^https?://", "").replaceFirst("/$", "");
     int colon = address.lastIndexOf(':');
     String digits = address.substring(colon + 1);
     if (colon < 1 || !digits.matches("\\d{1,5}") || address.contains("/")) {

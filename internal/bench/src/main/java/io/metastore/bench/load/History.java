@@ -56,10 +56,7 @@ public final class History extends Workload {
 
   /** Opens all watches at once, and waits for their events. Every put must have succeeded. */
   public Replay replay(
-      HistoryShape shape,
-      List<Connection> connections,
-      Duration giveUp,
-      Progress progress)
+      HistoryShape shape, List<Connection> connections, Duration giveUp, Progress progress)
       throws InterruptedException {
     WatchPlan plan = shape.plan(own);
     long first = Arrays.stream(revisions).min().orElseThrow();

@@ -4,6 +4,7 @@ import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.tools.ExitCodes;
+import io.metastore.tools.context.AccessFlags;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.CommandOutput;
 import io.metastore.tools.terminal.OutputRow;
@@ -61,6 +62,16 @@ abstract class ClientCommand implements Callable<Integer> {
   @FunctionalInterface
   interface ClusterWork {
     int run(Metastore store) throws IOException, InterruptedException;
+  }
+
+  @Option(
+      names = "--command-timeout",
+      order = 108,
+      scope = ScopeType.INHERIT,
+      paramLabel = "<duration>",
+      description = "Time limit of each request. Default: 7s")
+  final void timeout(@Nullable String value) {
+    access.set("command-timeout", value);
   }
 
   /** Refuses a command whose subcommand is missing. Commands without subcommands override this. */

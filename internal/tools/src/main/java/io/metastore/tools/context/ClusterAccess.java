@@ -85,6 +85,15 @@ public record ClusterAccess(Map<String, String> settings) {
     return given.over(file.current().map(file::named).orElse(NONE), streams);
   }
 
+  /**
+   * Returns these flags, completed only from a context that a flag names. This is for commands that
+   * must not reach a cluster because of a forgotten {@code context use} or variable.
+   */
+  public ClusterAccess completeNamed(@Nullable String context, StandardStreams streams)
+      throws IOException {
+    return context == null ? over(NONE, streams) : complete(context, streams);
+  }
+
   private ClusterAccess over(ClusterAccess defaults, StandardStreams streams) {
     ClusterAccess merged = over(defaults);
     Optional<String> password = streams.variable("ETCDCTL_PASSWORD");
@@ -112,10 +121,14 @@ public record ClusterAccess(Map<String, String> settings) {
   }
 
   private List<String> urls(String defaultScheme) {
-    return Stream.of(get("endpoints").orElse(LOCAL).split(",", -1))
-        .map(String::strip)
+    return endpoints().stream()
         .map(url -> url.contains("://") ? url : defaultScheme + url)
         .toList();
+  }
+
+  /** Returns the endpoints as they were typed, or the default. */
+  public List<String> endpoints() {
+    return Stream.of(get("endpoints").orElse(LOCAL).split(",", -1)).map(String::strip).toList();
   }
 
   /** Returns these settings with defaults. A password belongs to the user beside it. */
@@ -149,18 +162,36 @@ public record ClusterAccess(Map<String, String> settings) {
 
   /** Returns the options of a connection. Asks for the user's password if there is none. */
   public ConnectOptions connection(StandardStreams streams) {
-    ConnectOptions options = anonymousConnection();
-    Optional<String> user = get("user");
-    return user.isEmpty() ? options : options.asUser(user.get(), password(user.get(), streams));
+    return connection("--endpoints", "--", streams);
+  }
+
+  /**
+   * Returns the options of a connection whose flags have other names in messages.
+   *
+   * @param endpointsFlag the flag for the endpoints
+   * @param prefix the beginning of the other flags
+   */
+  public ConnectOptions connection(String endpointsFlag, String prefix, StandardStreams streams) {
+    ConnectOptions options = anonymousConnection(endpointsFlag, prefix);
+    return user(streams).map(user -> options.asUser(user.name(), user.password())).orElse(options);
+  }
+
+  /** Returns the user to log in as. Asks for the user's password if there is none. */
+  public Optional<ConnectOptions.User> user(StandardStreams streams) {
+    return get("user").map(name -> new ConnectOptions.User(name, password(name, streams)));
   }
 
   /** Returns the options of a connection without a user. */
   public ConnectOptions anonymousConnection() {
+    return anonymousConnection("--endpoints", "--");
+  }
+
+  private ConnectOptions anonymousConnection(String endpointsFlag, String prefix) {
     Optional<Path> authorities = get("cacert").map(Path::of);
     Optional<Path> certificate = get("cert").map(Path::of);
     Optional<Path> key = get("key").map(Path::of);
     if (certificate.isPresent() != key.isPresent()) {
-      throw CommandFailure.usage("--cert and --key must be given together");
+      throw CommandFailure.usage(prefix + "cert and " + prefix + "key must be given together");
     }
     String endpoints = get("endpoints").orElse(LOCAL);
     try {
@@ -176,7 +207,7 @@ public record ClusterAccess(Map<String, String> settings) {
           .map(options::withRequestTimeout)
           .orElse(options);
     } catch (IllegalArgumentException e) {
-      throw CommandFailure.usage("cannot connect to " + endpoints + ": " + e.getMessage());
+      throw CommandFailure.usage(endpointsFlag + "=" + endpoints + ": " + e.getMessage());
     }
   }
 

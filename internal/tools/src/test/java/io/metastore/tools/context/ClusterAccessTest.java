@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -144,5 +145,17 @@ final class ClusterAccessTest {
     assertEquals(
         Map.of("endpoints", "a:1"),
         new ClusterAccess(Map.of()).complete(null, streams("")).settings());
+  }
+
+  @Test
+  void someCommandsTakeAContextOnlyFromAFlag() throws IOException {
+    write("current: a\ncontexts:\n  a:\n    endpoints: a:1\n");
+    ClusterAccess none = new ClusterAccess(Map.of());
+    assertEquals(List.of("a:1"), none.complete(null, streams("")).endpoints());
+    assertEquals(List.of("a:1"), none.completeNamed("a", streams("")).endpoints());
+    for (String variables : List.of("", "METASTORE_CONTEXT=a", "ETCDCTL_ENDPOINTS=e:1")) {
+      assertEquals(
+          List.of("127.0.0.1:2379"), none.completeNamed(null, streams(variables)).endpoints());
+    }
   }
 }

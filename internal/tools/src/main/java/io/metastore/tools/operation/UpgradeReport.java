@@ -1,4 +1,4 @@
-package io.metastore.tools;
+package io.metastore.tools.operation;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.core.message.MemberSupport;

@@ -1,7 +1,9 @@
-package io.metastore.tools;
+package io.metastore.tools.operation;
 
 import io.metastore.client.EtcdMethods;
 import io.metastore.core.message.UpgradeStatus;
+import io.metastore.tools.context.AccessFlags;
+import io.metastore.tools.terminal.StandardStreams;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.Optional;
@@ -34,10 +36,10 @@ public final class UpgradeCommand implements Runnable {
   private UpgradeCommand() {}
 
   /** Returns the command with its subcommands, which print to a stream. */
-  public static CommandLine commandLine(PrintStream out) {
+  public static CommandLine commandLine(PrintStream out, StandardStreams streams) {
     return new CommandLine(new UpgradeCommand())
-        .addSubcommand(new Status(out))
-        .addSubcommand(new Finalize(out));
+        .addSubcommand(new Status(out, streams))
+        .addSubcommand(new Finalize(out, streams));
   }
 
   @Override
@@ -53,20 +55,24 @@ public final class UpgradeCommand implements Runnable {
       description = {"Show the cluster version, and what each member supports.", ENDPOINTS})
   static final class Status implements Callable<Integer> {
     private final PrintStream out;
+    private final StandardStreams streams;
 
     @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private MemberOption members = new MemberOption();
+    @Mixin private AccessFlags members = new AccessFlags();
 
     @Option(names = "--json", description = "Print a JSON object instead of a table.")
     private boolean json;
 
-    Status(PrintStream out) {
+    Status(PrintStream out, StandardStreams streams) {
       this.out = out;
+      this.streams = streams;
     }
 
     @Override
     public Integer call() throws IOException {
-      UpgradeClient client = new UpgradeClient(members.connections(), spec.commandLine().getErr());
+      UpgradeClient client =
+          new UpgradeClient(
+              members.resolveNamed(streams).connection(streams), spec.commandLine().getErr());
       UpgradeReport report = new UpgradeReport(client.call(EtcdMethods.UPGRADE_STATUS));
       if (json) {
         out.println(report.json());
@@ -91,17 +97,21 @@ public final class UpgradeCommand implements Runnable {
       })
   static final class Finalize implements Callable<Integer> {
     private final PrintStream out;
+    private final StandardStreams streams;
 
     @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private MemberOption members = new MemberOption();
+    @Mixin private AccessFlags members = new AccessFlags();
 
-    Finalize(PrintStream out) {
+    Finalize(PrintStream out, StandardStreams streams) {
       this.out = out;
+      this.streams = streams;
     }
 
     @Override
     public Integer call() throws IOException {
-      UpgradeClient client = new UpgradeClient(members.connections(), spec.commandLine().getErr());
+      UpgradeClient client =
+          new UpgradeClient(
+              members.resolveNamed(streams).connection(streams), spec.commandLine().getErr());
       // Without this check, a cluster of two releases might be raised to a version between them.
       int before = unobstructed(client.call(EtcdMethods.UPGRADE_STATUS)).getVersion();
       int after = unobstructed(client.call(EtcdMethods.UPGRADE_FINALIZE)).getVersion();

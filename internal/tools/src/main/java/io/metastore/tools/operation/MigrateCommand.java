@@ -1,7 +1,10 @@
-package io.metastore.tools;
+package io.metastore.tools.operation;
 
 import io.metastore.api.ConnectOptions;
+import io.metastore.tools.ExitCodes;
+import io.metastore.tools.context.AccessFlags;
 import io.metastore.tools.migrate.Migration;
+import io.metastore.tools.terminal.StandardStreams;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -33,15 +36,12 @@ public final class MigrateCommand implements Callable<Integer> {
   private static final String FILE = "<file>";
 
   private final PrintStream out;
+  private final StandardStreams streams;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Option(
-      names = "--from",
-      paramLabel = URLS,
-      required = true,
-      description = "Client URLs of the source.")
-  private String from = "";
+  @Option(names = "--from", paramLabel = URLS, description = "Client URLs of the source.")
+  private @Nullable String from;
 
   @Option(names = "--to", paramLabel = URLS, description = "Client URLs of the new cluster.")
   private @Nullable String to;
@@ -86,6 +86,18 @@ public final class MigrateCommand implements Callable<Integer> {
   private Path folder = Path.of("");
 
   @Option(
+      names = "--from-context",
+      paramLabel = "<context>",
+      description = "Named context with the endpoints and credentials of the source.")
+  private @Nullable String fromContext;
+
+  @Option(
+      names = "--to-context",
+      paramLabel = "<context>",
+      description = "The same for the new cluster.")
+  private @Nullable String toContext;
+
+  @Option(
       names = "--from-user",
       paramLabel = USER,
       description = "User of the source with the role root, if authentication is on.")
@@ -94,46 +106,50 @@ public final class MigrateCommand implements Callable<Integer> {
   @Option(
       names = "--to-user",
       paramLabel = USER,
-      description = "The same for the new cluster. Default: as --from-user")
+      description = "The same for the new cluster. Default without --to-context: as --from-user")
   private @Nullable String toUser;
 
   @Option(
       names = "--from-cacert",
       paramLabel = FILE,
       description = "Authorities that are trusted to sign the source's certificates, as PEM.")
-  private @Nullable Path fromAuthorities;
+  private @Nullable String fromAuthorities;
 
   @Option(
       names = "--from-cert",
       paramLabel = FILE,
       description = "Client certificate for the source, as PEM.")
-  private @Nullable Path fromCertificate;
+  private @Nullable String fromCertificate;
 
   @Option(names = "--from-key", paramLabel = FILE, description = "Its key, as PEM.")
-  private @Nullable Path fromKey;
+  private @Nullable String fromKey;
 
   @Option(
       names = "--to-cacert",
       paramLabel = FILE,
       description = "The same three files for the new cluster.")
-  private @Nullable Path toAuthorities;
+  private @Nullable String toAuthorities;
 
   @Option(names = "--to-cert", paramLabel = FILE)
-  private @Nullable Path toCertificate;
+  private @Nullable String toCertificate;
 
   @Option(names = "--to-key", paramLabel = FILE)
-  private @Nullable Path toKey;
+  private @Nullable String toKey;
 
   /** Creates the command, which prints to a stream. */
-  public MigrateCommand(PrintStream out) {
+  public MigrateCommand(PrintStream out, StandardStreams streams) {
     this.out = out;
+    this.streams = streams;
   }
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (from == null && fromContext == null) {
+      throw refused("--from is missing: the client URLs of the source, or --from-context");
+    }
     ConnectOptions source =
-        new ClusterAddress("from", from, fromUser, fromAuthorities, fromCertificate, fromKey)
-            .connection(spec.commandLine());
+        connection(
+            "--from", fromContext, from, fromUser, fromAuthorities, fromCertificate, fromKey);
     if (noVerify && verify) {
       throw refused("--verify and --no-verify exclude each other");
     }
@@ -158,16 +174,15 @@ public final class MigrateCommand implements Callable<Integer> {
 
   private int migrate(ConnectOptions source, MigrationOutput output)
       throws IOException, InterruptedException {
-    if (to == null) {
-      throw refused("--to is missing: the client URLs of the new cluster");
+    if (to == null && toContext == null) {
+      throw refused("--to is missing: the client URLs of the new cluster, or --to-context");
     }
     if (leaseSeconds < 1) {
       throw refused("--lease-time must be at least 1: " + leaseSeconds);
     }
+    String user = toUser == null && toContext == null ? fromUser : toUser;
     ConnectOptions target =
-        new ClusterAddress(
-                "to", to, toUser == null ? fromUser : toUser, toAuthorities, toCertificate, toKey)
-            .connection(spec.commandLine());
+        connection("--to", toContext, to, user, toAuthorities, toCertificate, toKey);
     try (Migration migration = Migration.between(source, target, folder, output, output)) {
       if (cutOver) {
         return exitCode(migration.cutOver(!noVerify, Duration.ofSeconds(leaseSeconds)));
@@ -178,6 +193,29 @@ public final class MigrateCommand implements Callable<Integer> {
       migration.follow();
       return 0;
     }
+  }
+
+  /** Returns the options of the connection to the cluster of {@code --from} or {@code --to}. */
+  private ConnectOptions connection(
+      String flag,
+      @Nullable String context,
+      @Nullable String urls,
+      @Nullable String user,
+      @Nullable String authorities,
+      @Nullable String certificate,
+      @Nullable String key)
+      throws IOException {
+    if (user != null && user.indexOf(':') < 1) {
+      throw refused(flag + "-user needs a name and a password: <name>:<password>");
+    }
+    AccessFlags flags = new AccessFlags();
+    // The list may end with a comma, as a script's loop writes it.
+    flags.set("endpoints", urls == null ? null : urls.replaceFirst(",+$", ""));
+    flags.set("user", user);
+    flags.set("cacert", authorities);
+    flags.set("cert", certificate);
+    flags.set("key", key);
+    return flags.typed().completeNamed(context, streams).connection(flag, flag + "-", streams);
   }
 
   private static int exitCode(boolean equal) {

@@ -1,6 +1,7 @@
-package io.metastore.tools;
+package io.metastore.tools.operation;
 
 import io.metastore.client.RemoteSnapshot;
+import io.metastore.tools.ProgressLine;
 import io.metastore.tools.migrate.MigrationProgress;
 import java.io.PrintStream;
 import java.io.PrintWriter;

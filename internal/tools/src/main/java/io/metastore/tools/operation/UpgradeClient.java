@@ -1,4 +1,4 @@
-package io.metastore.tools;
+package io.metastore.tools.operation;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;

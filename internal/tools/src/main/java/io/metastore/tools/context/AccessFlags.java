@@ -1,17 +1,17 @@
-package io.metastore.tools.command;
+package io.metastore.tools.context;
 
-import io.metastore.tools.context.ClusterAccess;
 import io.metastore.tools.terminal.StandardStreams;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** Flags for the cluster and the credentials, with the names of etcdctl. */
-final class AccessFlags {
+/** Flags for the cluster and the credentials, with the names of etcdctl, for all commands. */
+public final class AccessFlags {
   private final Map<String, String> settings = new HashMap<>();
 
   @Option(
@@ -28,8 +28,10 @@ final class AccessFlags {
       scope = ScopeType.INHERIT,
       paramLabel = "<urls>",
       description = "Client URLs, separated by commas. Default: 127.0.0.1:2379")
-  void endpoints(@Nullable String value) {
-    set("endpoints", value);
+  void endpoints(@Nullable List<String> values) {
+    if (values != null && !values.isEmpty()) {
+      set("endpoints", String.join(",", values));
+    }
   }
 
   @Option(
@@ -88,18 +90,11 @@ final class AccessFlags {
     set("key", value);
   }
 
-  @Option(
-      names = "--command-timeout",
-      order = 108,
-      scope = ScopeType.INHERIT,
-      paramLabel = "<duration>",
-      description = "Time limit of each request. Default: 7s")
-  void timeout(@Nullable String value) {
-    set("command-timeout", value);
-  }
+  /** Creates the flags without values; picocli sets them. */
+  public AccessFlags() {}
 
   /** Sets a flag by its name without the dashes. Returns false if it is none of these flags. */
-  boolean accept(String name, String value) {
+  public boolean accept(String name, String value) {
     if (name.equals("context")) {
       context = value;
       return true;
@@ -107,14 +102,15 @@ final class AccessFlags {
     return ClusterAccess.SETTINGS.contains(name) && settings.put(name, value) == null;
   }
 
-  private void set(String name, @Nullable String value) {
+  /** Sets a flag by its name without the dashes, unless the value is null. */
+  public void set(String name, @Nullable String value) {
     if (value != null) {
       settings.put(name, value);
     }
   }
 
   /** Returns the flags alone, with absolute paths. */
-  ClusterAccess typed() {
+  public ClusterAccess typed() {
     Map<String, String> all = new HashMap<>(settings);
     for (String name : ClusterAccess.FILES) {
       all.computeIfPresent(name, (same, file) -> Path.of(file).toAbsolutePath().toString());
@@ -123,7 +119,17 @@ final class AccessFlags {
   }
 
   /** Returns the flags, completed from a context or from variables. */
-  ClusterAccess resolve(StandardStreams streams) throws IOException {
+  public ClusterAccess resolve(StandardStreams streams) throws IOException {
     return typed().complete(context, streams);
+  }
+
+  /** Returns the flags, completed only from a context that {@code --context} names. */
+  public ClusterAccess resolveNamed(StandardStreams streams) throws IOException {
+    return typed().completeNamed(context, streams);
+  }
+
+  /** Returns true if {@code --context} is given. */
+  public boolean namesContext() {
+    return context != null;
   }
 }

@@ -1,14 +1,22 @@
 package io.metastore.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.core.message.MemberRemoveRequest;
 import io.metastore.raft.membership.ClusterLog;
 import io.metastore.raft.ratis.RatisMembership;
 import io.metastore.raft.ratis.RatisServer;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
 import org.apache.ratis.server.impl.PrivateAccess;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -78,6 +86,34 @@ class UnflushedChangeIT {
       }
       TestCluster.until(
           "the change is done", () -> leader.configuration().getLogEntryIndex() > before + 1);
+    }
+  }
+
+  /** Each removal is safe alone. After both, the leader would need the stopped member's vote. */
+  @Test
+  void aRemovalWaitsForOneThatTimedOutAndIsStillInTheLog() throws Exception {
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 4)) {
+      cluster.awaitPublished();
+      String leads = cluster.leader();
+      RaftNode leader = (RaftNode) cluster.node(leads);
+      List<String> followers =
+          Stream.of("n1", "n2", "n3", "n4").filter(name -> !name.equals(leads)).toList();
+      cluster.stop(followers.getLast());
+      try {
+        holdLog(leader.replication.ratis(), released);
+        for (String follower : followers.subList(0, 2)) {
+          long id = cluster.node(follower).consensus().memberId();
+          MemberRemoveRequest request = MemberRemoveRequest.newBuilder().setID(id).build();
+          var removal = leader.cluster().memberRemove(request, Duration.ofMillis(500));
+          assertThrows(ExecutionException.class, () -> Nodes.get(removal));
+        }
+      } finally {
+        released.complete(null);
+      }
+
+      Nodes.put(leader, "after", "the removals");
+      assertTrue(Nodes.members(leader).size() >= 3, "at most one member is removed");
     }
   }
 }

@@ -62,6 +62,9 @@ public interface ClusterLog {
    */
   boolean isLeaderReady();
 
+  /** Completes when the store has all entries that the log has now, committed or not. */
+  CompletableFuture<Void> allApplied();
+
   /** Returns true if the log was never used when this member started. */
   boolean isNew();
 

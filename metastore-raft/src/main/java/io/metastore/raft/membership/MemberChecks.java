@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
@@ -82,6 +83,17 @@ final class MemberChecks {
     long now = System.nanoTime();
     return new HealthCheck(
         now, committedIndex.getAsLong(), now + Math.min(proofNanos, (deadlineNanos - now) / 2));
+  }
+
+  /**
+   * Completes when the table of members is recent enough for the check of a change. An earlier
+   * change that timed out may still be in the log, and a removal must not count on a voter that
+   * this one takes away. The leader's own removal does not wait: the next leader checks it anew.
+   */
+  CompletableFuture<Void> tableReady(MemberCommand change) {
+    return change.hasRemove() && change.getRemove() != self
+        ? log.allApplied()
+        : CompletableFuture.completedFuture(null);
   }
 
   /**

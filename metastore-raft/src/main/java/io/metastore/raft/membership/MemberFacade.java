@@ -276,13 +276,15 @@ final class MemberFacade implements ClusterStore, AutoCloseable {
   /** Waits until a change is accepted. If the term ends meanwhile, the next leader checks anew. */
   private CompletableFuture<Void> check(MemberCommand change, long term, long deadline) {
     MemberChecks.HealthCheck health = checks.begin(deadline);
+    CompletableFuture<Void> tableReady = checks.tableReady(change);
     return until(
         () -> {
           ConsensusStatus now = consensus.status();
           if (!now.isLeader() || now.term() != term) {
             throw MetastoreException.of(ErrorCode.NO_LEADER);
           }
-          return checks.accepts(known(), change, health)
+          return tableReady.isDone()
+              && checks.accepts(known(), change, health)
               && (!change.hasRemove() || reconfigurer.prepareRemoval(change.getRemove()));
         },
         deadline);

@@ -132,6 +132,11 @@ public final class RatisMembership implements ClusterLog {
   }
 
   @Override
+  public CompletableFuture<Void> allApplied() {
+    return ratis.applied().await(ratis.division().getRaftLog().getNextIndex() - 1);
+  }
+
+  @Override
   public boolean isNew() {
     return ratis.incarnation().beganBlank();
   }

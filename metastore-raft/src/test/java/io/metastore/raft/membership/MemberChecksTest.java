@@ -118,6 +118,11 @@ class MemberChecksTest {
     }
 
     @Override
+    public CompletableFuture<Void> allApplied() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
     public boolean isNew() {
       throw new UnsupportedOperationException();
     }

@@ -63,6 +63,12 @@ record MemberConfiguration(Cluster cluster, int number, MemberLog log) implement
     return false;
   }
 
+  /** Does not wait, so a removal is checked against the committed entries only. */
+  @Override
+  public CompletableFuture<Void> allApplied() {
+    return CompletableFuture.completedFuture(null);
+  }
+
   @Override
   public boolean isNew() {
     return true;

@@ -116,17 +116,17 @@ class WarmUpTest {
   }
 
   @Test
-  void busyCompilersDelayReadinessByTenSecondsAtMost() throws Exception {
+  void busyCompilersDelayReadinessBySevenSecondsAtMost() throws Exception {
     FakeCompilers compilers = new FakeCompilers(Duration.ofHours(1));
     WarmUp warmUp = begin(cache("java.lang.String"), compilers);
     warmUp.initializeClasses(false);
     warmUp.finish(() -> false);
     assertTrue(warmUp.finished().isDone());
-    assertEquals(Duration.ofSeconds(10), compilers.observed);
+    assertEquals(Duration.ofSeconds(7), compilers.observed);
   }
 
   @Test
-  void classesAndCompilersShareTheTenSeconds() throws Exception {
+  void classesAndCompilersShareTheSevenSeconds() throws Exception {
     FakeCompilers compilers = new FakeCompilers(Duration.ofHours(1));
     List<String> classes = new ArrayList<>(Collections.nCopies(20, "java.lang.String"));
     classes.add(Late.class.getName());

@@ -13,6 +13,11 @@
   <name>MetaStore :: Bench</name>
   <description>A load generator for any server that answers the etcd v3 API.</description>
 
+  <properties>
+    <!-- Tests run on the class path, because they use SnakeYAML, which this module does not read. -->
+    <surefire.useModulePath>false</surefire.useModulePath>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.metastore</groupId>

@@ -9,12 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests of {@code tests/benchmarks/chart.sh}. */
-@Tag("benchmarks")
 final class BenchmarkChartIT {
   private static final Path IMAGES = Path.of("../docs/images").toAbsolutePath();
 

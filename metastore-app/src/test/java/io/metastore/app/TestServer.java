@@ -131,7 +131,8 @@ public final class TestServer implements AutoCloseable {
     return raw(port, bytes);
   }
 
-  private static String raw(int port, String bytes) throws IOException {
+  /** Sends bytes to any server on this machine, and reads until it closes the connection. */
+  public static String raw(int port, String bytes) throws IOException {
     try (Socket socket = socket(port)) {
       socket.getOutputStream().write(bytes.getBytes(StandardCharsets.ISO_8859_1));
       return new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);

@@ -89,7 +89,7 @@ final class Overload {
       }
       writeTogether(writers);
       root.call(KVGrpc.getPutMethod(), largest);
-      await("the member is healthy", () -> get("/health").contains("true"));
+      await("the member is healthy", () -> get("/health").contains("\"health\":\"true\""));
     } finally {
       channels.forEach(ManagedChannel::shutdownNow);
       for (Socket socket : sockets) {
@@ -195,10 +195,11 @@ final class Overload {
     await("the writes end", () -> ends.stream().allMatch(CompletableFuture::isDone));
   }
 
-  /** Returns the body of a response; empty if the connection was refused. */
+  /** Returns a response; empty if the member closes or resets the connection for lack of memory. */
   private String get(String path) {
     try {
-      return TestServer.http(member.port(), "GET", path).body();
+      return TestServer.raw(
+          member.port(), "GET " + path + " HTTP/1.1\r\nhost: x\r\nconnection: close\r\n\r\n");
     } catch (IOException refused) {
       return "";
     }

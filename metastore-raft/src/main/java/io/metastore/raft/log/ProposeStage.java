@@ -66,7 +66,7 @@ public final class ProposeStage {
   private volatile @Nullable Consumer<Batch<PendingProposal>> sender;
   private volatile boolean diskWrites;
   private volatile boolean storeApplies;
-  private volatile @Nullable RuntimeException forwardFailure;
+  private volatile @Nullable Throwable forwardFailure;
 
   /**
    * Creates the stage without starting it.
@@ -134,9 +134,11 @@ public final class ProposeStage {
   }
 
   private void sendProposals(Consumer<Batch<PendingProposal>> proposer) {
-    RuntimeException failure = forwardFailure;
-    if (failure != null) {
-      throw failure;
+    if (forwardFailure instanceof RuntimeException exception) {
+      throw exception;
+    }
+    if (forwardFailure instanceof Error error) {
+      throw error;
     }
     sending.lock();
     try {
@@ -152,7 +154,7 @@ public final class ProposeStage {
     if (proposer != null && !leads.getAsBoolean() && sending.tryLock()) {
       try {
         proposals.pollBatch().ifPresent(proposer);
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | Error e) {
         forwardFailure = e; // it must end the member, and not the caller's thread
       } finally {
         sending.unlock();

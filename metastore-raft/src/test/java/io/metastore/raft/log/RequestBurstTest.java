@@ -120,6 +120,22 @@ final class RequestBurstTest {
   }
 
   @Test
+  void anErrorWhileAFollowerSendsFailsTheMemberAndNotTheThread() {
+    log.leads = false;
+    Error failure = new StackOverflowError("of this test");
+    NodeMetrics failing =
+        new NodeMetrics() {
+          @Override
+          public void proposed(int count) {
+            throw failure;
+          }
+        };
+    propose(idle(failing), 1);
+    TestThreads.await("the scope fails", () -> scope.failure().isPresent());
+    assertEquals(Optional.of(failure), scope.failure());
+  }
+
+  @Test
   void readsShareOneRoundAndTheirRepliesLeaveInParts() throws Exception {
     ReadBarrier barrier = new ReadBarrier(log, TestTimer.SHARED, 100, LONG, new NodeMetrics() {});
     AtomicInteger reads = new AtomicInteger();

@@ -56,9 +56,6 @@ public final class EntrySender extends LogAppenderBase {
   /** Interval at which entries beyond the {@link SendLimit} are tried again. */
   private static final Duration LIMIT_INTERVAL = Duration.ofMillis(5);
 
-  /** Time in which the read leases of all earlier terms run out. Older members rely on it. */
-  private static final Duration READ_LEASE_MAX = Duration.ofMillis(25);
-
   // Ratis creates a sender only after this member has won its election.
   private final long createdNanos = System.nanoTime();
   private final Peers peers;
@@ -184,7 +181,7 @@ public final class EntrySender extends LogAppenderBase {
    * without asking anybody, and relies on every new leader to commit nothing at first (ADR 44).
    */
   void awaitEarlierReadLeases() throws InterruptedException {
-    TaskScope.pause(READ_LEASE_MAX.toNanos() - (System.nanoTime() - createdNanos));
+    TaskScope.pause(senders.readLeaseMax().toNanos() - (System.nanoTime() - createdNanos));
   }
 
   /** Returns true if the follower's answers must not count, because it has lost its data. */

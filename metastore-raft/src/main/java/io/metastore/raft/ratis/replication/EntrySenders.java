@@ -1,5 +1,6 @@
 package io.metastore.raft.ratis.replication;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -13,6 +14,17 @@ import org.apache.ratis.protocol.RaftPeerId;
 public final class EntrySenders {
   private final Map<RaftPeerId, EntrySender> senders = new ConcurrentHashMap<>();
   private final AtomicLong calls = new AtomicLong();
+  private volatile Duration readLeaseMax = Duration.ofMillis(25);
+
+  /** Returns the time in which the read leases of earlier terms end. Older members rely on it. */
+  public Duration readLeaseMax() {
+    return readLeaseMax;
+  }
+
+  /** Changes that time. For tests, in which a slow machine would hide so short a wait. */
+  public void setReadLeaseMax(Duration time) {
+    readLeaseMax = time;
+  }
 
   /**
    * Returns the counter of the calls of all senders. A connection outlasts a term, and gRPC finds

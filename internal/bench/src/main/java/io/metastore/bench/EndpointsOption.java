@@ -44,7 +44,7 @@ final class EndpointsOption implements CheckedOptions {
           secure || !hasCertificates(access),
           "--endpoints",
           endpoints,
-          "must begin with https:// if there are certificates");
+          "must begin with https:// if --cacert, --cert or --key is set");
       servers =
           new ConnectionPool.Servers(
               endpoints,

@@ -116,7 +116,7 @@ public final class ClientPort {
         connections.addressConnectionsMax(),
         connections.connectionsMax() < room.descriptors()
             ? "--client-connections-max"
-            : "ulimit -n leaves no more for clients",
+            : "ulimit -n is too low for more connections",
         room.memory(),
         secure ? TLS_CONNECTION_BYTES : CONNECTION_BYTES);
   }

@@ -201,7 +201,7 @@ final class ConnectionGate extends ChannelInboundHandlerAdapter {
     refused.incrementAndGet();
     warn(
         "port has too many connections, refusing clients",
-        withoutMemory.isEmpty() ? reason : "--memory-limit leaves no more for connections");
+        withoutMemory.isEmpty() ? reason : "--memory-limit is too low for more connections");
   }
 
   /** Pauses after a connection could not be accepted, for example for lack of descriptors. */

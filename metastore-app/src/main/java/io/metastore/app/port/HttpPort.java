@@ -31,7 +31,7 @@ public final class HttpPort {
     // One thread is enough: probes and scrapers send a request every few seconds.
     EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     ConnectionGate gate =
-        new ConnectionGate(CONNECTIONS_MAX, "limit of a port for health and metrics");
+        new ConnectionGate(CONNECTIONS_MAX, "--listen-metrics-urls allows no more connections");
     PortSockets sockets = new PortSockets(loop, loop, gate, ConnectionLimits.defaults());
     try {
       sockets.listen(addresses, http);

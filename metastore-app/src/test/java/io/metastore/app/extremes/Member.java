@@ -129,7 +129,7 @@ final class Member implements AutoCloseable {
   /** Returns true if connections have filled their memory. The log says so only once a minute. */
   boolean refusesConnections() {
     try {
-      return process.errors().contains("--memory-limit leaves no more for connections");
+      return process.errors().contains("--memory-limit is too low for more connections");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

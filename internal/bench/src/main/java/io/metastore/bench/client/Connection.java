@@ -139,7 +139,7 @@ public final class Connection implements Requester {
             if (!status.isOk()) {
               reply.onError(failure(status));
             } else if (answer == null) {
-              reply.onError("INTERNAL: success without a message");
+              reply.onError("INTERNAL: the server reported success, but sent no response");
             } else {
               reply.onMessage(answer);
             }

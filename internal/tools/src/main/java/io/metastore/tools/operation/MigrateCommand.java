@@ -94,7 +94,7 @@ public final class MigrateCommand implements Callable<Integer> {
   @Option(
       names = "--to-context",
       paramLabel = "<context>",
-      description = "The same for the new cluster.")
+      description = "Named context with the endpoints and credentials of the new cluster.")
   private @Nullable String toContext;
 
   @Option(
@@ -106,7 +106,7 @@ public final class MigrateCommand implements Callable<Integer> {
   @Option(
       names = "--to-user",
       paramLabel = USER,
-      description = "The same for the new cluster. Default without --to-context: as --from-user")
+      description = "User of the new cluster. Default: --from-user, unless --to-context is given")
   private @Nullable String toUser;
 
   @Option(

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /**
  * Benchmark of our client beside jetcd, in one JVM against one server, in alternating turns. Run by
- * hand with the server's URL; prints a table for {@code docs/benchmarks.md}.
+ * hand with the server's URL; prints a table.
  */
 final class ClientBenchmark {
   private static final int MANY = 64;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Benchmark of the time that a test waits for its store, with {@link MetastoreTest} and with an
- * etcd process. Runs only when named; prints a table for {@code docs/benchmarks.md}.
+ * etcd process. Runs only when named; prints a table.
  */
 class StartBenchmark {
   private static final Path ETCD = Path.of("/usr/bin/etcd");

@@ -19,7 +19,7 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Benchmark of puts and gets through the API, embedded and over gRPC, on both engines. Run by hand
- * with a folder on the disk to be measured; prints tables for {@code docs/benchmarks.md}.
+ * with a folder on the disk to be measured; prints tables.
  */
 final class EmbeddingBenchmark {
   private static final int KEYS = 10_000;

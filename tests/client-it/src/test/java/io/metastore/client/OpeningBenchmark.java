@@ -19,8 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Benchmark of {@link Metastore#open}: of the first call in a JVM, each in a new JVM with default
- * settings and a minimal class path, and of later calls. Runs only when named; prints a table for
- * {@code docs/benchmarks.md}.
+ * settings and a minimal class path, and of later calls. Runs only when named; prints a table.
  */
 final class OpeningBenchmark {
   private static final int ROUNDS = 11;

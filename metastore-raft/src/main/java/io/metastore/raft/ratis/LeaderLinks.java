@@ -1,6 +1,7 @@
 package io.metastore.raft.ratis;
 
 import io.metastore.core.task.TaskScope;
+import io.metastore.core.task.Ticks;
 import io.metastore.raft.log.RaftLog.RetryableException;
 import io.metastore.raft.log.ReadIndex;
 import io.metastore.raft.ratis.peer.RatisIds;
@@ -19,7 +20,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 /** Requests of a member to its leader: entries, and questions for read indexes. Thread-safe. */
 @SuppressWarnings("UndefinedEquals") // Futures are compared by identity.
 final class LeaderLinks {
-  private static final Duration DEPOSED_INTERVAL = Duration.ofMillis(50);
+  private static final Duration DEPOSED_INTERVAL = Duration.ofMillis(100);
 
   private final RatisServer ratis;
   private final Duration timeout;
@@ -88,7 +89,7 @@ final class LeaderLinks {
         wake.acquire();
       }
       idle = false;
-      TaskScope.pause(DEPOSED_INTERVAL.toNanos());
+      TaskScope.pause(Ticks.untilNext(DEPOSED_INTERVAL));
       wake.drainPermits();
       abandonDeposed();
     }

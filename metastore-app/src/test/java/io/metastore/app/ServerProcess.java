@@ -38,7 +38,7 @@ public final class ServerProcess implements AutoCloseable {
 
   /**
    * Releases before 0.2.0 have one carrier thread for each processor. Virtual threads that wait for
-   * the initialisation of a class can pin them all. Later releases start more than this anyway.
+   * the initialisation of a class can pin them all. Later releases start about as many anyway.
    */
   private static final String CARRIERS = " -Djdk.virtualThreadScheduler.parallelism=32";
 

@@ -204,10 +204,11 @@ final class AppendStream {
     } finally {
       lock.unlock();
     }
-    sender.onConfirmed(sent.reads());
     if (further) {
       LeaderLog.confirmed(sender.getServer(), sender.getLeaderState(), follower);
     }
+    // After the commit, because the task that goes on with the reads may take this processor.
+    sender.onConfirmed(sent.reads());
     lock.lock();
     try {
       // Under one lock: the entries of a follower that lags may have to be read from the disk, and

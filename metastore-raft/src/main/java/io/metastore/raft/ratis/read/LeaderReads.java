@@ -147,7 +147,12 @@ public final class LeaderReads {
   }
 
   private static boolean isMajority(Collection<RaftPeer> voters, Set<RaftPeerId> members) {
-    long present = voters.stream().filter(voter -> members.contains(voter.getId())).count();
+    int present = 0;
+    for (RaftPeer voter : voters) {
+      if (members.contains(voter.getId())) {
+        present++;
+      }
+    }
     return 2 * present > voters.size();
   }
 }

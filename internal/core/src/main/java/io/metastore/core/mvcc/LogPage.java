@@ -73,7 +73,11 @@ public final class LogPage {
 
   /** Returns the encoded form of entries, of which there must be at least one. */
   public static byte[] encode(List<LogEntry> entries) {
-    byte[] page = new byte[entries.stream().mapToInt(LogPage::bytesMax).sum()];
+    int size = 0;
+    for (LogEntry entry : entries) {
+      size += bytesMax(entry);
+    }
+    byte[] page = new byte[size];
     CodedOutputStream out = CodedOutputStream.newInstance(page);
     try {
       long main = 0;

@@ -40,7 +40,7 @@ final class WarmUp {
    * compilers stay busy for minutes.
    */
   private static final Duration TIME_MAX =
-      Duration.ofSeconds(Integer.getInteger("metastore.warm-up-seconds", 7));
+      Duration.ofSeconds(Integer.getInteger("metastore.warm-up-seconds", 3));
 
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(100);
 

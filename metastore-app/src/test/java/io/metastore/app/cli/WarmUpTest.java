@@ -116,17 +116,17 @@ class WarmUpTest {
   }
 
   @Test
-  void busyCompilersDelayReadinessBySevenSecondsAtMost() throws Exception {
+  void busyCompilersDelayReadinessByThreeSecondsAtMost() throws Exception {
     FakeCompilers compilers = new FakeCompilers(Duration.ofHours(1));
     WarmUp warmUp = begin(cache("java.lang.String"), compilers);
     warmUp.initializeClasses(false);
     warmUp.finish(() -> false);
     assertTrue(warmUp.finished().isDone());
-    assertEquals(Duration.ofSeconds(7), compilers.observed);
+    assertEquals(Duration.ofSeconds(3), compilers.observed);
   }
 
   @Test
-  void classesAndCompilersShareTheSevenSeconds() throws Exception {
+  void classesAndCompilersShareTheThreeSeconds() throws Exception {
     FakeCompilers compilers = new FakeCompilers(Duration.ofHours(1));
     List<String> classes = new ArrayList<>(Collections.nCopies(20, "java.lang.String"));
     classes.add(Late.class.getName());

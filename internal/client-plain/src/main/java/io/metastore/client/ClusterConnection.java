@@ -84,6 +84,8 @@ final class ClusterConnection implements AutoCloseable {
             .channelType(NioSocketChannel.class)
             .eventLoopGroup(loop)
             .directExecutor()
+            // A server knows by this name that the client resumes a watch that the server ends.
+            .userAgent("metastore-java")
             .intercept(tls == null ? List.of(new MissingTls(this::execute)) : List.of())
             // No general limit: a call that needs one sets its own.
             .maxInboundMessageSize(Integer.MAX_VALUE)

@@ -57,6 +57,22 @@ final class ConnectionSettings {
           "",
           Parsers.number(1, Integer.MAX_VALUE),
           "Maximum number of connections from one IP address. Default: no limit of its own");
+  static final Setting<Duration> CLIENT_CONNECTION_AGE_MAX =
+      new Setting<>(
+          "client-connection-age-max",
+          LIMITS,
+          "duration",
+          "0s",
+          Parsers.duration(Duration.ZERO),
+          "Age of a gRPC connection by which its client is asked to reconnect; 0 disables that.");
+  static final Setting<Boolean> REBALANCE_CLIENT_CONNECTIONS =
+      new Setting<>(
+          "rebalance-client-connections",
+          LIMITS,
+          Setting.BOOLEAN,
+          "false",
+          Parsers.bool(),
+          "Ask gRPC clients to reconnect while this member has far more connections than others.");
 
   static final List<Setting<?>> ALL =
       List.of(
@@ -65,20 +81,25 @@ final class ConnectionSettings {
           GRPC_KEEPALIVE_INTERVAL,
           GRPC_KEEPALIVE_TIMEOUT,
           CLIENT_CONNECTIONS_MAX,
-          CLIENT_ADDRESS_CONNECTIONS_MAX);
+          CLIENT_ADDRESS_CONNECTIONS_MAX,
+          CLIENT_CONNECTION_AGE_MAX,
+          REBALANCE_CLIENT_CONNECTIONS);
 
   private ConnectionSettings() {}
 
   /** Returns the limits of clients' connections. */
   static ConnectionLimits limits(Resolution found) throws ConfigException {
     return new ConnectionLimits(
-        found.get(GRPC_KEEPALIVE_MIN_TIME),
-        found.get(GRPC_KEEPALIVE_INTERVAL),
-        found.get(GRPC_KEEPALIVE_TIMEOUT),
+        new ConnectionLimits.Pings(
+            found.get(GRPC_KEEPALIVE_MIN_TIME),
+            found.get(GRPC_KEEPALIVE_INTERVAL),
+            found.get(GRPC_KEEPALIVE_TIMEOUT)),
         ConnectionLimits.HANDSHAKE_MAX,
         found.get(MAX_CONCURRENT_STREAMS),
         count(found, CLIENT_CONNECTIONS_MAX),
-        count(found, CLIENT_ADDRESS_CONNECTIONS_MAX));
+        count(found, CLIENT_ADDRESS_CONNECTIONS_MAX),
+        new ConnectionLimits.Spreading(
+            found.get(CLIENT_CONNECTION_AGE_MAX), found.get(REBALANCE_CLIENT_CONNECTIONS)));
   }
 
   private static int count(Resolution found, Setting<Integer> setting) throws ConfigException {

@@ -8,6 +8,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
+import io.metastore.app.port.GrpcConnections;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.Set;
@@ -56,6 +57,16 @@ final class BidiMethod<Q extends MessageLite, R extends MessageLite>
   void stop() {
     stopping = true;
     open.forEach(call -> call.end(ErrorCode.STOPPED));
+  }
+
+  /** Ends the streams that their clients will resume on new connections, after the responses. */
+  void handOver() {
+    for (Call stream : open) {
+      if (GrpcConnections.isLeaving(stream.call.getAttributes())
+          && RequestHeaders.resumesStreams(stream.headers)) {
+        stream.endAfterPending(Statuses.of(ErrorCode.STOPPED));
+      }
+    }
   }
 
   @Override

@@ -182,6 +182,12 @@ public final class EtcdServices implements AutoCloseable {
     locks.stop();
   }
 
+  /** Tries to end the watches and renewals of clients that were asked to reconnect. */
+  public void handOverStreams() {
+    watch.handOver();
+    keepAlive.handOver();
+  }
+
   /** Ends the background tasks of the services. */
   @Override
   public void close() {

@@ -16,6 +16,9 @@ final class RequestHeaders {
   private static final Metadata.Key<String> API_VERSION =
       InternalMetadata.keyOf("client-api-version", new Utf8());
 
+  private static final Metadata.Key<String> USER_AGENT =
+      Metadata.Key.of("user-agent", Metadata.ASCII_STRING_MARSHALLER);
+
   private RequestHeaders() {}
 
   /** Returns the length of all names and values. */
@@ -38,6 +41,17 @@ final class RequestHeaders {
    */
   static @Nullable String apiVersion(Metadata headers) {
     return headers.get(API_VERSION);
+  }
+
+  /**
+   * Returns true if the client opens a stream of watches or renewals again, and its program sees no
+   * error. etcd's Go client does, and only it sends an API version. Our Java client does too. jetcd
+   * passes each end of a stream to its program as an error, and many other clients do not resume.
+   */
+  static boolean resumesStreams(Metadata headers) {
+    String agent = headers.get(USER_AGENT);
+    return headers.containsKey(API_VERSION)
+        || (agent != null && agent.startsWith("metastore-java "));
   }
 
   /** Reader of a text that may not be ASCII. gRPC's own would replace such characters. */

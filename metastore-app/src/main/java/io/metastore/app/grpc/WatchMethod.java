@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.app.metrics.GoCodes;
+import io.metastore.app.port.GrpcConnections;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.message.WatchCreateRequest;
@@ -16,7 +17,6 @@ import io.metastore.core.message.WatchResponse;
 import io.metastore.core.task.Failures;
 import io.metastore.core.watch.ServedWatchStream;
 import io.metastore.core.watch.WatchReceiver;
-import io.metastore.core.watch.WatchStream;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,7 +35,7 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
   private final ServedMethod method;
   private final MetadataStore store;
   private final LeaderMonitor leaders;
-  private final Set<WatchStream> open = ConcurrentHashMap.newKeySet();
+  private final Set<Call> open = ConcurrentHashMap.newKeySet();
   private volatile boolean stopping;
 
   /**
@@ -52,7 +52,17 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
   /** Ends all streams, including those that start later, with the status of a stopped server. */
   void stop() {
     stopping = true;
-    open.forEach(stream -> stream.end(ErrorCode.STOPPED));
+    open.forEach(call -> call.end(ErrorCode.STOPPED));
+  }
+
+  /** Tries to end the streams that their clients will resume on new connections. */
+  void handOver() {
+    for (Call call : open) {
+      if (GrpcConnections.isLeaving(call.connection)
+          && RequestHeaders.resumesStreams(call.headers)) {
+        call.stream.handOver();
+      }
+    }
   }
 
   @Override
@@ -67,7 +77,7 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
     Call active = new Call(store.watch(receiver), receiver, call.getAttributes(), headers);
     // Not through the store: the status must precede the reset that discards the request.
     IncomingRequests.receivedBy(() -> receiver.end(ErrorCode.REQUEST_TOO_MANY_REQUESTS));
-    open.add(active.stream);
+    open.add(active);
     if (RequestHeaders.demandsLeader(headers)) {
       leaders.add(active);
     }
@@ -195,7 +205,7 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
     }
 
     private void forget() {
-      open.remove(stream);
+      open.remove(this);
       leaders.remove(this);
     }
   }

@@ -49,6 +49,7 @@ final class Http2Requests extends Http2FrameListenerDecorator {
   private final Channel channel;
   private final Http2ConnectionHandler http2;
   private final boolean servesGrpc;
+  private final Runnable firstCall;
   private final IntObjectMap<Http2Request> requests = new IntObjectHashMap<>();
   private final Reservation bodyMemory;
   private final Reservation openMemory;
@@ -61,12 +62,17 @@ final class Http2Requests extends Http2FrameListenerDecorator {
   private @Nullable Future<?> idleTimer;
 
   Http2Requests(
-      HttpConnections owner, Channel channel, Http2ConnectionHandler http2, boolean servesGrpc) {
+      HttpConnections owner,
+      Channel channel,
+      Http2ConnectionHandler http2,
+      boolean servesGrpc,
+      Runnable firstCall) {
     super(http2.decoder().frameListener());
     this.owner = owner;
     this.channel = channel;
     this.http2 = http2;
     this.servesGrpc = servesGrpc;
+    this.firstCall = firstCall;
     this.bodyMemory = owner.input().reservation();
     this.openMemory = owner.openRequests().reservation();
   }
@@ -97,6 +103,9 @@ final class Http2Requests extends Http2FrameListenerDecorator {
       if (!isGrpc(headers.get(HttpHeaderNames.CONTENT_TYPE))) {
         open(ctx, http2.connection().stream(streamId), Http2Head.of(headers), last);
         return;
+      }
+      if (servesGrpc && !hadCall) {
+        firstCall.run();
       }
       hadCall = true;
     } else {

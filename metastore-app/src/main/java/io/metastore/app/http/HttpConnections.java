@@ -114,9 +114,11 @@ public final class HttpConnections {
    *
    * @param http2 gRPC's handler of the connection
    * @param servesGrpc false if the connection is for HTTP only, so that no call keeps it open
+   * @param firstCall runs at the first gRPC call, if the connection serves gRPC
    */
-  public void configure(Channel channel, Http2ConnectionHandler http2, boolean servesGrpc) {
-    new Http2Requests(this, channel, http2, servesGrpc).install();
+  public void configure(
+      Channel channel, Http2ConnectionHandler http2, boolean servesGrpc, Runnable firstCall) {
+    new Http2Requests(this, channel, http2, servesGrpc, firstCall).install();
   }
 
   /** Adds a connection and configures it for HTTP/1.1. Called on its event loop. */

@@ -62,6 +62,7 @@ public final class ClientPort {
    * @param http HTTP of the port
    * @param messageBytesMax size of the longest gRPC message that is accepted
    * @param connections limits of each connection
+   * @param clients receives each connection at its first gRPC call
    * @throws StartException if the port cannot listen on an address
    */
   public static ClientPort open(
@@ -71,7 +72,8 @@ public final class ClientPort {
       Http http,
       int messageBytesMax,
       ConnectionLimits connections,
-      Room room)
+      Room room,
+      GrpcConnections clients)
       throws StartException {
     EventLoopGroup acceptor = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     // One processor is left to the log and the store. A loop that competes for it only splits
@@ -81,7 +83,7 @@ public final class ClientPort {
         new MultiThreadIoEventLoopGroup(loops, BurstIoHandler.over(NioIoHandler.newFactory()));
     boolean secure = addresses.security().isPresent() || http.alone().security().isPresent();
     PortSockets sockets =
-        new PortSockets(acceptor, workers, gate(connections, room, secure), connections);
+        new PortSockets(acceptor, workers, gate(connections, room, secure), clients, connections);
     try {
       List<SocketAddress> grpcAddresses =
           sockets.listen(

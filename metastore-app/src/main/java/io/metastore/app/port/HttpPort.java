@@ -32,7 +32,8 @@ public final class HttpPort {
     EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     ConnectionGate gate =
         new ConnectionGate(CONNECTIONS_MAX, "--listen-metrics-urls allows no more connections");
-    PortSockets sockets = new PortSockets(loop, loop, gate, ConnectionLimits.defaults());
+    PortSockets sockets =
+        new PortSockets(loop, loop, gate, new GrpcConnections(), ConnectionLimits.defaults());
     try {
       sockets.listen(addresses, http);
       return new HttpPort(http, sockets);

@@ -53,16 +53,19 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
   private final HttpConnections http;
   private final boolean servesGrpc;
   private final ConnectionGate gate;
+  private final GrpcConnections clients;
   private final @Nullable PortSecurity security;
 
   private PortNegotiator(
       HttpConnections http,
       boolean servesGrpc,
       ConnectionGate gate,
+      GrpcConnections clients,
       @Nullable PortSecurity security) {
     this.http = http;
     this.servesGrpc = servesGrpc;
     this.gate = gate;
+    this.clients = clients;
     this.security = security;
   }
 
@@ -72,15 +75,17 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
    * @param http serves the requests that are not gRPC calls
    * @param servesGrpc false if the address is for HTTP only
    * @param gate refuses gRPC connections at its limit
+   * @param clients receives each connection at its first gRPC call
    * @param security TLS of the connections; null for none
    */
   static ServerCredentials credentials(
       HttpConnections http,
       boolean servesGrpc,
       ConnectionGate gate,
+      GrpcConnections clients,
       @Nullable PortSecurity security) {
     return InternalNettyServerCredentials.create(
-        new PortNegotiator(http, servesGrpc, gate, security));
+        new PortNegotiator(http, servesGrpc, gate, clients, security));
   }
 
   @Override
@@ -159,7 +164,9 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
     }
 
     private void useHttp2(ChannelHandlerContext ctx) {
-      http.configure(ctx.channel(), grpc, servesGrpc && !reserved);
+      Attributes.Builder attributes = attributes(ctx);
+      Runnable firstCall = clients.prepare(ctx.channel(), attributes);
+      http.configure(ctx.channel(), grpc, servesGrpc && !reserved, firstCall);
       ChannelPipeline pipeline = ctx.pipeline();
       pipeline.addAfter(ctx.name(), null, InternalProtocolNegotiators.grpcNegotiationHandler(grpc));
       pipeline.addAfter(ctx.name(), null, new DataFrameCopier());
@@ -168,11 +175,11 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
       }
       ctx.fireUserEventTriggered(
           InternalProtocolNegotiationEvent.withAttributes(
-              InternalProtocolNegotiationEvent.getDefault(), attributes(ctx)));
+              InternalProtocolNegotiationEvent.getDefault(), attributes.build()));
       pipeline.remove(this); // passes the bytes that were read to the next handler
     }
 
-    private Attributes attributes(ChannelHandlerContext ctx) {
+    private Attributes.Builder attributes(ChannelHandlerContext ctx) {
       Attributes.Builder attributes =
           Attributes.newBuilder()
               .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, ctx.channel().localAddress())
@@ -187,7 +194,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
             .set(Grpc.TRANSPORT_ATTR_SSL_SESSION, session);
         security.user(session).ifPresent(user -> attributes.set(CertificateUser.KEY, user));
       }
-      return attributes.build();
+      return attributes;
     }
 
     /** Closes a connection whose client expects TLS, which the address does not have. */

@@ -46,6 +46,7 @@ final class PortSockets {
   private final EventLoopGroup acceptor;
   private final EventLoopGroup workers;
   private final ConnectionGate gate;
+  private final GrpcConnections clients;
   private final ConnectionLimits limits;
   private final List<Server> servers = new CopyOnWriteArrayList<>();
 
@@ -54,10 +55,12 @@ final class PortSockets {
       EventLoopGroup acceptor,
       EventLoopGroup workers,
       ConnectionGate gate,
+      GrpcConnections clients,
       ConnectionLimits limits) {
     this.acceptor = acceptor;
     this.workers = workers;
     this.gate = gate;
+    this.clients = clients;
     this.limits = limits;
   }
 
@@ -93,7 +96,8 @@ final class PortSockets {
       PortSecurity security = addresses.securityOf(address).orElse(null);
       NettyServerBuilder builder =
           NettyServerBuilder.forAddress(
-                  address.socket(), PortNegotiator.credentials(http, servesGrpc, gate, security))
+                  address.socket(),
+                  PortNegotiator.credentials(http, servesGrpc, gate, clients, security))
               .channelFactory(() -> behindGate(address.newChannel()))
               .bossEventLoopGroup(acceptor)
               .workerEventLoopGroup(workers);
@@ -123,11 +127,11 @@ final class PortSockets {
         .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
         .handshakeTimeout(limits.handshakeMax().toMillis(), TimeUnit.MILLISECONDS)
         .maxConcurrentCallsPerConnection(limits.callsMax())
-        .permitKeepAliveTime(limits.clientPingMin().toMillis(), TimeUnit.MILLISECONDS)
+        .permitKeepAliveTime(limits.pings().clientMin().toMillis(), TimeUnit.MILLISECONDS)
         .permitKeepAliveWithoutCalls(true)
-        .keepAliveTimeout(limits.pingTimeout().toMillis(), TimeUnit.MILLISECONDS);
-    if (limits.ping().isPositive()) {
-      builder.keepAliveTime(limits.ping().toMillis(), TimeUnit.MILLISECONDS);
+        .keepAliveTimeout(limits.pings().timeout().toMillis(), TimeUnit.MILLISECONDS);
+    if (limits.pings().interval().isPositive()) {
+      builder.keepAliveTime(limits.pings().interval().toMillis(), TimeUnit.MILLISECONDS);
     }
   }
 

@@ -168,8 +168,8 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       ScopeTimer timer = ScopeTimer.start(scope);
       CompletableFuture<?> prepared = node.auth().enabled().thenCompose(on -> passwords.prepare());
       NodeGauges.register(registry, node);
-      node.report().addDetails(() -> ReportFigures.of(registry, node.storeStatistics()));
       AtomicBoolean serving = new AtomicBoolean(true);
+      ConnectionSpreader spreader = report(node, serving, monitoring);
       Logins logins = logins(node.auth(), passwords, auth, new LoginMetrics(registry));
       MemoryBudget memory = memory(node);
       EtcdServices services = services(node, logins, limits, memory, timer, monitoring);
@@ -206,7 +206,9 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
               messageBytesMax,
               limits.connections(),
               new ClientPort.Room(
-                  DescriptorShares.ofProcess().clients(), memory.pool(MemoryShare.CONNECTIONS)));
+                  DescriptorShares.ofProcess().clients(), memory.pool(MemoryShare.CONNECTIONS)),
+              spreader.connections());
+      spreader.start(scope, limits.connections().spreading(), services::handOverStreams);
       return new ClientFront(
           new Ports(port, metrics, addresses.clients().security()),
           services,
@@ -218,6 +220,17 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       undo.forEach(Runnable::run);
       throw e;
     }
+  }
+
+  /** Completes the member's report. Returns the owner of its figures about connections. */
+  private static ConnectionSpreader report(
+      Node node, AtomicBoolean serving, Monitoring monitoring) {
+    PrometheusRegistry registry = monitoring.registry();
+    ConnectionSpreader spreader =
+        new ConnectionSpreader(node, () -> serving.get() && monitoring.warm().isDone(), registry);
+    node.report()
+        .addDetails(() -> spreader.addTo(ReportFigures.of(registry, node.storeStatistics())));
+    return spreader;
   }
 
   private static MemoryBudget memory(Node node) {

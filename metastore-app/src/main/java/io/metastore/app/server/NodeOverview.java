@@ -17,6 +17,7 @@ import io.metastore.raft.StoreStatistics;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * Figures of a node and of its peers, for the Overview service. Thread-safe.
@@ -38,10 +39,15 @@ record NodeOverview(Node node) implements OverviewSource {
 
   @Override
   public CompletableFuture<ClusterReport> cluster(Duration timeout) {
+    return cluster(timeout, member -> true);
+  }
+
+  /** Returns the report of some members. The other members are not asked. */
+  CompletableFuture<ClusterReport> cluster(Duration timeout, Predicate<Member> wanted) {
     // Not linearizable: the report is needed most when there is no leader.
     return node.cluster()
         .memberList(MemberListRequest.getDefaultInstance(), timeout)
-        .thenCompose(list -> ask(list.getMembersList()));
+        .thenCompose(list -> ask(list.getMembersList().stream().filter(wanted).toList()));
   }
 
   private CompletableFuture<ClusterReport> ask(List<Member> members) {

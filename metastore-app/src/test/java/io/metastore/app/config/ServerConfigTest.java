@@ -563,18 +563,20 @@ final class ServerConfigTest {
     assertEquals(ConnectionLimits.defaults(), config(Map.of()).service().connections());
     assertEquals(
         new ConnectionLimits(
-            Duration.ofMillis(500),
-            Duration.ZERO,
-            Duration.ofSeconds(1),
+            new ConnectionLimits.Pings(
+                Duration.ofMillis(500), Duration.ZERO, Duration.ofSeconds(1)),
             ConnectionLimits.HANDSHAKE_MAX,
             7,
             100,
-            10),
+            10,
+            new ConnectionLimits.Spreading(Duration.ofHours(1), true)),
         config(
                 Map.of("ETCD_GRPC_KEEPALIVE_INTERVAL", "0"),
                 "grpc-keepalive-min-time=500ms",
                 "grpc-keepalive-timeout=1s",
                 "max-concurrent-streams=7",
+                "client-connection-age-max=1h",
+                "rebalance-client-connections=true",
                 "client-connections-max=100",
                 "client-address-connections-max=10")
             .service()

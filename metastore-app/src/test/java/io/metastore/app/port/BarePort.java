@@ -50,6 +50,7 @@ final class BarePort {
             PortAddresses.NONE),
         1 << 20,
         limits,
-        room);
+        room,
+        new GrpcConnections());
   }
 }

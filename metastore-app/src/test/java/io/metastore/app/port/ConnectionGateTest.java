@@ -140,13 +140,12 @@ final class ConnectionGateTest {
     port =
         open(
             new ConnectionLimits(
-                defaults.clientPingMin(),
-                defaults.ping(),
-                defaults.pingTimeout(),
+                defaults.pings(),
                 defaults.handshakeMax(),
                 defaults.callsMax(),
                 defaults.connectionsMax(),
-                2));
+                2,
+                defaults.spreading()));
     assertNotEquals(NOTHING, connect(HTTP_2));
     assertNotEquals(NOTHING, connect(HTTP_2));
     for (int i = 0; i < CONNECTIONS_MAX; i++) {

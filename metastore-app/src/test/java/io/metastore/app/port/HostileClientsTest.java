@@ -151,13 +151,12 @@ final class HostileClientsTest {
   private static ConnectionLimits impatient() {
     ConnectionLimits usual = ConnectionLimits.defaults();
     return new ConnectionLimits(
-        usual.clientPingMin(),
-        usual.ping(),
-        usual.pingTimeout(),
+        usual.pings(),
         Duration.ofMillis(100),
         usual.callsMax(),
         usual.connectionsMax(),
-        usual.addressConnectionsMax());
+        usual.addressConnectionsMax(),
+        usual.spreading());
   }
 
   @Test

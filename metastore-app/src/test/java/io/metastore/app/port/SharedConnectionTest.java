@@ -40,7 +40,7 @@ final class SharedConnectionTest {
   void connect() {
     channel.freezeTime();
     new HttpConnections(exchange -> exchange.reply(HttpReply.empty(200)))
-        .configure(channel, grpc, true);
+        .configure(channel, grpc, true, () -> {});
     send(Http2Bytes.preface());
   }
 

@@ -6,6 +6,7 @@ import io.metastore.core.message.Event;
 import io.metastore.core.message.WatchRequest;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. The lock is held for short work only, and never while sending.
  */
 final class BufferedStream implements ServedWatchStream {
-  private static final long PROGRESS_OF_ALL = -1;
-
   /** Number of waiting responses at which the stream takes no more requests. */
   private static final int ANSWERS_MAX = 128;
 
@@ -161,7 +160,7 @@ final class BufferedStream implements ServedWatchStream {
 
   private void enqueue(Outgoing.Events events) {
     outbox.add(events);
-    events.watch().markBusy();
+    events.watch().markBusy(events.events().getLast().getKv().getModRevision());
     schedule();
   }
 
@@ -196,12 +195,12 @@ final class BufferedStream implements ServedWatchStream {
 
   /** Sends one notice for all watchers if each has received everything up to a position. */
   void reportProgressOfAll(long position) {
-    locked(
-        () -> {
-          if (watches.areAllAt(position)) {
-            progress(position, PROGRESS_OF_ALL);
-          }
-        });
+    locked(() -> notice(() -> requests.reportProgress(position)));
+  }
+
+  /** Ends the stream after notices, if each watcher has received everything up to a position. */
+  void handOverAt(long position) {
+    locked(() -> notice(() -> requests.handOver(position)));
   }
 
   /**
@@ -209,14 +208,14 @@ final class BufferedStream implements ServedWatchStream {
    * Returns false if no watcher wants notices.
    */
   boolean reportProgressOfQuiet(long position) {
-    return underLock(
-        () -> watches.forEachQuiet(position, id -> progress(position, id)) && !isEnded());
+    LongConsumer quiet = id -> notice(() -> outbox.add(new Outgoing.Progress(position, id)));
+    return underLock(() -> watches.forEachQuiet(position, quiet) && !isEnded());
   }
 
-  private void progress(long position, long watchId) {
+  private void notice(Runnable adding) {
     // Notices must not pile up for a client that takes nothing.
     if (!isEnded() && !stalled && (outbox.size() == 0 || receiver.isReady())) {
-      outbox.add(new Outgoing.Progress(position, watchId));
+      adding.run();
       schedule();
     }
   }
@@ -362,7 +361,10 @@ final class BufferedStream implements ServedWatchStream {
     }
   }
 
-  // The end.
+  @Override
+  public void handOver() {
+    hub.postIfRoom(new HubMessage.HandoverRequested(this));
+  }
 
   @Override
   public void end(ErrorCode reason) {

@@ -31,6 +31,9 @@ sealed interface HubMessage {
   /** Request of a client for one notice of progress. */
   record ProgressRequested(BufferedStream stream) implements HubMessage {}
 
+  /** Request to end a stream whose client will continue on another one. */
+  record HandoverRequested(BufferedStream stream) implements HubMessage {}
+
   /** Request for periodic notices of progress, by the first watcher of a stream that wants them. */
   record ProgressWanted(BufferedStream stream) implements HubMessage {}
 }

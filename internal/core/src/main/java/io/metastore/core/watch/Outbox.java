@@ -92,7 +92,7 @@ final class Outbox {
 
   /** Drops the notices of progress. */
   void dropProgress() {
-    drop(out -> out instanceof Outgoing.Progress);
+    drop(out -> out instanceof Outgoing.Progress || out instanceof Outgoing.End);
   }
 
   /**
@@ -109,6 +109,7 @@ final class Outbox {
               case LargeRevision large -> false;
               case Outgoing.Fragment fragment -> false;
               case Outgoing.Progress progress -> true;
+              case Outgoing.End end -> true;
               case Outgoing.Events events -> {
                 dropped.accept(events);
                 yield true;

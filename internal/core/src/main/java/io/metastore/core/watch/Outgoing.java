@@ -1,5 +1,6 @@
 package io.metastore.core.watch;
 
+import io.metastore.api.error.ErrorCode;
 import io.metastore.core.message.Event;
 import io.metastore.core.message.WatchResponse;
 import java.util.ArrayList;
@@ -8,7 +9,12 @@ import java.util.function.Consumer;
 
 /** Waiting response. It is turned into a message when it is sent. */
 sealed interface Outgoing
-    permits Outgoing.Control, Outgoing.Progress, Outgoing.Fragment, Outgoing.Events, LargeRevision {
+    permits Outgoing.Control,
+        Outgoing.Progress,
+        Outgoing.End,
+        Outgoing.Fragment,
+        Outgoing.Events,
+        LargeRevision {
   /** Returns true if the events may be larger than a number of bytes. */
   default boolean exceeds(long bytes) {
     return false;
@@ -55,6 +61,14 @@ sealed interface Outgoing
               .setHeader(hub.headers().apply(revision))
               .setWatchId(watchId)
               .build());
+    }
+  }
+
+  /** End of a stream that is handed over. It is dropped with the notices of progress before it. */
+  record End(BufferedStream stream) implements Outgoing {
+    @Override
+    public void send(WatchHub hub, Consumer<WatchResponse> to) {
+      stream.end(ErrorCode.STOPPED);
     }
   }
 

@@ -24,4 +24,11 @@ public interface ServedWatchStream extends WatchStream {
    *     answered with this reason, and the stream stays open
    */
   void request(WatchRequest request, String denied);
+
+  /**
+   * Tries to end the stream so that its client can continue all watches on another stream. The
+   * client first gets the waiting events and the progress of each watch. The stream then ends with
+   * {@code STOPPED}. Nothing happens while a watch or the client is behind, so repeat the call.
+   */
+  default void handOver() {}
 }

@@ -5,6 +5,7 @@ import io.metastore.core.auth.Identity;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchResponse;
 import io.metastore.core.mvcc.StoreState;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamRequests {
   private static final long NO_ID = -1;
+  private static final long PROGRESS_OF_ALL = -1;
   private static final String EMPTY_RANGE = "mvcc: watcher range is empty";
   private static final String DUPLICATE_ID = "mvcc: duplicate watch ID provided on the WatchStream";
 
@@ -67,7 +69,7 @@ final class StreamRequests {
     }
     if (large.isComplete()) {
       watch.advance(large.revision());
-      watch.markBusy();
+      watch.markBusy(large.revision());
     }
     if (watch.next == large.revision()) {
       return false;
@@ -125,6 +127,33 @@ final class StreamRequests {
       return DUPLICATE_ID;
     }
     return hub.memory().hasRoomFor(request) ? "" : ErrorCode.REQUEST_TOO_MANY_REQUESTS.text();
+  }
+
+  /** Adds one notice for all watchers if each has received everything up to a position. */
+  void reportProgress(long position) {
+    if (watches.areAllAt(position)) {
+      outbox.add(new Outgoing.Progress(position, PROGRESS_OF_ALL));
+    }
+  }
+
+  /**
+   * Adds notices of progress and the end of the stream, if no watcher lacks events up to a
+   * position.
+   *
+   * <p>A client resumes a watch after the last revision that it has heard of. Without a notice, a
+   * quiet watch would resume at a revision that may be compacted. A watcher with an event at the
+   * position gets no notice: older clients of etcd resume at the revision of a notice, and would
+   * receive that event twice.
+   */
+  void handOver(long position) {
+    List<Watcher> begun = watches.running();
+    begun.removeIf(watch -> watch.state == Watcher.State.CANCELED || watch.beginsAfter(position));
+    if (begun.stream().allMatch(watch -> watch.isAt(position))) {
+      begun.stream()
+          .filter(watch -> !watch.hadEventAt(position))
+          .forEach(watch -> outbox.add(new Outgoing.Progress(position, watch.id())));
+      outbox.add(new Outgoing.End(stream));
+    }
   }
 
   /** Cancels a watcher. As in etcd, an unknown id is ignored. */

@@ -267,6 +267,13 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
     mailbox.add(message);
   }
 
+  /** Posts a message that its sender repeats anyway, unless the queues are full. */
+  void postIfRoom(HubMessage message) {
+    if (hasRoomForRequests()) {
+      post(message);
+    }
+  }
+
   void releaseMailbox(HubMessage.Published published) {
     memory.changes().add(-published.bytes());
   }

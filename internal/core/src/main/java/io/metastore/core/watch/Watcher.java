@@ -53,6 +53,8 @@ final class Watcher extends Subscriber {
   // Events below this revision are not sent. A synced watcher has received everything up to the
   // hub's position.
   long next;
+  // Revision of the newest event that was put into the outbox; 0 if there was none.
+  private long newestEvent;
 
   private Watcher(
       BufferedStream stream, long id, long next, int flags, byte[] from, byte @Nullable [] to) {
@@ -184,8 +186,19 @@ final class Watcher extends Subscriber {
     return state == State.SYNCED && earliest <= position;
   }
 
-  /** Records that events were sent. The next periodic notice is then skipped. */
-  void markBusy() {
+  /** Returns true if the watcher is synced, and its start revision is after a position. */
+  boolean beginsAfter(long position) {
+    return state == State.SYNCED && (flags & BEGUN) == 0 && next > position;
+  }
+
+  /** Returns true if the newest event of the watcher has this revision. */
+  boolean hadEventAt(long revision) {
+    return newestEvent == revision;
+  }
+
+  /** Records that events up to a revision were sent. The next periodic notice is then skipped. */
+  void markBusy(long revision) {
+    newestEvent = revision;
     flags |= BUSY;
   }
 

@@ -4,11 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.error.ErrorCode;
 import io.metastore.core.message.Event;
+import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.WatchResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -147,6 +150,61 @@ final class BufferedStreamTest {
     WatchResponse events = client.next();
     assertEquals(1, events.getEventsCount());
     assertEquals(0, client.unread(), "a lagging watcher gets no notice of progress");
+  }
+
+  @Test
+  void aHandoverWaitsForALaggingWatch() {
+    client.go();
+    stream.handOverAt(4);
+    stream.drain();
+    assertEquals(Optional.empty(), client.ended());
+    assertTrue(stream.sync(watch, 4, List.of(), 0));
+    stream.handOverAt(4);
+    stream.drain();
+    assertEquals(List.of(4L), revisionsOfNotices());
+    assertEquals(Optional.of(ErrorCode.STOPPED), client.ended());
+  }
+
+  @Test
+  void aHandoverSendsNoticesOnlyToWatchesThatWouldResumeTooEarly() throws Exception {
+    client.go();
+    client.request(Client.key("from now").setWatchId(7));
+    client.request(Client.key("from later").setWatchId(8).setStartRevision(9));
+    for (int i = 0; i < 2; i++) {
+      Watcher added = ((HubMessage.SyncRequested) hub.mailbox().take()).watch();
+      assertTrue(stream.sync(added, 2, List.of(), 0));
+    }
+    assertTrue(stream.sync(watch, 2, List.of(), 0));
+    Event event = Event.newBuilder().setKv(KeyValue.newBuilder().setModRevision(4)).build();
+    assertTrue(stream.offerLive(watch, 3, 4, List.of(event), 1000));
+    stream.handOverAt(4);
+    stream.drain();
+    assertEquals(
+        List.of("0 has 1 at 4", "7 has 0 at 4"),
+        client.drain().stream()
+            .filter(sent -> !sent.getCreated())
+            .map(
+                sent ->
+                    "%d has %d at %d"
+                        .formatted(
+                            sent.getWatchId(),
+                            sent.getEventsCount(),
+                            sent.getHeader().getRevision()))
+            .toList());
+    assertEquals(Optional.of(ErrorCode.STOPPED), client.ended());
+  }
+
+  @Test
+  void aHandoverIsDroppedWithTheEventsBeforeIt() {
+    assertTrue(stream.sync(watch, 1, List.of(), 0));
+    assertTrue(stream.offerLive(watch, 2, 4, EVENTS, 1000));
+    client.take(1);
+    stream.handOverAt(4);
+    client.stop();
+    stall();
+    client.go();
+    stream.drain();
+    assertEquals(Optional.empty(), client.ended());
   }
 
   @Test

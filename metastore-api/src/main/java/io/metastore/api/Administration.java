@@ -46,6 +46,7 @@ public interface Administration {
    *
    * @throws io.metastore.api.error.UnavailableException with {@link ErrorCode#LEARNER_NOT_READY}
    *     until the learner has caught up
+   * @throws RefusedException with {@link ErrorCode#MEMBER_IS_REPLICA} for a replica
    */
   void promoteMember(long id);
 

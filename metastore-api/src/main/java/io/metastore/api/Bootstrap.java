@@ -9,8 +9,8 @@ import java.util.Objects;
  * Way in which a member with an empty directory gets into its cluster. A member that has its data
  * simply restarts. Immutable.
  *
- * <p>In all three ways, a member that has lost its data is taken back under its name and peer URL.
- * It votes only when the others have told it what it may have promised before.
+ * <p>In each way, a member that has lost its data is taken back under its name and peer URL. It
+ * votes only when the others have told it what it may have promised before.
  */
 public sealed interface Bootstrap {
   /** The default: a majority of the listed members founds the cluster. No member is added. */
@@ -46,6 +46,27 @@ public sealed interface Bootstrap {
               "members: " + url + " is not of the form http://host:port or https://host:port");
         }
       }
+    }
+  }
+
+  /**
+   * The member joins a running cluster as a replica: a local copy of the store that never votes. It
+   * answers reads and watches itself, and sends writes to the leader. The cluster never waits for
+   * it.
+   *
+   * <p>The member must be opened as a replica at each start. It stays in the list of members until
+   * it is removed.
+   *
+   * @param members peer URLs of one or more voters of the cluster
+   */
+  record Replica(List<URI> members) implements Bootstrap {
+    /**
+     * Copies the list.
+     *
+     * @throws IllegalArgumentException if it is empty, or a URL lacks its host or port
+     */
+    public Replica {
+      members = new Join(members, false).members();
     }
   }
 }

@@ -11,12 +11,24 @@ import java.util.List;
  * @param peerUrls URLs at which the other members reach it
  * @param clientUrls URLs at which clients reach it; empty without a port for clients
  * @param learner true for a member without a vote
+ * @param replica true for a learner that serves clients and never gets a vote
  */
 public record ClusterMember(
-    long id, String name, List<URI> peerUrls, List<URI> clientUrls, boolean learner) {
+    long id,
+    String name,
+    List<URI> peerUrls,
+    List<URI> clientUrls,
+    boolean learner,
+    boolean replica) {
   /** Copies the lists. */
   public ClusterMember {
     peerUrls = List.copyOf(peerUrls);
     clientUrls = List.copyOf(clientUrls);
+  }
+
+  /** Creates the entry of a member that is no replica. */
+  public ClusterMember(
+      long id, String name, List<URI> peerUrls, List<URI> clientUrls, boolean learner) {
+    this(id, name, peerUrls, clientUrls, learner, false);
   }
 }

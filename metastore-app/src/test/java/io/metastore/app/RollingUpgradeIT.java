@@ -210,9 +210,11 @@ final class RollingUpgradeIT {
       ServerProcess old = cluster.launch(1, previous);
       assertEquals(EXIT_NOT_STARTED, old.exitCode());
       String reason =
-          previousVersion == 2
-              ? "this release reads format 2"
-              : "use MetaStore " + ClusterVersion.NEWEST.release();
+          switch (previousVersion) {
+            case 2 -> "this release reads format 2";
+            case 3 -> "use MetaStore " + ClusterVersion.NEWEST.release();
+            default -> "with that version (MetaStore " + ClusterVersion.NEWEST.release();
+          };
       assertTrue(old.errors().contains(reason), old.errors());
       cluster.launch(1, current);
       cluster.awaitReady(1);

@@ -75,6 +75,14 @@ public interface Node extends AutoCloseable {
   ConsensusStatus consensus();
 
   /**
+   * Returns true if this member is a replica: a learner that serves all requests of clients, and is
+   * never promoted. The default is false.
+   */
+  default boolean isReplica() {
+    return false;
+  }
+
+  /**
    * Returns each other member's id, and true if that member answers this one. Empty on a member
    * that does not lead: only the leader hears from all others.
    */

@@ -179,7 +179,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
           replication.start(scope);
           clients.start(scope);
           LogRetention retention = replication.retention(upkeep.flusher(), engine);
-          upkeep.start(scope, applyLoop, retention, clients.store(), this::consensus);
+          upkeep.start(scope, applyLoop, retention, clients.store(), replication.log());
           guards.start(scope, engine, upkeep.flusher(), replacement, lifecycle::fail);
           replication.membership().startProbing(scope, probe);
         };
@@ -243,6 +243,11 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
   @Override
   public ConsensusStatus consensus() {
     return replication.log().status();
+  }
+
+  @Override
+  public boolean isReplica() {
+    return directory.identity().replica();
   }
 
   @Override

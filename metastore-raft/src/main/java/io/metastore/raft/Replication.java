@@ -9,6 +9,7 @@ import io.metastore.core.consensus.Backlog;
 import io.metastore.core.consensus.Consensus;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.member.MemberTable;
+import io.metastore.core.message.Member;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.mvcc.PublishedView;
@@ -132,12 +133,15 @@ final class Replication {
     archiver = options.maintenance().archive().map(this::newArchiver).orElse(null);
   }
 
-  /** Returns true if this member is the only one of its cluster, as far as it knows. */
+  /**
+   * Returns true if this member is the only one of its cluster but for replicas, as far as it
+   * knows.
+   */
   private boolean isAlone() {
     try (PublishedView view = views.acquire()) {
       return directory.identity().founders().size() == 1
           && options.cluster().initialCluster().size() == 1
-          && MemberTable.list(view.view()).size() <= 1;
+          && MemberTable.withoutReplicas(view.view()).size() <= 1;
     }
   }
 
@@ -180,10 +184,7 @@ final class Replication {
     scope.fork("deposed-leaders", log::abandonDeposedLoop);
     scope.fork("catch-up-gate", catchUp::run);
     scope.fork("startup", startup::run);
-    ClusterLog cluster = new RatisMembership(ratis);
-    scope.fork(
-        "cluster-clock",
-        () -> clock.run(peers, () -> cluster.configuration().members(), log::status));
+    scope.fork("cluster-clock", () -> clock.run(peers, this::timekeepers, log::status));
     membership.start(scope);
     long self = directory.identity().memberId();
     new PeerHealthLog(
@@ -200,6 +201,14 @@ final class Replication {
     }
   }
 
+  /** Returns the members whose clocks count. Many replicas would outvote the voters' clocks. */
+  private List<Member> timekeepers() {
+    return new RatisMembership(ratis)
+        .configuration().members().stream()
+            .filter(member -> !ratis.isReplica(member.getID()))
+            .toList();
+  }
+
   /** Returns the rule for the part of the log that the store no longer needs. */
   LogRetention retention(Flusher flusher, StorageEngine engine) {
     return new LogDemand(log, flusher, engine, archiver, directory.log()).retention();
@@ -210,6 +219,7 @@ final class Replication {
       PeerAddress address, PeerRequest.Builder request, Duration timeout) {
     if (request.hasSnapshotBegin()) {
       startup.fellBehind();
+      request.setFromReplica(directory.identity().replica());
     }
     return peers.ask(address, request, timeout);
   }

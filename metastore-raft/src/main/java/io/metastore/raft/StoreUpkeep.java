@@ -9,7 +9,6 @@ import io.metastore.core.apply.PublishedStore;
 import io.metastore.core.apply.StateMachine;
 import io.metastore.core.backup.send.SnapshotSender;
 import io.metastore.core.compact.Compactor;
-import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.count.CountIndex;
 import io.metastore.core.count.CountIndexer;
 import io.metastore.core.count.CountLimits;
@@ -29,13 +28,13 @@ import io.metastore.raft.maintenance.StoreMaintenance;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
+import io.metastore.raft.ratis.RatisRaftLog;
 import io.metastore.raft.snapshot.SnapshotInstaller;
 import io.metastore.raft.snapshot.StoreReplacement;
 import io.metastore.raft.snapshot.StoreSnapshots;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /**
  * Work of a member on its own store: flushes, compaction, indexes, the quota and snapshots.
@@ -81,7 +80,9 @@ final class StoreUpkeep {
     peerSnapshots = new StoreSnapshots(engine, folders.snapshots(), StoreSnapshots.IDLE_MAX);
     BooleanSupplier viewsHeld = () -> replies.holdsViews() || clientSnapshots.backlog().bytes() > 0;
     contents = new ContentSize(views::acquire, viewsHeld, System::nanoTime);
-    long quotaBytes = options.maintenance().quotaBytes();
+    // A quota raises an alarm, which stops the puts of the whole cluster.
+    long quotaBytes =
+        directory.identity().replica() ? Quota.UNLIMITED : options.maintenance().quotaBytes();
     quota = new Quota(quotaBytes, () -> engine.sizes().totalBytes(), System::nanoTime, contents);
   }
 
@@ -123,15 +124,16 @@ final class StoreUpkeep {
       ApplyLoop applyLoop,
       LogRetention retention,
       MetadataStore store,
-      Supplier<ConsensusStatus> status) {
+      RatisRaftLog log) {
     peerSnapshots.start(scope);
     flusher.start(scope, retention::flushed);
     compactor.start(scope, applyLoop::applyMaintenance, flusher::removed);
     countIndexer.start(scope, applyLoop::applyMaintenance);
     new KeyIndexer(views::acquire, views.operations(), System::nanoTime)
         .start(scope, applyLoop::applyMaintenance);
-    new StoreMaintenance(store, status, () -> views.state().revision(), quota, options.metrics())
-        .start(options.maintenance(), contents, scope);
+    new StoreMaintenance(
+            store, log::status, () -> views.state().revision(), quota, options.metrics())
+        .start(options.maintenance(), contents, log::leadsReplicas, scope);
   }
 
   Flusher flusher() {

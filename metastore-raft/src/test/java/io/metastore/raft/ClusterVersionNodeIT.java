@@ -97,9 +97,28 @@ class ClusterVersionNodeIT {
           () ->
               upgrades
                   .finalizeUpgrade(TIMEOUT)
-                  .handle((after, failure) -> failure == null && after.getVersion() == 4)
+                  .handle((after, failure) -> failure == null && after.getVersion() == 5)
                   .join());
-      assertEquals(4, Nodes.read(() -> third.upgrades().status(TIMEOUT)).getVersion());
+      assertEquals(5, Nodes.read(() -> third.upgrades().status(TIMEOUT)).getVersion());
+    }
+  }
+
+  @Test
+  void aReplicaNeedsTheFinalizedUpgradeWhichASilentReplicaDoesNotBlock() throws Exception {
+    try (TestCluster cluster = TestCluster.startForReplicas(temp, 1)) {
+      cluster.startReplica("gone");
+      cluster.stop("gone");
+      stopWith(cluster, "n1", ClusterVersion.V4.record());
+      Node voter = cluster.start("n1");
+      get(voter.ready());
+      StartException refusal = assertThrows(StartException.class, () -> cluster.startReplica("r"));
+      assertTrue(refusal.toString().contains("metastore upgrade finalize"), refusal::toString);
+
+      assertEquals(5, get(voter.upgrades().finalizeUpgrade(TIMEOUT)).getVersion());
+      assertEquals(5, cluster.startReplica("r").upgrades().version());
+      TestCluster.until(
+          "a replica that answers counts",
+          () -> voter.upgrades().status(TIMEOUT).join().getMembersCount() == 2);
     }
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.core.message.MemberUpdateRequest;
 import io.metastore.raft.options.ArchiveOptions;
+import io.metastore.raft.options.ClusterEntry;
 import io.metastore.raft.options.ClusterOptions;
 import io.metastore.raft.options.DivergenceOptions;
 import io.metastore.raft.options.EngineOptions;
@@ -59,6 +60,7 @@ public final class TestCluster implements AutoCloseable {
   private final Duration heartbeat;
   private final Duration election;
   private MaintenanceOptions maintenance = MaintenanceOptions.none();
+  private ClusterEntry entry = ClusterEntry.FOUND;
 
   TestCluster(Path directory, String engine) {
     this(directory, engine, HEARTBEAT, ELECTION);
@@ -80,6 +82,14 @@ public final class TestCluster implements AutoCloseable {
   static TestCluster startWithLastingLeader(Path directory, String engine, int members)
       throws Exception {
     return start(new TestCluster(directory, engine, HEARTBEAT, LONG_ELECTION), members);
+  }
+
+  /** Starts a new cluster whose members let replicas add themselves. */
+  public static TestCluster startForReplicas(Path directory, int members) throws Exception {
+    TestCluster cluster = new TestCluster(directory, "memory");
+    cluster.entry = ClusterEntry.FOUND_OR_FAIL;
+    start(cluster, members).awaitPublished();
+    return cluster;
   }
 
   /** Starts a new cluster with a long interval between heartbeats. */
@@ -184,13 +194,41 @@ public final class TestCluster implements AutoCloseable {
 
   /** Returns the options of a new cluster with all members that have a peer URL. */
   ClusterOptions founding() {
-    return ClusterOptions.ofNew(urls(ports.keySet()), TOKEN);
+    return ClusterOptions.ofNew(urls(ports.keySet()), TOKEN).withEntry(entry);
   }
 
   private Node start(NodeOptions options) throws Exception {
-    Node node = Node.start(options);
-    nodes.put(options.member().name(), node);
+    return adopt(options.member().name(), Node.start(options));
+  }
+
+  /** Makes a member that the test has started a part of this cluster. */
+  Node adopt(String name, Node node) {
+    nodes.put(name, node);
     return node;
+  }
+
+  /** Returns the options of a replica, which gets a peer URL if it has none. */
+  NodeOptions replica(String name) {
+    ports.computeIfAbsent(name, unused -> FreePorts.next());
+    return options(name, Nodes.provider(engine), founding().withEntry(ClusterEntry.REPLICA));
+  }
+
+  /** Starts a replica with its present data, and waits until it is ready. */
+  public Node startReplica(String name) throws Exception {
+    Node node = start(replica(name));
+    Nodes.get(node.ready());
+    return node;
+  }
+
+  /** Gives the peer URL of a stopped member to another name. */
+  void rename(String from, String to) {
+    ports.put(to, peerUrl(from).getPort());
+    ports.remove(from);
+  }
+
+  /** Sets the maintenance of all members that start from now on. */
+  void maintain(MaintenanceOptions other) {
+    maintenance = other;
   }
 
   /** Starts a member that was added to the running cluster. */

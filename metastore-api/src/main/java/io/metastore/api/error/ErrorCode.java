@@ -189,6 +189,8 @@ public enum ErrorCode implements io.metastore.api.ErrorCode {
   /** A put has a longer key than the member accepts. etcd has no such limit. */
   KEY_TOO_LONG(
       Status.INVALID_ARGUMENT, "metastore: ", "key is longer than the member's max-key-bytes"),
+  /** The member to promote is a replica. etcd has no replicas. */
+  MEMBER_IS_REPLICA(Status.FAILED_PRECONDITION, "metastore: ", "a replica is never promoted"),
   /** The caller cancelled the request. A write may have happened. */
   CANCELED(Status.CANCELLED, "request canceled"),
   /** The caller's deadline passed. A write may have happened. */

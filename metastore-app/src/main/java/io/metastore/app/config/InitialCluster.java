@@ -32,6 +32,9 @@ record InitialCluster(Map<String, List<URI>> members, AdvertisedUrls own, List<S
           .value(DiscoverySettings.DISCOVERY_SRV)
           .refuse("must not be set together with --initial-cluster");
     }
+    if (found.get(Settings.REPLICA)) {
+      return ofReplica(found, name, own);
+    }
     if (found.get(Settings.INITIAL_CLUSTER_STATE) == ClusterState.AUTO) {
       if (discovered) {
         throw found
@@ -48,6 +51,23 @@ record InitialCluster(Map<String, List<URI>> members, AdvertisedUrls own, List<S
       return discovered(found, name, own);
     }
     return listed ? listed(found, name, own, hosts) : alone(name, own, List.of());
+  }
+
+  /** Returns the members that a replica asks for a place. The list need not name the replica. */
+  private static InitialCluster ofReplica(Resolution found, String name, AdvertisedUrls own)
+      throws ConfigException {
+    Value state = found.value(Settings.INITIAL_CLUSTER_STATE);
+    if (state.given() && found.get(Settings.INITIAL_CLUSTER_STATE) == ClusterState.NEW) {
+      throw state.refuse("must be auto or existing, because a replica creates no cluster");
+    }
+    if (!found.present(Settings.INITIAL_CLUSTER)) {
+      throw found
+          .value(Settings.REPLICA)
+          .refuse("needs --initial-cluster with voters of the cluster");
+    }
+    Map<String, List<URI>> members = new HashMap<>(found.get(Settings.INITIAL_CLUSTER));
+    members.put(name, own.urls());
+    return new InitialCluster(members, own, List.of());
   }
 
   private static InitialCluster alone(String name, AdvertisedUrls own, List<String> warnings) {

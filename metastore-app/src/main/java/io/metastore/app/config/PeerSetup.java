@@ -57,7 +57,13 @@ record PeerSetup(
           case EXISTING -> ClusterEntry.ADDED;
           case AUTO -> ClusterEntry.FOUND_OR_JOIN;
         };
-    return new PeerSetup(used, cluster.own().urls(), cluster.members(), entry, security, warnings);
+    return new PeerSetup(
+        used,
+        cluster.own().urls(),
+        cluster.members(),
+        found.get(Settings.REPLICA) ? ClusterEntry.REPLICA : entry,
+        security,
+        warnings);
   }
 
   /**

@@ -119,6 +119,15 @@ public final class Settings {
           "etcd-cluster",
           text -> text,
           "Text that distinguishes clusters with the same members.");
+  static final Setting<Boolean> REPLICA =
+      new Setting<>(
+          "replica",
+          CLUSTER,
+          Setting.BOOLEAN,
+          "false",
+          Parsers.bool(),
+          "Join the cluster of the members in --initial-cluster as a read replica, which serves"
+              + " clients and never votes.");
   static final Setting<Boolean> FORCE_NEW_CLUSTER =
       new Setting<>(
           "force-new-cluster",
@@ -168,7 +177,7 @@ public final class Settings {
           "count",
           "1",
           Parsers.number(0, LEARNERS_MAX),
-          "Maximum number of learners, which are members without a vote.");
+          "Maximum number of learners, which are members without a vote. Replicas do not count.");
   static final Setting<Boolean> LEASE_CHECKPOINT =
       new Setting<>(
           "experimental-enable-lease-checkpoint",
@@ -310,6 +319,7 @@ public final class Settings {
           INITIAL_CLUSTER,
           INITIAL_CLUSTER_STATE,
           INITIAL_CLUSTER_TOKEN,
+          REPLICA,
           FORCE_NEW_CLUSTER,
           HEARTBEAT_INTERVAL,
           ELECTION_TIMEOUT,

@@ -266,13 +266,18 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
         node.store(),
         new HealthEndpoints.MemberState(
             () -> node.consensus().hasLeader(),
-            () -> node.consensus().learner(),
+            () -> servesLittle(node),
             node::diskTrouble,
             monitoring.warm()),
         serving::get,
         monitoring.process()::healthChecked,
         timer,
         limits.requestTimeout());
+  }
+
+  /** Returns true for a learner that refuses most requests, as in etcd. A replica serves all. */
+  private static boolean servesLittle(Node node) {
+    return !node.isReplica() && node.consensus().learner();
   }
 
   private static Logins logins(
@@ -304,7 +309,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
             node::whenCurrent,
             new NodeOverview(node),
             monitoring.audit()),
-        () -> node.consensus().learner(),
+        () -> servesLittle(node),
         () -> node.consensus().hasLeader(),
         new ServiceLimits(
             limits.electionTimeout(), limits.requestTimeout(), limits.requestBytesMax(), memory),

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +61,18 @@ final class ServerConfigTest {
   void clusterIsThatOfAnEmbeddedNodeUnlessSaidOtherwise() throws Exception {
     ClusterOptions cluster = config(Map.of()).cluster();
     assertEquals(ClusterOptions.ofNew(cluster.initialCluster(), "etcd-cluster"), cluster);
+  }
+
+  @Test
+  void aReplicaNeedsOtherMembersAndCreatesNoCluster() throws Exception {
+    String voters = "initial-cluster=n1=http://127.0.0.1:1";
+    ClusterOptions cluster = config(Map.of(), "replica=true", "name=r", voters).cluster();
+    assertTrue(cluster.entry().isReplica());
+    assertEquals(Set.of("n1", "r"), cluster.initialCluster().keySet());
+    assertTrue(refusal(Map.of(), "replica=true").contains("needs --initial-cluster"));
+    assertTrue(
+        refusal(Map.of(), "replica=true", voters, "initial-cluster-state=new")
+            .contains("must be auto or existing"));
   }
 
   @Test

@@ -104,10 +104,13 @@ public final class StoppedMember implements AutoCloseable {
   private static long lastCommitted(DataDirectory directory, StateMachine store) {
     int members;
     try (PublishedView view = store.acquire()) {
-      members = MemberTable.list(view.view()).size();
+      members = MemberTable.withoutReplicas(view.view()).size();
     }
     if (members == 0) {
       members = directory.identity().founders().size();
+    }
+    if (directory.identity().replica()) {
+      return directory.logMark().index();
     }
     // What the only member has on its disk is on a majority of disks.
     return members == 1 ? Long.MAX_VALUE : directory.logMark().index();

@@ -32,6 +32,7 @@ public final class StartingDirectory {
     FormatMigration.run(options);
     SoleMember.prepare(options);
     DataDirectory.Identity identity = identity(options, new ClusterProbe(unidentified));
+    MemberIdentity.requireRole(options, identity);
     DataDirectory directory =
         DataDirectory.open(options.member().dataDirectory(), options.member().log(), identity);
     closing.accept("data directory", directory);

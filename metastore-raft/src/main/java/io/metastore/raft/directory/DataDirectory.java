@@ -52,6 +52,7 @@ public final class DataDirectory implements AutoCloseable {
    * @param founders addresses of the first voters when the cluster was new, by member id; empty if
    *     the member joined a running cluster
    * @param learner true if the member joined as a learner; it may have been promoted since
+   * @param replica true if the member is a replica
    */
   public record Identity(
       long clusterId,
@@ -59,9 +60,21 @@ public final class DataDirectory implements AutoCloseable {
       String name,
       String storage,
       Map<Long, String> founders,
-      boolean learner) {
+      boolean learner,
+      boolean replica) {
     public Identity {
       founders = Map.copyOf(founders);
+    }
+
+    /** Creates the identity of a member that is no replica. */
+    public Identity(
+        long clusterId,
+        long memberId,
+        String name,
+        String storage,
+        Map<Long, String> founders,
+        boolean learner) {
+      this(clusterId, memberId, name, storage, founders, learner, false);
     }
   }
 

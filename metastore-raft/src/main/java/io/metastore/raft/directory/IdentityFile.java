@@ -62,7 +62,8 @@ public record IdentityFile(Identity identity, int format, String release, boolea
             name,
             identity.storage(),
             identity.founders(),
-            identity.learner());
+            identity.learner(),
+            identity.replica());
     return format < INITIAL_FORMAT ? this : new IdentityFile(renamed, format, release);
   }
 
@@ -109,7 +110,8 @@ public record IdentityFile(Identity identity, int format, String release, boolea
             properties.getProperty("name"),
             properties.getProperty("storage"),
             founders(properties.getProperty("founders")),
-            Boolean.parseBoolean(properties.getProperty("learner")));
+            Boolean.parseBoolean(properties.getProperty("learner")),
+            Boolean.parseBoolean(properties.getProperty("replica")));
     return new IdentityFile(identity, format, release, migrating);
   }
 
@@ -137,6 +139,9 @@ public record IdentityFile(Identity identity, int format, String release, boolea
                     .sorted()
                     .collect(Collectors.joining(",")),
                 identity.learner());
+    if (identity.replica()) {
+      text += "replica=true%n".formatted();
+    }
     if (!release.isEmpty()) {
       text += "release=%s%n".formatted(escaped(release));
     }

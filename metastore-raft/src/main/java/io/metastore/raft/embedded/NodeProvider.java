@@ -76,7 +76,8 @@ public final class NodeProvider implements EmbeddedProvider {
             .directory()
             .orElseThrow(
                 () -> new IllegalArgumentException("member: the options have no directory"));
-    if (member.member().bootstrap() instanceof Bootstrap.Join) {
+    if (member.member().bootstrap() instanceof Bootstrap.Join
+        || member.member().bootstrap() instanceof Bootstrap.Replica) {
       throw new IllegalArgumentException(
           "member: only a member that founds a cluster can be restored from a snapshot,"
               + " but this member joins a cluster");
@@ -161,11 +162,16 @@ public final class NodeProvider implements EmbeddedProvider {
   }
 
   private static boolean isAlone(Node node, Duration timeout) {
-    return node.cluster()
-            .memberList(MemberListRequest.getDefaultInstance(), timeout)
-            .join()
-            .getMembersCount()
-        == 1;
+    return !node.isReplica()
+        && node
+                .cluster()
+                .memberList(MemberListRequest.getDefaultInstance(), timeout)
+                .join()
+                .getMembersList()
+                .stream()
+                .filter(member -> !member.getMetastoreReplica())
+                .count()
+            == 1;
   }
 
   /** Waits until the only member of a cluster has replayed its log, however long that takes. */
@@ -229,6 +235,9 @@ public final class NodeProvider implements EmbeddedProvider {
     if (member.bootstrap() instanceof Bootstrap.Join join) {
       join.members().forEach(url -> members.put("at " + url.getAuthority(), List.of(url)));
       entry = join.promoted() ? ClusterEntry.JOIN : ClusterEntry.JOIN_AS_LEARNER;
+    } else if (member.bootstrap() instanceof Bootstrap.Replica replica) {
+      replica.members().forEach(url -> members.put("at " + url.getAuthority(), List.of(url)));
+      entry = ClusterEntry.REPLICA;
     }
     return ClusterOptions.ofNew(members, token).withEntry(entry);
   }

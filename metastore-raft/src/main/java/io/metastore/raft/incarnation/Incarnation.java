@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +37,7 @@ public final class Incarnation {
   /** A copy is recognised if it is not older than this many starts. */
   private static final int RUNS_MAX = 64;
 
-  /** Far more than the members of a cluster. Those that started first are forgotten first. */
+  /** Number of known members from which on removed ones are forgotten, the earliest first. */
   private static final int KNOWN_MAX = 128;
 
   /** Random bits below the time in a number, so that two copies of a directory differ. */
@@ -202,15 +203,21 @@ public final class Incarnation {
     return States.LOG_ORDER.compare(last, floor()) < 0;
   }
 
-  /** Records the run of another member of the same founding, unless it is an older copy. */
-  void recordRunOf(long member, IncarnationState other) throws IOException {
+  /**
+   * Records the run of another member of the same founding, unless it is an older copy.
+   *
+   * @param removed true for a member that may be forgotten. Replicas come and go, and must not push
+   *     out the record of a voter
+   */
+  void recordRunOf(long member, IncarnationState other, LongPredicate removed) throws IOException {
     // Nearly always nothing is new, and then a stalled disk must not hold up the connection.
-    if (!met(state, member, other).equals(state)) {
-      change(now -> met(now, member, other));
+    if (!met(state, member, other, removed).equals(state)) {
+      change(now -> met(now, member, other, removed));
     }
   }
 
-  private static IncarnationState met(IncarnationState own, long member, IncarnationState other) {
+  private static IncarnationState met(
+      IncarnationState own, long member, IncarnationState other, LongPredicate removed) {
     Optional<KnownRun> before = States.known(own, member);
     if (other.getRunsCount() == 0 || before.filter(r -> States.hasMissed(other, r)).isPresent()) {
       return own;
@@ -228,8 +235,11 @@ public final class Incarnation {
             .build();
     List<KnownRun> known = new ArrayList<>(own.getKnownList());
     known.removeIf(earlier -> earlier.getMember() == member);
-    if (known.size() >= KNOWN_MAX) {
-      known.removeFirst();
+    if (before.isEmpty() && known.size() >= KNOWN_MAX) {
+      known.stream()
+          .filter(old -> removed.test(old.getMember()))
+          .findFirst()
+          .ifPresent(known::remove);
     }
     known.add(run);
     known.sort(Comparator.comparingLong(KnownRun::getRun).thenComparingLong(KnownRun::getMember));

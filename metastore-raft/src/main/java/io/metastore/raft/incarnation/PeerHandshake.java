@@ -173,7 +173,7 @@ public final class PeerHandshake implements Handshake {
     if (!theirs.getLog().getBlank()) {
       incarnation.recordClusterInUse();
     }
-    incarnation.recordRunOf(member, theirs.getState());
+    incarnation.recordRunOf(member, theirs.getState(), removals::isRemoved);
   }
 
   private boolean lacks(IncarnationState own, ConfirmedEntries confirmed) throws IOException {

@@ -170,12 +170,17 @@ public final class ClusterDiscovery {
     Enrolment node =
         Enrolment.newBuilder()
             .setName(founder.name())
+            .setReplica(options.cluster().entry().isReplica())
             .setToken(options.cluster().token())
             .addAllPeerUrls(
                 options.member().advertisePeerUrls().stream().map(URI::toString).toList())
             .build();
     try {
       PeerResponse answer = probe.requestJoin(address, node, ANSWER_MAX);
+      if (node.getReplica() && !answer.hasSupport()) {
+        // That member would answer the second request by adding an ordinary learner.
+        return withoutReplicas();
+      }
       return answer.getListen()
           ? probe.requestJoinListening(
               address, cluster, node, options.member().peerSockets(), ANSWER_MAX)
@@ -184,8 +189,15 @@ public final class ClusterDiscovery {
       if (e.code() != ErrorCode.NOT_CAPABLE) {
         throw e;
       }
-      return askEarlierRelease(address);
+      return node.getReplica() ? withoutReplicas() : askEarlierRelease(address);
     }
+  }
+
+  private static PeerResponse withoutReplicas() {
+    return PeerResponse.newBuilder()
+        .setRefusal(
+            "it is of a release without replicas; upgrade all members, and run `metastore upgrade finalize`")
+        .build();
   }
 
   /** Looks for the node's entry in the list of a member that knows no join requests. */
@@ -216,6 +228,7 @@ public final class ClusterDiscovery {
             founder.name(),
             founder.storage(),
             Map.of(),
-            entry.getIsLearner());
+            entry.getIsLearner(),
+            entry.getMetastoreReplica());
   }
 }

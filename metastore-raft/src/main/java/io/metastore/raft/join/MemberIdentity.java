@@ -43,7 +43,13 @@ public final class MemberIdentity {
         .map(
             own ->
                 new DataDirectory.Identity(
-                    own.clusterId(), own.memberId(), name, engine, own.founders(), own.learner()));
+                    own.clusterId(),
+                    own.memberId(),
+                    name,
+                    engine,
+                    own.founders(),
+                    own.learner(),
+                    own.replica()));
   }
 
   /**
@@ -79,6 +85,21 @@ public final class MemberIdentity {
                   listed
                       ? "leave the old name out"
                       : "start it once with the peer URL that it was founded with, or remove and add it"));
+    }
+  }
+
+  /** Refuses to start a replica as another kind of member, or another member as a replica. */
+  public static void requireRole(NodeOptions options, DataDirectory.Identity identity)
+      throws StartException {
+    if (identity.replica() != options.cluster().entry().isReplica()) {
+      throw new StartException(
+          "member %s (%s) %s. To change its role, remove the member and empty its data directory"
+              .formatted(
+                  identity.name(),
+                  MemberIds.hex(identity.memberId()),
+                  identity.replica()
+                      ? "is a replica: start it with --replica or Bootstrap.Replica"
+                      : "is no replica: start it without --replica or Bootstrap.Replica"));
     }
   }
 
@@ -167,7 +188,8 @@ public final class MemberIdentity {
         options.member().name(),
         options.engine().provider().name(),
         Map.of(),
-        known.getIsLearner());
+        known.getIsLearner(),
+        known.getMetastoreReplica());
   }
 
   /**

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -30,8 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Maintenance of the store's size: automatic compaction by the leader, and the end of a member's
- * own NOSPACE alarm when the store is below its quota again. Both are options, and both change the
- * store by proposals only.
+ * own NOSPACE alarm when the store is below its quota again. The leader also raises that alarm for
+ * the writes that come through replicas. All are options, and change the store by proposals only.
  *
  * <p>Each runs as one task. They share no mutable state.
  */
@@ -39,6 +40,7 @@ public final class StoreMaintenance {
   private static final Logger LOG = LoggerFactory.getLogger(StoreMaintenance.class);
 
   private static final Duration ALARM_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration QUOTA_INTERVAL = Duration.ofMillis(200);
   private static final Duration TIMEOUT = Duration.ofSeconds(7);
 
   private final MetadataStore store;
@@ -65,11 +67,20 @@ public final class StoreMaintenance {
     this.metrics = metrics;
   }
 
-  /** Starts the maintenance that the options enable, as tasks of a scope. */
-  public void start(MaintenanceOptions options, ContentSize contents, TaskScope scope) {
+  /**
+   * Starts the maintenance that the options enable, as tasks of a scope.
+   *
+   * @param leadsReplicas returns true while this member leads a cluster with replicas
+   */
+  public void start(
+      MaintenanceOptions options,
+      ContentSize contents,
+      BooleanSupplier leadsReplicas,
+      TaskScope scope) {
     if (quota.bytes() > 0) {
       // A platform thread, because its scans are long native calls.
       scope.forkPlatform("content-size", () -> contents.run(quota));
+      scope.fork("quota", Ticks.every(QUOTA_INTERVAL, () -> raiseIfAboveQuota(leadsReplicas)));
     }
     policy(options)
         .ifPresent(
@@ -118,20 +129,39 @@ public final class StoreMaintenance {
     }
   }
 
-  private void disarmIfBelowQuota() throws InterruptedException {
-    long member = consensus.get().memberId();
-    AlarmMember own =
-        AlarmMember.newBuilder().setMemberID(member).setAlarm(AlarmType.NOSPACE).build();
-    if (!store.alarms().contains(own) || !quota.hasRoomAgain()) {
-      return;
+  /** A member checks the writes of its own clients, but a replica has no quota. */
+  private void raiseIfAboveQuota(BooleanSupplier leadsReplicas) throws InterruptedException {
+    if (leadsReplicas.getAsBoolean() && !quota.admits(1) && !isOwnAlarmRaised()) {
+      Optional<ErrorCode> error = changeOwnAlarm(AlarmRequest.AlarmAction.ACTIVATE);
+      LogLine.warn(LOG)
+          .addKeyValue("outcome", error.map(ErrorCode::name).orElse("ok"))
+          .log("store above its quota, raising the NOSPACE alarm");
     }
-    AlarmRequest disarm =
+  }
+
+  private boolean isOwnAlarmRaised() {
+    long member = consensus.get().memberId();
+    return store
+        .alarms()
+        .contains(AlarmMember.newBuilder().setMemberID(member).setAlarm(AlarmType.NOSPACE).build());
+  }
+
+  private Optional<ErrorCode> changeOwnAlarm(AlarmRequest.AlarmAction action)
+      throws InterruptedException {
+    AlarmRequest request =
         AlarmRequest.newBuilder()
-            .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
-            .setMemberID(member)
+            .setAction(action)
+            .setMemberID(consensus.get().memberId())
             .setAlarm(AlarmType.NOSPACE)
             .build();
-    Optional<ErrorCode> error = error(store.alarm(disarm, TIMEOUT));
+    return error(store.alarm(request, TIMEOUT));
+  }
+
+  private void disarmIfBelowQuota() throws InterruptedException {
+    if (!isOwnAlarmRaised() || !quota.hasRoomAgain()) {
+      return;
+    }
+    Optional<ErrorCode> error = changeOwnAlarm(AlarmRequest.AlarmAction.DEACTIVATE);
     LogLine.info(LOG)
         .addKeyValue("outcome", error.map(ErrorCode::name).orElse("ok"))
         .log("store below its quota, disarming the NOSPACE alarm");

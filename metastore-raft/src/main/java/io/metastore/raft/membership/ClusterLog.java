@@ -69,8 +69,8 @@ public interface ClusterLog {
   boolean isNew();
 
   /**
-   * Returns the members that have accepted a heartbeat which this leader sent after a moment. The
-   * others get a heartbeat now, so a later call may have them.
+   * Returns the voters and learners, without replicas, that have accepted a heartbeat which this
+   * leader sent after a moment. The others get a heartbeat now, so a later call may have them.
    *
    * @param nanos on the clock of {@link System#nanoTime}
    */
@@ -85,7 +85,7 @@ public interface ClusterLog {
   /** Returns the leader's knowledge of the other members; empty if this member does not lead. */
   Followers followers();
 
-  /** Connects to the members by the peer URLs in this list from now on. */
+  /** Connects to the members by the peer URLs in this list from now on, and notes the replicas. */
   void updateAddresses(List<Member> members);
 
   /**

@@ -5,12 +5,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
-import io.metastore.core.member.ClusterStore;
+import io.metastore.core.member.ClusterVersion;
+import io.metastore.core.member.MemberTable;
 import io.metastore.core.message.Enrolment;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberAddRequest;
+import io.metastore.core.message.MemberCommand;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
+import io.metastore.core.message.VersionRecord;
+import io.metastore.core.message.VersionSupport;
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.tls.TrustOptions;
 import io.metastore.raft.directory.MemberIds;
@@ -22,6 +26,7 @@ import io.metastore.raft.transport.PeerAddress;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,12 +35,14 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Handles the join request of a node without data (ADR 61). The node becomes the member that has
- * its peer URL, or is added as a learner. No member is removed or changed.
+ * its peer URL, or is added as a learner. No voter is removed or changed.
  *
  * <pre>
  *   member with the node's URL  the node is accepted if
@@ -43,6 +50,9 @@ import org.slf4j.LoggerFactory;
  *   has no name yet             the node answers there
  *   none                        the node answers there, its name is free, and it may add itself
  * </pre>
+ *
+ * <p>A replica differs (ADR 73). It replaces each stopped replica that has only its name or only
+ * its URL. It also takes the place of a learner that was added with its URL and has not started.
  *
  * <p>Thread-safe. Each answer is made by a task of its own, so {@link #answer} does not block.
  */
@@ -53,33 +63,45 @@ final class JoinRequestHandler {
   private static final String ADD_FIRST = "add this member first, by addLearner or `member add`";
 
   private final NodeOptions options;
-  private final ClusterStore facade;
+  private final MemberFacade facade;
   private final NewMemberHandler newMembers;
   private final BooleanSupplier authenticates;
+  private final IntSupplier version;
   private final ClusterProbe probe;
   private final TaskScope scope;
-  private final Semaphore room = new Semaphore(UNANSWERED_MAX);
+  private final Semaphore roomOfLearners = new Semaphore(UNANSWERED_MAX);
+  // Small, because changes are made one at a time, and that of a voter must not wait long.
+  private final Semaphore roomOfReplicas = new Semaphore(4);
 
   /**
    * Creates the handler.
    *
    * @param authenticates returns true while authentication is enabled
+   * @param version returns the cluster version
    */
   JoinRequestHandler(
       NodeOptions options,
       NewMemberHandler newMembers,
       BooleanSupplier authenticates,
+      IntSupplier version,
       ClusterProbe probe,
       TaskScope scope) {
     this.options = options;
     this.facade = newMembers.facade();
     this.newMembers = newMembers;
     this.authenticates = authenticates;
+    this.version = version;
     this.probe = probe;
     this.scope = scope;
   }
 
   CompletableFuture<PeerResponse.Builder> answer(PeerRequest request) {
+    VersionSupport support = ClusterVersion.support(VersionRecord.getDefaultInstance());
+    return begin(request, request.getEnrol().getReplica() ? roomOfReplicas : roomOfLearners)
+        .thenApply(answer -> answer.setSupport(support));
+  }
+
+  private CompletableFuture<PeerResponse.Builder> begin(PeerRequest request, Semaphore room) {
     if (!MessageDigest.isEqual(
         request.getEnrol().getToken().getBytes(UTF_8), options.cluster().token().getBytes(UTF_8))) {
       return CompletableFuture.completedFuture(refusal("it has another cluster token"));
@@ -92,14 +114,15 @@ final class JoinRequestHandler {
     }
     CompletableFuture<PeerResponse.Builder> answer = new CompletableFuture<>();
     try {
-      scope.fork("enrolment", () -> answer(request, answer));
+      scope.fork("enrolment", () -> answer(request, answer, room));
     } catch (IllegalStateException stopping) {
       answer.complete(unknown("it stops"));
     }
     return answer;
   }
 
-  private void answer(PeerRequest request, CompletableFuture<PeerResponse.Builder> answer)
+  private void answer(
+      PeerRequest request, CompletableFuture<PeerResponse.Builder> answer, Semaphore room)
       throws InterruptedException {
     try {
       answer.complete(decide(request));
@@ -130,6 +153,11 @@ final class JoinRequestHandler {
       list = await(newMembers.members(request, STEP_MAX));
     } catch (ExecutionException | TimeoutException e) {
       return unknown("it has no leader");
+    }
+    if (node.getReplica()) {
+      return list.getPartial()
+          ? unknown("it has no leader")
+          : placeReplica(node, address, list.getMembersList());
     }
     Optional<Member> entry =
         list.getMembersList().stream()
@@ -174,14 +202,9 @@ final class JoinRequestHandler {
                 .formatted(node.getName(), member.getPeerURLsList()));
       }
     }
-    if (!options.cluster().entry().may(ClusterEntry.Right.ACCEPT_JOINS)) {
-      return refusal(
-          "it is a server, which lets no member add itself without --initial-cluster-state=auto; "
-              + ADD_FIRST);
-    }
-    // As in etcd, a change of the members then needs a credential, and the token is none.
-    if (authenticates.getAsBoolean() && !demandsCertificates()) {
-      return refusal("it has authentication, but no TLS between members; " + ADD_FIRST);
+    Optional<PeerResponse.Builder> forbidden = whyNoChange();
+    if (forbidden.isPresent()) {
+      return forbidden.get();
     }
     if (node.getListener() == 0) {
       return listen();
@@ -200,6 +223,105 @@ final class JoinRequestHandler {
     }
   }
 
+  private PeerResponse.Builder placeReplica(Enrolment node, String address, List<Member> members)
+      throws InterruptedException {
+    if (version.getAsInt() < ClusterVersion.V5.number()) {
+      return refusal(
+          "its cluster version has no replicas; upgrade all members, and run `metastore upgrade finalize`");
+    }
+    Member invited = null;
+    List<Member> replaced = new ArrayList<>();
+    for (Member member : members) {
+      boolean sameUrl = PeerUrls.address(member).equals(address);
+      boolean sameName = member.getName().equals(node.getName());
+      if (member.getMetastoreReplica() && sameUrl && sameName) {
+        return existing(node, member);
+      }
+      if (member.getMetastoreReplica() && (sameUrl || sameName)) {
+        replaced.add(member);
+      } else if (sameUrl && member.getIsLearner() && member.getName().isEmpty()) {
+        invited = member;
+      } else if (sameUrl || sameName) {
+        return refusal(
+            "the %s belongs to member %s, which is no replica; remove that member, or choose another one"
+                .formatted(sameUrl ? "peer URL" : "name", MemberIds.hex(member.getID())));
+      }
+    }
+    Optional<PeerResponse.Builder> forbidden = whyNoChange();
+    if (forbidden.isPresent() && (invited == null || !replaced.isEmpty())) {
+      return forbidden.get();
+    }
+    if (node.getListener() == 0) {
+      return listen();
+    }
+    for (Member earlier : replaced) {
+      if (runs(earlier)) {
+        return retryLater(
+            "replica " + earlier.getName() + " still runs at " + earlier.getPeerURLs(0));
+      }
+    }
+    return addReplica(node, invited, replaced);
+  }
+
+  /**
+   * Removes the replicas that a node replaces, and makes the node a replica.
+   *
+   * @param invited learner that was added for the node; null for none
+   */
+  private PeerResponse.Builder addReplica(
+      Enrolment node, @Nullable Member invited, List<Member> replaced) throws InterruptedException {
+    long newId =
+        MemberIds.addedMemberId(
+            MemberChecks.urls(node.getPeerUrlsList()), System.currentTimeMillis() / 1000);
+    Member replica =
+        Member.newBuilder()
+            .setID(invited == null ? newId : invited.getID())
+            .setName(node.getName())
+            .addAllPeerURLs(node.getPeerUrlsList())
+            .setIsLearner(true)
+            .setMetastoreReplica(true)
+            .build();
+    try {
+      for (Member earlier : replaced) {
+        var unused =
+            await(facade.change(MemberCommand.newBuilder().setRemove(earlier.getID()), STEP_MAX));
+      }
+      MemberCommand.Builder command =
+          invited == null
+              ? MemberCommand.newBuilder().setAdd(replica)
+              : MemberCommand.newBuilder().setPublish(replica);
+      return await(facade.change(command, STEP_MAX)).stream()
+          .filter(member -> member.getID() == replica.getID())
+          .findFirst()
+          .map(JoinRequestHandler::accepted)
+          .orElseThrow();
+    } catch (ExecutionException e) {
+      return retryLater(
+          reason(e.getCause() instanceof MetastoreException why ? why : e, List.of()));
+    } catch (TimeoutException e) {
+      return retryLater("the change of the members has timed out");
+    }
+  }
+
+  /** Returns the answer to a node if this member may not change the members for it. */
+  private Optional<PeerResponse.Builder> whyNoChange() {
+    if (options.cluster().entry().isReplica()) {
+      return Optional.of(retryLater("it is a replica, which adds no members"));
+    }
+    if (!options.cluster().entry().may(ClusterEntry.Right.ACCEPT_JOINS)) {
+      return Optional.of(
+          refusal(
+              "it is a server, which lets no member add itself without --initial-cluster-state=auto; "
+                  + ADD_FIRST));
+    }
+    // As in etcd, a change of the members then needs a credential, and the token is none.
+    if (authenticates.getAsBoolean() && !demandsCertificates()) {
+      return Optional.of(
+          refusal("it has authentication, but no TLS between members; " + ADD_FIRST));
+    }
+    return Optional.empty();
+  }
+
   private boolean demandsCertificates() {
     return options
         .member()
@@ -214,7 +336,7 @@ final class JoinRequestHandler {
       case TOO_MANY_LEARNERS ->
           "another learner must be promoted or removed first: "
               + members.stream()
-                  .filter(Member::getIsLearner)
+                  .filter(MemberTable::awaitsPromotion)
                   .map(learner -> MemberIds.hex(learner.getID()) + " at " + learner.getPeerURLs(0))
                   .toList();
       case UNHEALTHY -> "a member is down, and must run or be removed first";

@@ -164,6 +164,9 @@ final class MemberChecks {
         if (!learner.getIsLearner()) {
           throw MetastoreException.of(ErrorCode.MEMBER_NOT_LEARNER);
         }
+        if (learner.getMetastoreReplica()) {
+          throw MetastoreException.of(ErrorCode.MEMBER_IS_REPLICA);
+        }
         if (log.configuration().find(learner.getID()).isEmpty()) {
           throw MetastoreException.of(ErrorCode.LEARNER_NOT_READY);
         }
@@ -227,7 +230,7 @@ final class MemberChecks {
       // The majority that commits the promotion is, with the learner, a majority afterwards.
       return answering(health, READY).contains(change.getPromote());
     }
-    if (!options.strictReconfiguration()) {
+    if (!options.strictReconfiguration() || change.getAdd().getMetastoreReplica()) {
       return true;
     }
     List<Long> voters = members.stream().filter(m -> !m.getIsLearner()).map(Member::getID).toList();

@@ -110,7 +110,8 @@ public final class Membership implements AutoCloseable {
   /** Starts the tasks that deal with nodes outside the cluster. */
   public void startProbing(TaskScope scope, ClusterProbe probe) {
     joinRequests =
-        new JoinRequestHandler(options, newMembers, () -> views.auth().enabled(), probe, scope);
+        new JoinRequestHandler(
+            options, newMembers, () -> views.auth().enabled(), upgrades::version, probe, scope);
     if (options.cluster().entry().foundsProvisionally() && identity.founders().size() > 1) {
       FounderCheck check = new FounderCheck(identity, probe);
       scope.fork("founder-check", () -> check.run(options.member().dataDirectory()));

@@ -1,7 +1,6 @@
 package io.metastore.raft.membership;
 
 import io.metastore.core.consensus.Consensus;
-import io.metastore.core.member.ClusterStore;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberListRequest;
 import io.metastore.core.message.PeerRequest;
@@ -25,7 +24,7 @@ import java.util.function.Supplier;
 record NewMemberHandler(
     ClusterLog log,
     Consensus consensus,
-    ClusterStore facade,
+    MemberFacade facade,
     Reconfigurer reconfigurer,
     Supplier<List<Member>> table,
     LongPredicate removed,

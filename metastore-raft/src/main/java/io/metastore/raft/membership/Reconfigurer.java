@@ -221,7 +221,7 @@ final class Reconfigurer {
    * Returns the configuration with one difference: a member that leaves or changes its role, or
    * else a new member. Every majority before such a step overlaps with every majority after it.
    * That is required for safety, because a leader that Ratis elects during a step uses the new
-   * configuration alone.
+   * configuration alone. New replicas are in no majority, so they come together, and first.
    */
   private static List<Member> firstStep(ClusterLog.Configuration now, List<Member> wanted) {
     List<Member> step = new ArrayList<>();
@@ -239,10 +239,10 @@ final class Reconfigurer {
       changed |= !same;
     }
     if (!changed) {
-      wanted.stream()
-          .filter(member -> now.find(member.getID()).isEmpty())
-          .findFirst()
-          .ifPresent(step::add);
+      List<Member> added =
+          wanted.stream().filter(member -> now.find(member.getID()).isEmpty()).toList();
+      List<Member> replicas = added.stream().filter(Member::getMetastoreReplica).toList();
+      step.addAll(replicas.isEmpty() ? added.stream().limit(1).toList() : replicas);
     }
     return step;
   }

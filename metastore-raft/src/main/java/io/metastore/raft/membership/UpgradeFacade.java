@@ -118,10 +118,22 @@ final class UpgradeFacade implements Upgrades {
             });
   }
 
+  private static boolean isReplica(List<Member> members, long id) {
+    return members.stream()
+        .anyMatch(member -> member.getID() == id && member.getMetastoreReplica());
+  }
+
+  /** Returns what the members support. It leaves out silent replicas, which may never return. */
   private CompletableFuture<List<MemberSupport>> ask(List<Member> members) {
     List<CompletableFuture<MemberSupport>> answers = members.stream().map(this::ask).toList();
     return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-        .thenApply(all -> answers.stream().map(CompletableFuture::join).toList());
+        .thenApply(
+            all ->
+                answers.stream()
+                    .map(CompletableFuture::join)
+                    .filter(
+                        support -> support.getMax() != 0 || !isReplica(members, support.getId()))
+                    .toList());
   }
 
   private CompletableFuture<MemberSupport> ask(Member member) {

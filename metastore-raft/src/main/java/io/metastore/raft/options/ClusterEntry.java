@@ -18,7 +18,10 @@ public enum ClusterEntry {
   /** The member adds itself to a running cluster, and is promoted when it has caught up. */
   JOIN(IdSource.REQUESTED, Right.ACCEPT_JOINS, Right.PROMOTE_ITSELF),
   /** The member adds itself to a running cluster, and stays a learner. */
-  JOIN_AS_LEARNER(IdSource.REQUESTED, Right.ACCEPT_JOINS);
+  JOIN_AS_LEARNER(IdSource.REQUESTED, Right.ACCEPT_JOINS),
+
+  /** The member adds itself to a running cluster as a replica (ADR 73). Each start must say so. */
+  REPLICA(IdSource.REQUESTED);
 
   /** Source of the member id and the cluster id of a member without data. */
   public enum IdSource {
@@ -65,6 +68,11 @@ public enum ClusterEntry {
   /** Returns true if the member sends join requests. Founding then takes all listed members. */
   public boolean addsItself() {
     return idSource == IdSource.REQUESTED;
+  }
+
+  /** Returns true if the member is a replica: it serves clients, and never votes. */
+  public boolean isReplica() {
+    return this == REPLICA;
   }
 
   /** Returns true if a founder keeps looking for a running cluster until its log has an entry. */

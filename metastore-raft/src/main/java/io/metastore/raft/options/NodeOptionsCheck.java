@@ -71,6 +71,9 @@ public final class NodeOptionsCheck {
   }
 
   private static void checkCluster(NodeOptions options) throws StartException {
+    require(
+        !options.cluster().forceNew() || !options.cluster().entry().isReplica(),
+        "force-new-cluster: makes this member a voter, so leave out --replica");
     List<URI> own =
         options.cluster().initialCluster().getOrDefault(options.member().name(), List.of());
     require(

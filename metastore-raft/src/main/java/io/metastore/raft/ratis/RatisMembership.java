@@ -145,6 +145,9 @@ public final class RatisMembership implements ClusterLog {
   public Set<Long> answeredSince(long nanos) {
     Set<Long> answered = new HashSet<>();
     for (Member member : members(ratis.configuration())) {
+      if (ratis.isReplica(member.getID())) {
+        continue;
+      }
       Optional<Heartbeats> heartbeats = heartbeats(RatisIds.peer(member.getID()));
       if (heartbeats.filter(sent -> sent.isAcceptedSince(nanos)).isPresent()) {
         answered.add(member.getID());
@@ -186,8 +189,13 @@ public final class RatisMembership implements ClusterLog {
     for (Member member : members) {
       routes.addUrls(PeerUrls.of(member));
       routes.addMember(member.getID(), PeerUrls.address(member));
+      setRole(member);
     }
     ratis.updateAddresses(members.stream().map(RatisMembership::peer).toList());
+  }
+
+  private void setRole(Member member) {
+    ratis.peers().senders().setReplica(RatisIds.peer(member.getID()), member.getMetastoreReplica());
   }
 
   private static RaftPeer peer(Member member) {
@@ -217,6 +225,7 @@ public final class RatisMembership implements ClusterLog {
     SetConfigurationRequest request =
         new SetConfigurationRequest(
             clientId, ratis.peerId(), ratis.groupId(), calls.incrementAndGet(), arguments);
+    to.stream().filter(Member::getMetastoreReplica).forEach(this::setRole);
     ConfigurationChanges.markCaughtUp(ratis.division());
     try {
       RaftClientReply reply =

@@ -179,10 +179,16 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
   }
 
   /**
-   * Returns the lowest commit index of all members in the configuration, as far as this one knows.
+   * Returns the lowest commit index of the members in the configuration, as far as this one knows.
+   * No log is kept for a replica, and a replica keeps none for others.
    */
   public long lowestCommitIndex() {
+    if (ratis.identity().replica()) {
+      return ratis.division().getRaftLog().getLastCommittedIndex();
+    }
     return ratis.division().getCommitInfos().stream()
+        .filter(
+            info -> !ratis.isReplica(RatisIds.member(RaftPeerId.valueOf(info.getServer().getId()))))
         .mapToLong(CommitInfoProto::getCommitIndex)
         .min()
         .orElse(-1);
@@ -190,15 +196,21 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
 
   /**
    * Returns the index up to which all members that answer this one as the leader have its log, also
-   * new ones; {@code Long.MAX_VALUE} if there are none.
+   * new ones, but not replicas; {@code Long.MAX_VALUE} if there are none.
    */
   public long lowestMatchIndexOfActiveFollowers() {
     Followers followers = ratis.followers();
     return followers.matchIndex().entrySet().stream()
         .filter(member -> followers.isActive(member.getKey(), electionTimeout))
+        .filter(member -> !ratis.isReplica(member.getKey()))
         .mapToLong(Map.Entry::getValue)
         .min()
         .orElse(Long.MAX_VALUE);
+  }
+
+  /** Returns true if this member leads a cluster with replicas. */
+  public boolean leadsReplicas() {
+    return ratis.peers().senders().hasReplica();
   }
 
   /** Returns the index of the last entry of this member's log, committed or not; -1 for none. */
@@ -272,14 +284,17 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
   @Override
   public ConsensusStatus status() {
     DivisionInfo info = info();
+    boolean replica = ratis.identity().replica();
+    // Ratis forgets a silent leader only in an election, which a replica never begins.
+    boolean cutOff = replica && ratis.peers().requests().isLeaderSilent();
     return new ConsensusStatus(
         ratis.identity().clusterId(),
         ratis.identity().memberId(),
-        leaderId(info.getLeaderId()),
+        cutOff ? 0 : leaderId(info.getLeaderId()),
         info.getCurrentTerm(),
         ratis.division().getRaftLog().getLastCommittedIndex(),
         info.getLastAppliedIndex(),
-        info.isListener());
+        replica || info.isListener());
   }
 
   private DivisionInfo info() {

@@ -250,6 +250,11 @@ public final class RatisServer implements AutoCloseable {
     return built != null && built.division().getInfo().isLeader();
   }
 
+  /** Returns true if the table of members marks a member as a replica. */
+  public boolean isReplica(long member) {
+    return peers().senders().isReplica(RatisIds.peer(member));
+  }
+
   /** Returns the index up to which the store has the log. */
   AppliedIndex applied() {
     return running().stateMachine().applied();

@@ -1,5 +1,7 @@
 package io.metastore.raft.snapshot;
 
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryShare;
 import io.metastore.api.storage.StorageEngine;
@@ -14,6 +16,7 @@ import io.metastore.core.message.SnapshotPiece;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.core.mvcc.StoreState;
+import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.options.DescriptorShares;
@@ -51,6 +54,7 @@ public final class SnapshotInstaller {
   static final Duration BEGIN_MAX = PeerClient.TIMEOUT_MAX;
 
   private static final Duration PIECE_MAX = Duration.ofSeconds(30);
+  private static final Duration TURN_INTERVAL = Duration.ofMillis(250);
 
   /** Open store with the contents of a snapshot. */
   record Installed(StorageEngine engine, StoreState state, Path directory) {}
@@ -149,12 +153,27 @@ public final class SnapshotInstaller {
     }
   }
 
-  private long receive(PeerAddress from, Path into) throws IOException, InterruptedException {
-    PeerResponse begun =
-        ask(
+  /** Has the leader make a snapshot. Waits while the leader has too many for other members. */
+  private PeerResponse begin(PeerAddress from) throws IOException, InterruptedException {
+    while (true) {
+      try {
+        return ask(
             from,
             PeerRequest.newBuilder().setSnapshotBegin(PeerNothing.getDefaultInstance()),
             BEGIN_MAX);
+      } catch (IOException e) {
+        if (!(e.getCause() instanceof ExecutionException failed
+            && failed.getCause() instanceof MetastoreException refused
+            && refused.code() == ErrorCode.REQUEST_TOO_MANY_REQUESTS)) {
+          throw e;
+        }
+      }
+      TaskScope.pause(TURN_INTERVAL.toNanos());
+    }
+  }
+
+  private long receive(PeerAddress from, Path into) throws IOException, InterruptedException {
+    PeerResponse begun = begin(from);
     try {
       long bytes = 0;
       for (SnapshotFile file : begun.getFilesList()) {

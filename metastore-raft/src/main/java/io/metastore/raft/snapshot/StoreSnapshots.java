@@ -48,6 +48,12 @@ public final class StoreSnapshots implements AutoCloseable {
 
   private static final int SNAPSHOTS_MAX = 4;
 
+  /** Number of those that replicas may have, so that a voter always gets one. */
+  private static final int OF_REPLICAS_MAX = 2;
+
+  /** The snapshot of a replica is removed after this part of the idle time. */
+  private static final int REPLICA_IDLE_DIVISOR = 4;
+
   /** Time without requests after which a snapshot is removed. */
   public static final Duration IDLE_MAX = Duration.ofMinutes(2);
 
@@ -57,7 +63,7 @@ public final class StoreSnapshots implements AutoCloseable {
   /** Maximum number of waiting requests. A member sends one at a time. */
   private static final int WAITING_MAX = 256;
 
-  private record Snapshot(Path directory, AtomicLong usedNanos) {}
+  private record Snapshot(Path directory, AtomicLong usedNanos, boolean ofReplica) {}
 
   private final StorageEngine engine;
   private final Path directory;
@@ -85,7 +91,7 @@ public final class StoreSnapshots implements AutoCloseable {
   public void start(TaskScope scope) {
     scope.forkEvery(
         "idle-snapshots",
-        idleMax,
+        idleMax.dividedBy(2 * REPLICA_IDLE_DIVISOR),
         () -> {
           try {
             removeIdle();
@@ -104,11 +110,12 @@ public final class StoreSnapshots implements AutoCloseable {
   }
 
   /** Makes a snapshot. The response has its number and the list of its files. */
-  public CompletableFuture<PeerResponse.Builder> begin() {
+  public CompletableFuture<PeerResponse.Builder> begin(boolean forReplica) {
     return run(
         () -> {
           removeIdle();
-          if (snapshots.size() >= SNAPSHOTS_MAX) {
+          long ofReplicas = snapshots.values().stream().filter(Snapshot::ofReplica).count();
+          if (snapshots.size() >= SNAPSHOTS_MAX || (forReplica && ofReplicas >= OF_REPLICAS_MAX)) {
             throw MetastoreException.of(ErrorCode.REQUEST_TOO_MANY_REQUESTS);
           }
           long started = System.nanoTime();
@@ -118,7 +125,8 @@ public final class StoreSnapshots implements AutoCloseable {
           Snapshot snapshot =
               new Snapshot(
                   directory.resolve(Long.toString(number)),
-                  new AtomicLong(started + SnapshotInstaller.BEGIN_MAX.toNanos()));
+                  new AtomicLong(started + SnapshotInstaller.BEGIN_MAX.toNanos()),
+                  forReplica);
           snapshots.put(number, snapshot);
           PeerResponse.Builder response = PeerResponse.newBuilder().setNumber(number);
           try {
@@ -202,7 +210,9 @@ public final class StoreSnapshots implements AutoCloseable {
   private void removeIdle() throws IOException {
     long now = System.nanoTime();
     for (Map.Entry<Long, Snapshot> snapshot : snapshots.entrySet()) {
-      if (now - snapshot.getValue().usedNanos().get() > idleMax.toNanos()) {
+      long maxNanos =
+          idleMax.toNanos() / (snapshot.getValue().ofReplica() ? REPLICA_IDLE_DIVISOR : 1);
+      if (now - snapshot.getValue().usedNanos().get() > maxNanos) {
         remove(snapshot.getKey());
       }
     }

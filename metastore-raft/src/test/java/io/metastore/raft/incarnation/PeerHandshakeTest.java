@@ -120,6 +120,18 @@ class PeerHandshakeTest {
   }
 
   @Test
+  void manyLaterMembersPushOutOnlyRemovedOnes() throws Exception {
+    Incarnation own = Incarnation.open(temp, true);
+    for (long member = 1; member <= 200; member++) {
+      var state = IncarnationState.newBuilder().setIncarnation(member).addRuns(member).build();
+      own.recordRunOf(member, state, id -> id == 2);
+    }
+    assertEquals(1, own.of(1));
+    assertEquals(0, own.of(2));
+    assertEquals(200, own.of(200));
+  }
+
+  @Test
   void aMemberStaysAdmittedOverAnyNumberOfRestarts() throws Exception {
     Run witness = new Run(2);
     new Run(1).connect(witness);

@@ -21,6 +21,7 @@ final class ClusterEntryTest {
           FOUND_OR_JOIN,   REQUESTED, true,   true,          true,        true,            true
           JOIN,            REQUESTED, false,  true,          true,        true,            true
           JOIN_AS_LEARNER, REQUESTED, false,  true,          true,        false,           true
+          REPLICA,         REQUESTED, false,  true,          true,        false,           false
           """)
   @SuppressWarnings("deprecation")
   void eachWayDecidesAsItsRowSays(ClusterEntry way, IdSource ids, ArgumentsAccessor row) {

@@ -37,6 +37,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -121,7 +122,7 @@ final class SnapshotTransferTest {
 
   private CompletableFuture<PeerResponse.Builder> answer(PeerRequest.Builder question) {
     return switch (question.getCallCase()) {
-      case SNAPSHOT_BEGIN -> snapshots.begin();
+      case SNAPSHOT_BEGIN -> snapshots.begin(false);
       case SNAPSHOT_PIECE -> snapshots.piece(question.getSnapshotPiece());
       case SNAPSHOT_END -> snapshots.end(question.getSnapshotEnd());
       default -> throw new IllegalStateException(question.toString());
@@ -287,10 +288,40 @@ final class SnapshotTransferTest {
   }
 
   @Test
+  void replicasLeaveSnapshotsForVoters() throws Exception {
+    long first = snapshots.begin(true).get().getNumber();
+    snapshots.begin(true).get();
+    assertThrows(ExecutionException.class, () -> snapshots.begin(true).get());
+    assertTrue(snapshots.begin(false).get().getFilesCount() > 0);
+    snapshots.end(first).get();
+    assertTrue(snapshots.begin(true).get().getFilesCount() > 0);
+  }
+
+  @Test
+  void aMemberWaitsForItsTurn() throws Exception {
+    Semaphore refusals = new Semaphore(1);
+    SnapshotInstaller patient =
+        new SnapshotInstaller(
+            (peer, question, timeout) ->
+                refusals.tryAcquire()
+                    ? CompletableFuture.failedFuture(
+                        MetastoreException.of(ErrorCode.REQUEST_TOO_MANY_REQUESTS))
+                    : CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.CORRUPT)),
+            folders,
+            Nodes.provider("memory"),
+            Map.of(),
+            MemoryBudget.ofHeap(),
+            figures);
+    IOException failure = assertThrows(IOException.class, () -> patient.fetch(LEADER));
+    assertTrue(
+        String.valueOf(failure.getCause()).contains(ErrorCode.CORRUPT.text()), "it asks again");
+  }
+
+  @Test
   void aSnapshotThatNobodyAsksForAnyMoreIsRemoved() throws Exception {
     try (StoreSnapshots idle =
         new StoreSnapshots(source, temp.resolve("idle"), Duration.ofMillis(50))) {
-      PeerResponse begun = idle.begin().get().build();
+      PeerResponse begun = idle.begin(false).get().build();
       assertTrue(begun.getFilesCount() > 0);
       idle.start(scope);
       TestThreads.await(

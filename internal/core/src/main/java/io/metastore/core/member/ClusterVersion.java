@@ -37,13 +37,19 @@ public enum ClusterVersion {
    * The store has the origins of revisions. A leader writes the time into entries at every version,
    * because it has no lasting effect below this one, and earlier releases skip it.
    */
-  V4(4, "0.2.0", 4, List.of("metastorepb.Entry.time_micros"));
+  V4(4, "0.2.0", 4, List.of("metastorepb.Entry.time_micros")),
+
+  /**
+   * A learner may be a replica. The directory keeps its format, because release 0.2.0 refuses a
+   * store of a later version.
+   */
+  V5(5, "0.3.0", 4, List.of("etcdserverpb.Member.metastore_replica"));
 
   /** The oldest version that this release supports. */
   public static final ClusterVersion OLDEST = V2;
 
   /** The newest version that this release supports, and that of a new cluster. */
-  public static final ClusterVersion NEWEST = V4;
+  public static final ClusterVersion NEWEST = V5;
 
   private final int number;
   private final String release;

@@ -56,15 +56,22 @@ public final class MemberCommands {
         if (!learner.getIsLearner()) {
           throw MetastoreException.of(ErrorCode.MEMBER_NOT_LEARNER);
         }
+        if (learner.getMetastoreReplica()) {
+          throw MetastoreException.of(ErrorCode.MEMBER_IS_REPLICA);
+        }
         MemberTable.put(view, learner.toBuilder().setIsLearner(false).build());
       }
       case PUBLISH -> {
         Member published = command.getPublish();
         Member known = requireMember(view, published.getID());
+        // A learner may become a replica at its first start.
+        boolean becomesReplica =
+            published.getMetastoreReplica() && known.getIsLearner() && known.getName().isEmpty();
         MemberTable.put(
             view,
             known.toBuilder()
                 .setName(published.getName())
+                .setMetastoreReplica(known.getMetastoreReplica() || becomesReplica)
                 .clearClientURLs()
                 .addAllClientURLs(published.getClientURLsList())
                 .build());
@@ -74,7 +81,7 @@ public final class MemberCommands {
         MemberTable.list(view).stream()
             .filter(member -> member.getID() != sole.getID())
             .forEach(member -> MemberTable.remove(view, member.getID()));
-        MemberTable.put(view, sole.toBuilder().setIsLearner(false).build());
+        MemberTable.put(view, sole.toBuilder().setIsLearner(false).clearMetastoreReplica().build());
       }
       case VERSION -> StoredVersion.raise(view, command.getVersion());
       case CHANGE_NOT_SET ->
@@ -96,8 +103,8 @@ public final class MemberCommands {
       throw MetastoreException.of(ErrorCode.MEMBER_EXIST);
     }
     requireUnusedUrls(view, added);
-    long learners = members.stream().filter(Member::getIsLearner).count();
-    if (added.getIsLearner() && learners >= command.getLearnersMax()) {
+    long learners = members.stream().filter(MemberTable::awaitsPromotion).count();
+    if (MemberTable.awaitsPromotion(added) && learners >= command.getLearnersMax()) {
       throw MetastoreException.of(ErrorCode.TOO_MANY_LEARNERS);
     }
   }

@@ -43,6 +43,16 @@ public final class MemberTable {
     return members;
   }
 
+  /** Returns the voters and the learners that may become voters, sorted by id. */
+  public static List<Member> withoutReplicas(StorageView view) {
+    return list(view).stream().filter(member -> !member.getMetastoreReplica()).toList();
+  }
+
+  /** Returns true for a learner that is no replica. */
+  public static boolean awaitsPromotion(Member member) {
+    return member.getIsLearner() && !member.getMetastoreReplica();
+  }
+
   /** Returns a member by its id. */
   public static Optional<Member> find(StorageView view, long id) {
     return view.get(Keyspace.MEMBER, key(MEMBER, id)).map(MemberTable::decode);

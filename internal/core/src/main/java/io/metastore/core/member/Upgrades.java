@@ -19,7 +19,8 @@ public interface Upgrades {
 
   /**
    * Raises the version to the highest one that all members support. No member can go back to a
-   * release without that version afterwards. Changes nothing if a member does not answer.
+   * release without that version afterwards. Changes nothing if a member other than a replica does
+   * not answer.
    *
    * @return the status afterwards
    */

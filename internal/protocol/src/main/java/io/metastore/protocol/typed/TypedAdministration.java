@@ -73,7 +73,8 @@ record TypedAdministration(AdminCalls calls, Supplier<List<URI>> endpoints, Task
         member.getName(),
         member.getPeerURLsList().stream().map(URI::create).toList(),
         member.getClientURLsList().stream().map(URI::create).toList(),
-        member.getIsLearner());
+        member.getIsLearner(),
+        member.getMetastoreReplica());
   }
 
   @Override

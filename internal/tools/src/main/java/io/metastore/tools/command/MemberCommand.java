@@ -38,13 +38,20 @@ final class MemberCommand extends ClientCommand {
                   new OutputRow()
                       .with("id", Notation.id(member.id()))
                       .with("name", member.name())
-                      .with("role", member.learner() ? "learner" : "voter")
+                      .with("role", role(member))
                       .with("peer_urls", member.peerUrls())
                       .with("client_urls", member.clientUrls()));
             }
           }
           return 0;
         });
+  }
+
+  private static String role(ClusterMember member) {
+    if (member.replica()) {
+      return "replica";
+    }
+    return member.learner() ? "learner" : "voter";
   }
 
   @Command(name = "add", description = "Add a member, and print the flags to start it with.")
@@ -118,7 +125,7 @@ final class MemberCommand extends ClientCommand {
 
   @Command(
       name = "keep",
-      description = "Remove all other members, one at a time, while the named ones are healthy.")
+      description = "Remove all other members but replicas, while the named ones are healthy.")
   int keep(
       @Parameters(paramLabel = "<name>", arity = "1..*", description = "Members that stay.")
           List<String> names,

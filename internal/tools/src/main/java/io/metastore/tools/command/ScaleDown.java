@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Removal of all members but the named ones (ADR 70). Belongs to one thread. */
+/** Removal of all members but the named ones and the replicas (ADR 70). Belongs to one thread. */
 final class ScaleDown {
   private static final Duration PAUSE = Duration.ofMillis(200);
   private static final Duration JOIN_MAX = Duration.ofSeconds(2);
@@ -37,7 +37,7 @@ final class ScaleDown {
    */
   static ScaleDown of(Metastore store, List<String> names) {
     ScaleDown plan = new ScaleDown(store);
-    for (ClusterMember member : store.admin().members()) {
+    for (ClusterMember member : plan.members()) {
       boolean named = !member.name().isEmpty() && names.contains(member.name());
       (named ? plan.kept : plan.surplus).add(member);
     }
@@ -64,7 +64,7 @@ final class ScaleDown {
     long begun = System.nanoTime();
     while (true) {
       try {
-        sortAgain(store.admin().members());
+        sortAgain(members());
         return true;
       } catch (MetastoreException e) {
         if (!isKept(endpoint)) {
@@ -76,6 +76,10 @@ final class ScaleDown {
       }
       TaskScope.pause(PAUSE.toNanos());
     }
+  }
+
+  private List<ClusterMember> members() {
+    return store.admin().members().stream().filter(member -> !member.replica()).toList();
   }
 
   /** Compares ids, because an endpoint may belong to another cluster with the same names. */

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.Bootstrap;
+import io.metastore.api.ClusterMember;
 import io.metastore.api.Metastore;
 import io.metastore.api.OpenOptions;
 import io.metastore.api.error.RefusedException;
@@ -11,6 +13,7 @@ import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -59,6 +62,28 @@ final class EmbeddedGrpcIT {
         "peer-transport=grpc: cannot use Unix sockets, and member b has only"
             + " [unix:///nowhere/b.sock]; use hosts and ports, or the transport builtin",
         assertThrows(RefusedException.class, () -> open("a", members, "grpc")).getMessage());
+  }
+
+  @Test
+  void aReplicaIsALocalCopy() {
+    URI first = url();
+    OpenOptions.Member replica =
+        OpenOptions.Member.of("r", Map.of("r", url()), "test")
+            .withBootstrap(new Bootstrap.Replica(List.of(first)))
+            .withPeerTransport("grpc");
+    try (Metastore a = open("a", Map.of("a", first), "grpc")) {
+      Await.answer("a put through a", () -> a.put("of a", "1"));
+      try (Metastore r = Metastore.open(OpenOptions.inMemory().asMember(replica))) {
+        assertEquals("1", Await.answer("a get", () -> r.get("of a")).orElseThrow().valueText());
+        Await.answer("a put through r", () -> r.put("of r", "2"));
+        assertEquals(
+            List.of("r"),
+            Await.answer("the members", a.admin()::members).stream()
+                .filter(ClusterMember::replica)
+                .map(ClusterMember::name)
+                .toList());
+      }
+    }
   }
 
   @Test

@@ -110,6 +110,7 @@ public final class ConnectivityMonitor {
   /** Returns true if the answers to its own requests would tell this member of its removal. */
   private boolean asksForVotes(RaftServer.Division division) {
     return !division.getInfo().isListener()
+        && !peers.settings().member().identity().replica()
         && !peers.settings().member().incarnation().isBelowFloor(LastEntries.of(division));
   }
 

@@ -67,7 +67,7 @@ final class AppendRequests {
     if (entries.isEmpty()) {
       return null;
     }
-    long last = limit.lastOf(entries);
+    long last = sender.isReplica() ? log.getLastCommittedIndex() : limit.lastOf(entries);
     entries.removeIf(entry -> entry.getIndex() > last);
     return request(previous, entries, first + entries.size() - 1);
   }

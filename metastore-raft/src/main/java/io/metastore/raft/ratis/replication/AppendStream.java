@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>One request is in flight until the follower says that it {@linkplain
  * FollowerAppends#acceptsPipeline accepts more}, and a {@link Window} of them from then on. A
  * follower that has been sent all entries is told how far the log is committed, because a put
- * through a follower waits until that follower has applied it.
+ * through a follower waits until that follower has applied it. A replica never gets more than one
+ * request at a time.
  *
  * <p>Anything but a confirmation ends the stream. Later answers then do not count, and {@link
  * EntrySender} decides where the next stream begins.
@@ -118,7 +119,7 @@ final class AppendStream {
 
   /** Sends one request. Returns false if there was none to send. */
   private boolean sendEntries() throws IOException {
-    if (next >= sender.getRaftLog().getNextIndex()) {
+    if (!sender.role().mayGet(next)) {
       return false;
     }
     AppendEntriesRequestProto request = sender.isReplaced() ? null : requests.entries(next);
@@ -213,7 +214,7 @@ final class AppendStream {
     try {
       // Under one lock: the entries of a follower that lags may have to be read from the disk, and
       // no thread that appends or commits must find room for them.
-      pipelined = FollowerAppends.acceptsPipeline(reply);
+      pipelined = FollowerAppends.acceptsPipeline(reply) && !sender.isReplica();
       sent.slot().answered();
       due = false;
       sendAll();

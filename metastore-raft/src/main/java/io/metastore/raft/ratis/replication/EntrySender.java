@@ -25,6 +25,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.ConfigurationChanges;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppenderBase;
@@ -64,6 +65,7 @@ public final class EntrySender extends LogAppenderBase {
   private final Heartbeats heartbeats;
   private final SnapshotNotices notices;
   private final FollowerProgress progress;
+  private final FollowerRole role;
   private final AppendRequests requests;
   private final CountDownLatch stopped = new CountDownLatch(1);
   // Where the follower's log ends, if it lacks entries that it has confirmed; or INVALID_LOG_INDEX.
@@ -84,6 +86,8 @@ public final class EntrySender extends LogAppenderBase {
     super(division, leader, follower);
     this.peers = peers;
     this.senders = senders;
+    this.role =
+        new FollowerRole(getRaftLog(), division.getRaftConf().getPeer(follower.getId()) != null);
     this.term = division.getInfo().getCurrentTerm();
     this.requests = new AppendRequests(this, new SendLimit(this, senders), term);
     this.heartbeats = new Heartbeats(this, requests, peers, connectivity);
@@ -94,8 +98,27 @@ public final class EntrySender extends LogAppenderBase {
   @Override
   public void start() {
     senders.add(this);
+    updateRole();
+    if (isReplica()) {
+      ConfigurationChanges.skipCatchUp(getLeaderState(), getFollower());
+    }
     super.start();
     heartbeats.start();
+  }
+
+  /** Looks up whether the follower is a replica. */
+  void updateRole() {
+    role.setMarked(senders.isReplica(getFollowerId()));
+    wake();
+  }
+
+  /** Returns true if the follower is a replica. */
+  public boolean isReplica() {
+    return role.isReplica();
+  }
+
+  FollowerRole role() {
+    return role;
   }
 
   @Override
@@ -114,6 +137,14 @@ public final class EntrySender extends LogAppenderBase {
 
   /** Sends a notice of a snapshot, or runs one stream of entries. */
   private void step() throws IOException, InterruptedException {
+    signalled = false;
+    if (isReplica() && !heartbeats.isAccepted()) {
+      // Ratis keeps the segment with a follower's next entry in memory. The replica's first answer
+      // will say where its log ends.
+      getFollower().updateNextIndex(getRaftLog().getLastCommittedIndex());
+      await(peers.settings().silenceMax());
+      return;
+    }
     boolean unused = progress.forgetIfReplaced();
     long end = followerEnd.getAndSet(RaftLog.INVALID_LOG_INDEX);
     if (end != RaftLog.INVALID_LOG_INDEX) {
@@ -292,7 +323,12 @@ public final class EntrySender extends LogAppenderBase {
   @Override
   public void notifyLogAppender() {
     AppendStream running = stream;
-    if (running != null) {
+    if (isReplica()) {
+      // The thread that appends or commits must not write to a replica.
+      if (role.takeCommit()) {
+        wake();
+      }
+    } else if (running != null) {
       running.send();
     }
   }

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -13,6 +14,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 /** Running senders of a leader, one for each follower. Thread-safe. */
 public final class EntrySenders {
   private final Map<RaftPeerId, EntrySender> senders = new ConcurrentHashMap<>();
+  private final Set<RaftPeerId> replicas = ConcurrentHashMap.newKeySet();
   private final AtomicLong calls = new AtomicLong();
   private volatile Duration readLeaseMax = Duration.ofMillis(25);
 
@@ -43,14 +45,35 @@ public final class EntrySenders {
     senders.remove(sender.getFollowerId(), sender);
   }
 
+  /** Records whether the table of members marks a member as a replica, whoever leads. */
+  public void setReplica(RaftPeerId member, boolean replica) {
+    if (replica ? replicas.add(member) : replicas.remove(member)) {
+      to(member).ifPresent(EntrySender::updateRole);
+    }
+  }
+
+  /** Returns true if the table of members marks a member as a replica. */
+  public boolean isReplica(RaftPeerId member) {
+    return replicas.contains(member);
+  }
+
+  /** Returns true if this member leads a replica. */
+  public boolean hasReplica() {
+    return senders.values().stream().anyMatch(EntrySender::isReplica);
+  }
+
   /** Returns the sender to a follower; empty if this member does not lead it. */
   public Optional<EntrySender> to(RaftPeerId follower) {
     return Optional.ofNullable(senders.get(follower));
   }
 
-  /** Returns all senders, beginning with the one whose follower has answered most recently. */
+  /**
+   * Returns the senders but those to replicas, beginning with the one whose follower has answered
+   * most recently.
+   */
   public List<EntrySender> latestFirst() {
     List<EntrySender> sorted = new ArrayList<>(senders.values());
+    sorted.removeIf(EntrySender::isReplica);
     sorted.sort(
         Comparator.comparing((EntrySender sender) -> sender.getFollower().getLastRpcResponseTime())
             .reversed());

@@ -38,6 +38,9 @@ public final class Heartbeats {
 
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
 
+  /** Longest pause between two calls of a replica that does not answer, and may never return. */
+  private static final Duration REPLICA_RETRY_MAX = Duration.ofSeconds(5);
+
   /** Number of confirmations from which on those that no read needs any more are removed. */
   private static final int CONFIRMATIONS_MAX = 64;
 
@@ -66,6 +69,8 @@ public final class Heartbeats {
   // Only the task uses these: the last commit index that it has seen, and its heartbeats since.
   private long committed;
   private long quietBeats;
+  // Only the task uses this: the further pause after the next failure of a replica.
+  private long backoffNanos;
   // Written by the task. Null unless the follower has accepted the last heartbeat.
   private volatile @Nullable Accepted accepted;
 
@@ -109,8 +114,22 @@ public final class Heartbeats {
         sender.onSilence();
         // A read must not shorten it: a member that is down would be tried without a pause.
         boolean unused = stopped.await(RETRY_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+        if (sender.isReplica()) {
+          backOff();
+        }
       }
     }
+  }
+
+  /**
+   * Pauses longer after each failure. A replica that returns introduces itself, which ends that.
+   */
+  private void backOff() throws InterruptedException {
+    boolean called = isStopped() || triggered.tryAcquire(backoffNanos, TimeUnit.NANOSECONDS);
+    backoffNanos =
+        called
+            ? 0
+            : Math.min(2 * backoffNanos + RETRY_INTERVAL.toNanos(), REPLICA_RETRY_MAX.toNanos());
   }
 
   /**
@@ -166,10 +185,30 @@ public final class Heartbeats {
       sender.onFollowerEnd(reply.getNextIndex());
     }
     // Any other answer is one to the leader of the term, also of a follower that lacks entries.
+    if (sender.isReplica()) {
+      acceptedByReplica(sentNanos, reply.getFollowerCommit());
+      return true;
+    }
     sender.getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
     connectivity.answered(reply);
     accepted = new Accepted(sentNanos, ConnectivityMonitor.isOneWay(reply));
     return true;
+  }
+
+  /** Records the answer of a replica, which affects neither other senders nor elections. */
+  private void acceptedByReplica(long sentNanos, long commitIndex) {
+    boolean returned = accepted == null;
+    boolean unused = sender.getFollower().updateCommitIndex(commitIndex);
+    accepted = new Accepted(sentNanos, false);
+    backoffNanos = 0;
+    if (returned) {
+      sender.wake();
+    }
+  }
+
+  /** Returns true if the follower has accepted the last heartbeat. */
+  boolean isAccepted() {
+    return accepted != null;
   }
 
   /**

@@ -9,7 +9,9 @@ import io.metastore.raft.ratis.election.TermLock;
 import io.metastore.raft.ratis.election.Votes;
 import io.metastore.raft.ratis.peer.LastEntries;
 import io.metastore.raft.ratis.peer.PeerSettings;
+import io.metastore.raft.ratis.peer.RatisIds;
 import io.metastore.raft.ratis.read.Confirmation;
+import io.metastore.raft.ratis.replication.EntrySender;
 import io.metastore.raft.ratis.replication.FollowerAppends;
 import io.metastore.raft.transport.Greeting;
 import io.metastore.raft.transport.RequestKind;
@@ -49,6 +51,8 @@ public final class PeerRequests {
   private final PeerGate gate;
   private final FollowerAppends appends = new FollowerAppends();
   private volatile boolean retired;
+  // Only on a replica: arrival of the last request of a leader that is not known to be deposed.
+  private volatile long leaderHeardNanos = System.nanoTime();
 
   PeerRequests(
       PeerServer peers,
@@ -106,6 +110,11 @@ public final class PeerRequests {
   private CompletableFuture<byte[]> introduce(Greeting from, PeerRequest question)
       throws IOException {
     byte[] answer = admission.handshake().answer(from.member(), question);
+    peers
+        .senders()
+        .to(RatisIds.peer(from.member()))
+        .filter(EntrySender::isReplica)
+        .ifPresent(EntrySender::triggerHeartbeat);
     // A new incarnation will insist on the last entry in the answer, so a crash must not lose it.
     return question.getIntroduction().getState().getAdmitted()
         ? done(answer)
@@ -117,6 +126,11 @@ public final class PeerRequests {
   /** Keeps this member from being elected, because it stops. */
   public void retire() {
     retired = true;
+  }
+
+  /** Returns true if no leader has called this replica for too long. */
+  public boolean isLeaderSilent() {
+    return System.nanoTime() - leaderHeardNanos > settings.silenceMax().toNanos();
   }
 
   boolean isRetired() {
@@ -180,6 +194,9 @@ public final class PeerRequests {
     CompletableFuture<AppendEntriesReplyProto> reply;
     try {
       RaftServer.Division division = peers.division();
+      if (settings.member().identity().replica() && term >= division.getInfo().getCurrentTerm()) {
+        leaderHeardNanos = System.nanoTime();
+      }
       if (division.getInfo().isLeader()) {
         admission.forks().checkLeader(from.member(), term);
       }

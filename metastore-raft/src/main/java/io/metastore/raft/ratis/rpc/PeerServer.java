@@ -283,11 +283,12 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
     tasks.forkPlatform("admission", admission::run);
   }
 
+  /** Returns the other members, without replicas. Only a leader calls those. */
   private List<RaftPeerId> others(RaftConfiguration configuration) {
     return Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
         .flatMap(role -> configuration.getAllPeers(role).stream())
         .map(RaftPeer::getId)
-        .filter(id -> !id.equals(server.getId()))
+        .filter(id -> !id.equals(server.getId()) && !senders.isReplica(id))
         .toList();
   }
 

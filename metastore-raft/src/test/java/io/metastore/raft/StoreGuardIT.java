@@ -64,6 +64,16 @@ final class StoreGuardIT {
     }
   }
 
+  @Test
+  void replicaWhoseStoreIsWrongRebuildsItWithoutAnAlarm() throws Exception {
+    try (TestCluster cluster = TestCluster.startForReplicas(temp, 1)) {
+      cluster.startReplica("r");
+      rebuild(cluster, "r");
+      assertEquals(0, cluster.figures("n1").differences());
+      assertEquals(List.of(), cluster.node("n1").store().alarms());
+    }
+  }
+
   private static void rebuild(TestCluster cluster, String name) throws Exception {
     RaftNode wrong = (RaftNode) cluster.node(name);
     int before = cluster.figures(name).differences();

@@ -28,12 +28,14 @@ public sealed interface Bootstrap {
    *
    * @param members peer URLs of one or more members of the cluster
    * @param promoted true if the learner gets its vote as soon as it has caught up
+   * @param replica true if the learner is a {@linkplain #asReplica replica}
    */
-  record Join(List<URI> members, boolean promoted) implements Bootstrap {
+  record Join(List<URI> members, boolean promoted, boolean replica) implements Bootstrap {
     /**
      * Copies the list.
      *
-     * @throws IllegalArgumentException if it is empty, or a URL lacks its host or port
+     * @throws IllegalArgumentException if it is empty, if a URL lacks its host or port, or if a
+     *     replica is to be promoted
      */
     public Join {
       members = List.copyOf(Objects.requireNonNull(members, "members"));
@@ -46,27 +48,27 @@ public sealed interface Bootstrap {
               "members: " + url + " is not of the form http://host:port or https://host:port");
         }
       }
+      if (promoted && replica) {
+        throw new IllegalArgumentException("promoted: a replica is never promoted");
+      }
     }
-  }
 
-  /**
-   * The member joins a running cluster as a replica: a local copy of the store that never votes. It
-   * answers reads and watches itself, and sends writes to the leader. The cluster never waits for
-   * it.
-   *
-   * <p>The member must be opened as a replica at each start. It stays in the list of members until
-   * it is removed.
-   *
-   * @param members peer URLs of one or more voters of the cluster
-   */
-  record Replica(List<URI> members) implements Bootstrap {
+    /** Creates the bootstrap of a member that is no replica. */
+    public Join(List<URI> members, boolean promoted) {
+      this(members, promoted, false);
+    }
+
     /**
-     * Copies the list.
+     * Returns the bootstrap of a replica: a local copy of the store that never votes. It answers
+     * reads and watches itself, and sends writes to the leader. The cluster never waits for it.
      *
-     * @throws IllegalArgumentException if it is empty, or a URL lacks its host or port
+     * <p>The member must be opened as a replica at each start. It stays in the list of members
+     * until it is removed.
+     *
+     * @param voters peer URLs of one or more voters of the cluster
      */
-    public Replica {
-      members = new Join(members, false).members();
+    public static Join asReplica(List<URI> voters) {
+      return new Join(voters, false, true);
     }
   }
 }

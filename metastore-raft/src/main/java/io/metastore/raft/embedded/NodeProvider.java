@@ -76,8 +76,7 @@ public final class NodeProvider implements EmbeddedProvider {
             .directory()
             .orElseThrow(
                 () -> new IllegalArgumentException("member: the options have no directory"));
-    if (member.member().bootstrap() instanceof Bootstrap.Join
-        || member.member().bootstrap() instanceof Bootstrap.Replica) {
+    if (member.member().bootstrap() instanceof Bootstrap.Join) {
       throw new IllegalArgumentException(
           "member: only a member that founds a cluster can be restored from a snapshot,"
               + " but this member joins a cluster");
@@ -234,10 +233,8 @@ public final class NodeProvider implements EmbeddedProvider {
             : ClusterEntry.FOUND_OR_FAIL;
     if (member.bootstrap() instanceof Bootstrap.Join join) {
       join.members().forEach(url -> members.put("at " + url.getAuthority(), List.of(url)));
-      entry = join.promoted() ? ClusterEntry.JOIN : ClusterEntry.JOIN_AS_LEARNER;
-    } else if (member.bootstrap() instanceof Bootstrap.Replica replica) {
-      replica.members().forEach(url -> members.put("at " + url.getAuthority(), List.of(url)));
-      entry = ClusterEntry.REPLICA;
+      ClusterEntry learner = join.replica() ? ClusterEntry.REPLICA : ClusterEntry.JOIN_AS_LEARNER;
+      entry = join.promoted() ? ClusterEntry.JOIN : learner;
     }
     return ClusterOptions.ofNew(members, token).withEntry(entry);
   }

@@ -98,8 +98,8 @@ public final class MemberIdentity {
                   identity.name(),
                   MemberIds.hex(identity.memberId()),
                   identity.replica()
-                      ? "is a replica: start it with --replica or Bootstrap.Replica"
-                      : "is no replica: start it without --replica or Bootstrap.Replica"));
+                      ? "is a replica: start it with --replica or Bootstrap.Join.asReplica"
+                      : "is no replica: start it without --replica or Bootstrap.Join.asReplica"));
     }
   }
 

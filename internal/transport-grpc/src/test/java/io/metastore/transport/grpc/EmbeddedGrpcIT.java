@@ -69,7 +69,7 @@ final class EmbeddedGrpcIT {
     URI first = url();
     OpenOptions.Member replica =
         OpenOptions.Member.of("r", Map.of("r", url()), "test")
-            .withBootstrap(new Bootstrap.Replica(List.of(first)))
+            .withBootstrap(Bootstrap.Join.asReplica(List.of(first)))
             .withPeerTransport("grpc");
     try (Metastore a = open("a", Map.of("a", first), "grpc")) {
       Await.answer("a put through a", () -> a.put("of a", "1"));

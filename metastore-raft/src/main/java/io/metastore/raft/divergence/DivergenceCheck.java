@@ -47,6 +47,8 @@ public final class DivergenceCheck {
   private List<Divergence> undecided = List.of();
   // True until the whole store was compared once.
   private boolean wholeWanted;
+  // Newest revision that a voter is known to hash.
+  private long newestChosen;
 
   /**
    * Creates the check of a member.
@@ -82,8 +84,9 @@ public final class DivergenceCheck {
       tables.refresh();
     }
     List<DigestWindow> own = digests.windows(next);
-    DigestQuestion question =
-        DigestQuestion.newBuilder().setFrom(next).setWhole(wholeWanted).build();
+    // A member that lags would otherwise have all others hash a later revision in each round.
+    boolean whole = wholeWanted && newestChosen <= revision;
+    DigestQuestion question = DigestQuestion.newBuilder().setFrom(next).setWhole(whole).build();
     List<PeerResponse> answers =
         voters.stream()
             .filter(voter -> voter != self)
@@ -93,6 +96,7 @@ public final class DivergenceCheck {
             .map(CompletableFuture::join) // never fails, and has a timeout
             .filter(answer -> answer.getDigestFormat() == ChangeDigests.FORMAT)
             .toList();
+    newestChosen = answers.stream().mapToLong(PeerResponse::getHashRevision).max().orElse(0);
     answers.stream()
         .mapToLong(PeerResponse::getHashRevision)
         .filter(chosen -> chosen <= revision) // later ones when this member has them

@@ -19,6 +19,7 @@ import io.metastore.raft.Nodes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -102,6 +103,29 @@ final class DivergenceCheckTest {
         PeerResponse.newBuilder()
             .setHashRevision(REVISION)
             .addHashes(RevisionHash.newBuilder().setRevision(REVISION).setHash(2)));
+  }
+
+  @Test
+  void aMemberThatLagsAsksForNoFurtherHashOfTheWholeStore() {
+    List<Boolean> asked = new ArrayList<>();
+    var hashes = new WholeHashes(revision -> completedFuture(HashKVResponse.getDefaultInstance()));
+    var later = PeerResponse.newBuilder().setDigestFormat(ChangeDigests.FORMAT).setHashRevision(9);
+    DivergenceCheck lagging =
+        new DivergenceCheck(
+            4,
+            digests,
+            hashes,
+            new TableHashes(store, digests, () -> 0),
+            (member, question, timeout) -> {
+              asked.add(question.getDigests().getWhole());
+              return completedFuture(later.build());
+            },
+            true);
+    for (long revision = 7; revision <= 9; revision++) {
+      assertEquals(Optional.empty(), lagging.run(MEMBERS.subList(0, 1), revision));
+    }
+    assertEquals(List.of(true, false, true), asked);
+    assertEquals(9, hashes.revision());
   }
 
   @Test

@@ -80,7 +80,7 @@ public final class StoreMaintenance {
     if (quota.bytes() > 0) {
       // A platform thread, because its scans are long native calls.
       scope.forkPlatform("content-size", () -> contents.run(quota));
-      scope.fork("quota", Ticks.every(QUOTA_INTERVAL, () -> raiseIfAboveQuota(leadsReplicas)));
+      scope.fork("quota", () -> watchQuota(leadsReplicas));
     }
     policy(options)
         .ifPresent(
@@ -130,8 +130,19 @@ public final class StoreMaintenance {
   }
 
   /** A member checks the writes of its own clients, but a replica has no quota. */
-  private void raiseIfAboveQuota(BooleanSupplier leadsReplicas) throws InterruptedException {
-    if (leadsReplicas.getAsBoolean() && !quota.admits(1) && !isOwnAlarmRaised()) {
+  private void watchQuota(BooleanSupplier leadsReplicas) throws InterruptedException {
+    while (true) {
+      boolean leads = leadsReplicas.getAsBoolean();
+      if (leads) {
+        raiseIfAboveQuota();
+      }
+      // An idle member wakes at each tick of the longer interval anyway.
+      TaskScope.pause(Ticks.untilNext(leads ? QUOTA_INTERVAL : ALARM_INTERVAL));
+    }
+  }
+
+  private void raiseIfAboveQuota() throws InterruptedException {
+    if (!quota.admits(1) && !isOwnAlarmRaised()) {
       Optional<ErrorCode> error = changeOwnAlarm(AlarmRequest.AlarmAction.ACTIVATE);
       LogLine.warn(LOG)
           .addKeyValue("outcome", error.map(ErrorCode::name).orElse("ok"))

@@ -73,13 +73,13 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
   private final DataDirectory directory;
   private final MemoryBudget memory;
   private final MemberDisks disks;
-  private final ReplaceableEngine engine;
   private final ClientServices clients;
   private final StateMachine stateMachine;
   private final OwnReport report;
   private final Lifecycle lifecycle;
 
   // Only tests use these from outside.
+  final ReplaceableEngine engine;
   final PublishedStore views;
   final ScopeTimer timer;
   final Replication replication;

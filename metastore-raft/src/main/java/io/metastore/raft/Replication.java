@@ -72,6 +72,7 @@ final class Replication {
 
   private final NodeOptions options;
   private final DataDirectory directory;
+  private final MemberDisks disks;
   private final PublishedStore views;
   private final ScopeTimer timer;
   private final ClusterClock clock = new ClusterClock(InstantSource.system(), System::nanoTime);
@@ -103,6 +104,7 @@ final class Replication {
       ScopeTimer timer) {
     this.options = options;
     this.directory = directory;
+    this.disks = disks;
     this.views = views;
     this.timer = timer;
     TuningOptions tuning = options.tuning();
@@ -211,7 +213,7 @@ final class Replication {
 
   /** Returns the rule for the part of the log that the store no longer needs. */
   LogRetention retention(Flusher flusher, StorageEngine engine) {
-    return new LogDemand(log, flusher, engine, archiver, directory.log()).retention();
+    return new LogDemand(log, flusher, engine, archiver, disks).retention();
   }
 
   /** Sends a request for a snapshot or its pieces. A store that needs one is not current. */

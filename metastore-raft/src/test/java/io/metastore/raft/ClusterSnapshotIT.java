@@ -16,8 +16,12 @@ import io.metastore.core.message.PutRequest;
 import io.metastore.raft.apply.Flusher;
 import io.metastore.raft.apply.LogRetention;
 import io.metastore.raft.directory.StoreFolders;
+import io.metastore.api.storage.StorageSizes;
+import io.metastore.testkit.storage.ForwardingEngine;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.LongSupplier;
+import java.util.concurrent.CountDownLatch;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -131,6 +135,68 @@ class ClusterSnapshotIT {
       assertTrue(cluster.start(away).awaitReady(TIMEOUT));
       put(cluster.node(away), "through-it", "v");
       RaftClusterIT.assertEqualHashes(cluster);
+    }
+  }
+
+  @Test
+  void theLogIsKeptForAReplicaThatCatchesUpByASnapshot() throws Exception {
+    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 1)) {
+      RaftNode voter = (RaftNode) cluster.node("n1");
+      LongSupplier held = voter.replication.log()::lowestMatchIndexOfRecoveringReplicas;
+      fillLog(voter);
+      voter.upkeep.flusher().flush();
+      voter.replication.log().purge(Nodes.storedIndex(voter) - VALUES / 2);
+      var add = MemberAddRequest.newBuilder().addPeerURLs(cluster.reserve("r").toString());
+      get(voter.cluster().memberAdd(add.setIsLearner(true).build(), TIMEOUT));
+      AtomicInteger restores = new AtomicInteger();
+      CountDownLatch written = new CountDownLatch(1);
+      HookedProvider slow = HookedProvider.restoring("memory", () -> hold(restores, written));
+
+      cluster.adopt("r", Node.start(cluster.replica("r", slow)));
+      TestCluster.until("it restores a snapshot", () -> restores.get() > 0);
+      assertFalse(purgesByRule(voter, 0));
+      assertTrue(purgesByRule(voter, Long.MAX_VALUE / 2), "the disk is too small for that store");
+      cluster.stop("r");
+      TestCluster.until("a stopped one holds no log", () -> held.getAsLong() == Long.MAX_VALUE);
+
+      restores.set(0);
+      Node replica = cluster.adopt("r", Node.start(cluster.replica("r", slow)));
+      TestCluster.until("it restores another snapshot", () -> restores.get() > 0);
+      fillLog(voter);
+      assertFalse(purgesByRule(voter, 0));
+      written.countDown();
+      get(replica.ready());
+      assertEquals(1, restores.get(), "the log goes on after its snapshot");
+      TestCluster.until("then it holds no log", () -> held.getAsLong() == Long.MAX_VALUE);
+    }
+  }
+
+  /** Returns true if two flushes of a store of some size make a member's log shorter. */
+  private static boolean purgesByRule(RaftNode node, long storeBytes) {
+    var log = node.replication.ratis().division().getRaftLog();
+    long start = log.getStartIndex();
+    var sized =
+        new ForwardingEngine(node.engine) {
+          @Override
+          public StorageSizes sizes() {
+            return new StorageSizes(storeBytes, storeBytes);
+          }
+        };
+    Flusher flusher = node.upkeep.flusher();
+    flusher.flush();
+    LogRetention retention = node.replication.retention(flusher, sized);
+    retention.flushed(flusher.flushed().appliedIndex());
+    retention.flushed(flusher.flushed().appliedIndex());
+    return log.getStartIndex() > start;
+  }
+
+  private static void hold(AtomicInteger arrivals, CountDownLatch release) {
+    arrivals.incrementAndGet();
+    try {
+      release.await();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("the member stops", e);
     }
   }
 

@@ -209,8 +209,13 @@ public final class TestCluster implements AutoCloseable {
 
   /** Returns the options of a replica, which gets a peer URL if it has none. */
   NodeOptions replica(String name) {
+    return replica(name, Nodes.provider(engine));
+  }
+
+  /** Returns the options of a replica with another engine. */
+  NodeOptions replica(String name, StorageEngineProvider provider) {
     ports.computeIfAbsent(name, unused -> FreePorts.next());
-    return options(name, Nodes.provider(engine), founding().withEntry(ClusterEntry.REPLICA));
+    return options(name, provider, founding().withEntry(ClusterEntry.REPLICA));
   }
 
   /** Starts a replica with its present data, and waits until it is ready. */

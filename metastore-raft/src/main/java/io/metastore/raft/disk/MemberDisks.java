@@ -31,6 +31,12 @@ public record MemberDisks(WatchedDisk log, WatchedDisk store) {
     return !log.isStalled() && !store.isStalled();
   }
 
+  /** Returns true if a disk has so little free space that the log is kept short. */
+  public boolean areScarce(long storeBytes) {
+    return Stream.of(DiskSpace.of(log, 0), DiskSpace.of(store, storeBytes))
+        .anyMatch(disk -> disk.freeBytes() < disk.shortLogBytes());
+  }
+
   /** Returns what is wrong, in words; empty if no disk stalls. */
   public Optional<String> trouble() {
     return Stream.of(log, store)

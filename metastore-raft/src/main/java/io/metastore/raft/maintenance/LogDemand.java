@@ -4,21 +4,17 @@ import io.metastore.api.storage.StorageEngine;
 import io.metastore.raft.apply.Flusher;
 import io.metastore.raft.apply.LogRetention;
 import io.metastore.raft.archive.Archiver;
+import io.metastore.raft.disk.MemberDisks;
 import io.metastore.raft.ratis.RatisRaftLog;
-import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Demand of other members and of the archive for this member's log.
- *
- * @param directory directory of the log
- */
+/** Demand of other members and of the archive for this member's log. */
 public record LogDemand(
     RatisRaftLog log,
     Flusher flusher,
     StorageEngine engine,
     @Nullable Archiver archiver,
-    Path directory) {
+    MemberDisks disks) {
   /** Returns the rule for the part of the log that the store no longer needs. */
   public LogRetention retention() {
     return new LogRetention(
@@ -26,7 +22,19 @@ public record LogDemand(
         flusher::loggedBytes,
         this::neededElsewhere,
         new LogRetention.Answering(
-            log::lowestMatchIndexOfActiveFollowers, this::answeringBytesMax));
+            this::neededByAnswering, this::answeringBytesMax));
+  }
+
+  /**
+   * Returns the log index up to which no member that answers needs the log. A replica counts only
+   * while it catches up by a snapshot, and only while its log cannot cause a NOSPACE alarm.
+   */
+  private long neededByAnswering() {
+    long followers = log.lowestMatchIndexOfActiveFollowers();
+    long replicas = log.lowestMatchIndexOfRecoveringReplicas();
+    return replicas < followers && !disks.areScarce(engine.sizes().totalBytes())
+        ? replicas
+        : followers;
   }
 
   /**
@@ -36,7 +44,7 @@ public record LogDemand(
   private long answeringBytesMax() {
     long silentBytesMax = LogRetention.FLUSHES_MAX * Flusher.FLUSH_BYTES;
     return Math.min(
-        Math.max(silentBytesMax, engine.sizes().totalBytes()), directory.toFile().getUsableSpace());
+        Math.max(silentBytesMax, engine.sizes().totalBytes()), disks.log().path().toFile().getUsableSpace());
   }
 
   /** Returns the log index up to which neither another member nor the archive needs the log. */

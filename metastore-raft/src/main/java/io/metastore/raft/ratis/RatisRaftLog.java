@@ -180,7 +180,7 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
 
   /**
    * Returns the lowest commit index of the members in the configuration, as far as this one knows.
-   * No log is kept for a replica, and a replica keeps none for others.
+   * Replicas do not count, and a replica keeps no log for others.
    */
   public long lowestCommitIndex() {
     if (ratis.identity().replica()) {
@@ -206,6 +206,11 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
         .mapToLong(Map.Entry::getValue)
         .min()
         .orElse(Long.MAX_VALUE);
+  }
+
+  /** Returns the same for the replicas that answer, and that catch up by a snapshot. */
+  public long lowestMatchIndexOfRecoveringReplicas() {
+    return ratis.peers().senders().lowestMatchIndexOfRecoveringReplicas();
   }
 
   /** Returns true if this member leads a cluster with replicas. */

@@ -69,6 +69,9 @@ final class AppendRequests {
     }
     long last = sender.isReplica() ? log.getLastCommittedIndex() : limit.lastOf(entries);
     entries.removeIf(entry -> entry.getIndex() > last);
+    if (sender.role().isRecovering() && (next == null || next.getIndex() > last)) {
+      sender.role().setRecovering(false);
+    }
     return request(previous, entries, first + entries.size() - 1);
   }
 

@@ -153,6 +153,7 @@ public final class EntrySender extends LogAppenderBase {
     // After that, because the log may not have the follower's next entry any more.
     Optional<TermIndex> firstInLog = notices.due();
     if (firstInLog.isPresent()) {
+      role.setRecovering(true);
       InstallSnapshotReplyProto reply = notices.send(firstInLog.get(), connection());
       failures.set(0);
       if (!progress.forgetIfReplaced() && !notices.record(reply)) {

@@ -62,6 +62,18 @@ public final class EntrySenders {
     return senders.values().stream().anyMatch(EntrySender::isReplica);
   }
 
+  /**
+   * Returns the lowest match index of the replicas that answer, and that catch up by a snapshot;
+   * {@code Long.MAX_VALUE} if there are none.
+   */
+  public long lowestMatchIndexOfRecoveringReplicas() {
+    return senders.values().stream()
+        .filter(sender -> sender.role().isRecovering() && sender.heartbeats().isAccepted())
+        .mapToLong(sender -> sender.getFollower().getMatchIndex())
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
   /** Returns the sender to a follower; empty if this member does not lead it. */
   public Optional<EntrySender> to(RaftPeerId follower) {
     return Optional.ofNullable(senders.get(follower));

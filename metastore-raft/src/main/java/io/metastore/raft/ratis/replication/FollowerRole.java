@@ -14,6 +14,8 @@ final class FollowerRole {
   private volatile boolean replica;
   // Index whose commit must wake the sender's thread. NONE while a request is in flight.
   private volatile long awaitedIndex = NONE;
+  // Set by the sender's thread, and cleared by its streams.
+  private volatile boolean recovering;
 
   FollowerRole(RaftLog log, boolean beganAsVoter) {
     this.log = log;
@@ -30,6 +32,15 @@ final class FollowerRole {
 
   boolean isReplica() {
     return replica;
+  }
+
+  /** Returns true for a replica that was told to fetch a snapshot, and has not caught up since. */
+  boolean isRecovering() {
+    return replica && recovering;
+  }
+
+  void setRecovering(boolean now) {
+    recovering = now;
   }
 
   /** Returns true if the follower may get an entry now. Only a stream with room calls this. */

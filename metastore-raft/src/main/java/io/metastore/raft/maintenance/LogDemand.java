@@ -21,8 +21,7 @@ public record LogDemand(
         log::purge,
         flusher::loggedBytes,
         this::neededElsewhere,
-        new LogRetention.Answering(
-            this::neededByAnswering, this::answeringBytesMax));
+        new LogRetention.Answering(this::neededByAnswering, this::answeringBytesMax));
   }
 
   /**
@@ -44,7 +43,8 @@ public record LogDemand(
   private long answeringBytesMax() {
     long silentBytesMax = LogRetention.FLUSHES_MAX * Flusher.FLUSH_BYTES;
     return Math.min(
-        Math.max(silentBytesMax, engine.sizes().totalBytes()), disks.log().path().toFile().getUsableSpace());
+        Math.max(silentBytesMax, engine.sizes().totalBytes()),
+        disks.log().path().toFile().getUsableSpace());
   }
 
   /** Returns the log index up to which neither another member nor the archive needs the log. */

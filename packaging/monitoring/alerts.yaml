@@ -2,13 +2,17 @@
 #
 # A cluster is the targets with the same labels job and namespace; the latter may be missing.
 # metastore_build_info keeps the rules on etcd_* metrics away from servers of etcd.
+# Replicas have no part in the quorum or the quota, so those rules leave them out.
 groups:
   - name: metastore-availability
     rules:
       - alert: MetastoreClusterDown
         expr: |
-          group by (job, namespace) (last_over_time(metastore_build_info[1d]))
-          unless on (job, namespace) metastore_build_info
+          group by (job, namespace) (
+            last_over_time(metastore_build_info[1d])
+            unless on (job, instance) last_over_time(metastore_server_is_replica[1d]) == 1
+          )
+          unless on (job, namespace) (metastore_build_info unless on (job, instance) metastore_server_is_replica == 1)
         for: 2m
         labels:
           severity: critical
@@ -17,7 +21,9 @@ groups:
           runbook_url: docs/monitoring.md#cluster-down
 
       - alert: MetastoreNoLeader
-        expr: etcd_server_has_leader == 0 and on (job, instance) metastore_build_info
+        expr: |
+          etcd_server_has_leader == 0 and on (job, instance) metastore_build_info
+          unless on (job, instance) metastore_server_is_replica == 1
         for: 1m
         labels:
           severity: critical
@@ -35,6 +41,25 @@ groups:
         annotations:
           summary: The member {{ $labels.Remote }} of {{ $labels.job }} does not answer the leader.
           runbook_url: docs/monitoring.md#member-down
+
+      - alert: MetastoreReplicaBehind
+        expr: metastore_replica_lag_seconds and metastore_replica_behind == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The replica {{ $labels.instance }} is not ready, with a lag of {{ $value | humanizeDuration }}.
+          runbook_url: docs/monitoring.md#replica-behind-or-down
+
+      # Prometheus' view, because the cluster still lists a replica that was stopped on purpose.
+      - alert: MetastoreReplicaDown
+        expr: up == 0 and on (job, instance) last_over_time(metastore_server_is_replica[1d]) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The replica {{ $labels.instance }} does not answer Prometheus.
+          runbook_url: docs/monitoring.md#replica-behind-or-down
 
   - name: metastore-disks
     rules:
@@ -74,7 +99,9 @@ groups:
           runbook_url: docs/monitoring.md#disk-running-full
 
       - alert: MetastoreDiskFull
-        expr: metastore_disk_free_bytes < metastore_disk_reserve_bytes
+        expr: |
+          metastore_disk_free_bytes < metastore_disk_reserve_bytes
+          unless on (job, instance) metastore_server_is_replica == 1
         for: 1m
         labels:
           severity: critical
@@ -86,6 +113,7 @@ groups:
         expr: |
           etcd_mvcc_db_total_size_in_bytes / (etcd_server_quota_backend_bytes > 0) > 0.8
           and on (job, instance) metastore_build_info
+          unless on (job, instance) metastore_server_is_replica == 1
         for: 5m
         labels:
           severity: warning
@@ -109,7 +137,7 @@ groups:
       # Any kind of backup by any member counts. A member forgets the two timestamps at a restart, so their history is read.
       - alert: MetastoreBackupOld
         expr: |
-          group by (job, namespace) (metastore_build_info)
+          group by (job, namespace) (metastore_build_info unless on (job, instance) metastore_server_is_replica == 1)
           unless on (job, namespace) metastore_backup_age_seconds < 25 * 3600
           unless on (job, namespace) time() - max_over_time(metastore_snapshot_sent_timestamp_seconds[25h]) < 25 * 3600
           unless on (job, namespace) time() - max_over_time(metastore_archive_complete_timestamp_seconds[25h]) < 25 * 3600

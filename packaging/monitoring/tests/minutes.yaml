@@ -227,3 +227,60 @@ tests:
             exp_annotations:
               summary: c.crt of n3 expires within a day, or has expired.
               runbook_url: docs/monitoring.md#expiring-certificate
+
+  - name: a replica that is cut off, one that is down, one that catches up, and one that is scaled away
+    interval: 1m
+    input_series:
+      - {series: 'metastore_build_info{job="a", instance="r1", version="1"}', values: 1x9}
+      - {series: 'etcd_server_has_leader{job="a", instance="r1"}', values: 1 0x8}
+      - {series: 'metastore_server_is_replica{job="a", instance="r1"}', values: 1x9}
+      - {series: 'metastore_replica_lag_seconds{job="a", instance="r1"}', values: 0+60x9}
+      - {series: 'metastore_replica_behind{job="a", instance="r1"}', values: 0 1x8}
+      - {series: 'metastore_server_is_replica{job="a", instance="r2"}', values: 1 stale}
+      - {series: 'up{job="a", instance="r2"}', values: 1 0x8}
+      - {series: 'metastore_replica_lag_seconds{job="a", instance="r3"}', values: 0 60 120 1x6}
+      - {series: 'metastore_replica_behind{job="a", instance="r3"}', values: 0 1 1 0x6}
+      - {series: 'metastore_server_is_replica{job="a", instance="r4"}', values: 1 1 stale}
+      - {series: 'up{job="a", instance="r4"}', values: 1 1 0 stale}
+      - {series: 'metastore_server_is_replica{job="a", instance="n1"}', values: 0 stale}
+      - {series: 'up{job="a", instance="n1"}', values: 1 0x8}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: MetastoreReplicaBehind, exp_alerts: []}
+      - {eval_time: 7m, alertname: MetastoreNoLeader, exp_alerts: []}
+      - {eval_time: 7m, alertname: MetastoreClusterDown, exp_alerts: []}
+      - eval_time: 7m
+        alertname: MetastoreReplicaBehind
+        exp_alerts:
+          - exp_labels: {severity: warning, job: a, instance: r1}
+            exp_annotations:
+              summary: The replica r1 is not ready, with a lag of 7m 0s.
+              runbook_url: docs/monitoring.md#replica-behind-or-down
+      - eval_time: 7m
+        alertname: MetastoreReplicaDown
+        exp_alerts:
+          - exp_labels: {severity: warning, job: a, instance: r2}
+            exp_annotations:
+              summary: The replica r2 does not answer Prometheus.
+              runbook_url: docs/monitoring.md#replica-behind-or-down
+
+  - name: a replica does not hide that the voters are down, and its full disk stops no puts
+    interval: 1m
+    input_series:
+      - {series: 'metastore_build_info{job="a", instance="n1", version="1"}', values: 1x2 stale}
+      - {series: 'metastore_server_is_replica{job="a", instance="n1"}', values: 0x2 stale}
+      - {series: 'metastore_build_info{job="a", instance="r1", version="1"}', values: 1x9}
+      - {series: 'metastore_server_is_replica{job="a", instance="r1"}', values: 1x9}
+      - {series: 'metastore_disk_free_bytes{job="a", instance="r1", disk="store"}', values: 50x9}
+      - {series: 'metastore_disk_reserve_bytes{job="a", instance="r1", disk="store"}', values: 100x9}
+      - {series: 'etcd_mvcc_db_total_size_in_bytes{job="a", instance="r1"}', values: 90x9}
+      - {series: 'etcd_server_quota_backend_bytes{job="a", instance="r1"}', values: 100x9}
+    alert_rule_test:
+      - {eval_time: 7m, alertname: MetastoreDiskFull, exp_alerts: []}
+      - {eval_time: 7m, alertname: MetastoreQuotaRunningFull, exp_alerts: []}
+      - eval_time: 7m
+        alertname: MetastoreClusterDown
+        exp_alerts:
+          - exp_labels: {severity: critical, job: a}
+            exp_annotations:
+              summary: No member of a answers Prometheus.
+              runbook_url: docs/monitoring.md#cluster-down

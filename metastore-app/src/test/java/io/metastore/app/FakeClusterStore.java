@@ -23,6 +23,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class FakeClusterStore implements ClusterStore {
   private final List<Member> members = new CopyOnWriteArrayList<>();
 
+  /** Adds a replica with an id. */
+  public void addReplica(long id) {
+    members.add(Member.newBuilder().setID(id).setIsLearner(true).setMetastoreReplica(true).build());
+  }
+
   @Override
   public CompletableFuture<MemberAddResponse> memberAdd(
       MemberAddRequest request, Duration timeout) {

@@ -29,6 +29,8 @@ public final class FakeNode implements Node, MemoryBudget.Owner {
   private final AtomicInteger closes = new AtomicInteger();
   private volatile long leader = 0x2002;
   private volatile boolean learner;
+  private volatile boolean replica;
+  private volatile Duration lag = Duration.ZERO;
   private volatile CompletableFuture<Void> current = CompletableFuture.completedFuture(null);
   private volatile Optional<String> diskTrouble = Optional.empty();
 
@@ -55,6 +57,28 @@ public final class FakeNode implements Node, MemoryBudget.Owner {
   /** Makes the member a learner. */
   public void becomeLearner() {
     learner = true;
+  }
+
+  /** Makes the member a replica, which is far behind with any lag but zero. */
+  public void becomeReplica(Duration newLag) {
+    learner = true;
+    replica = true;
+    lag = newLag;
+  }
+
+  @Override
+  public boolean isReplica() {
+    return replica;
+  }
+
+  @Override
+  public Duration replicaLag() {
+    return lag;
+  }
+
+  @Override
+  public boolean isFarBehind() {
+    return lag.isPositive();
   }
 
   /** Makes the store current, and the member ready, only when a future completes. */

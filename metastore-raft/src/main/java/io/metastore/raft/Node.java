@@ -83,6 +83,22 @@ public interface Node extends AutoCloseable {
   }
 
   /**
+   * Returns the time since this replica last had everything that the cluster had committed, less
+   * two election timeouts. It is zero on a replica that keeps up, and on every other member.
+   */
+  default Duration replicaLag() {
+    return Duration.ZERO;
+  }
+
+  /**
+   * Returns true if this member is a replica whose lag has exceeded half the request timeout, and
+   * which has not caught up since. Writes and linearizable reads then fail with {@code NO_LEADER}.
+   */
+  default boolean isFarBehind() {
+    return false;
+  }
+
+  /**
    * Returns each other member's id, and true if that member answers this one. Empty on a member
    * that does not lead: only the leader hears from all others.
    */

@@ -251,6 +251,16 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
   }
 
   @Override
+  public Duration replicaLag() {
+    return replication.replicaLag().lag();
+  }
+
+  @Override
+  public boolean isFarBehind() {
+    return replication.replicaLag().isFarBehind();
+  }
+
+  @Override
   public Map<Long, Boolean> followers() {
     return replication.ratis().followers().active(options.tuning().leaderMissedWithin());
   }

@@ -23,6 +23,7 @@ import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.disk.MemberDisks;
 import io.metastore.raft.lifecycle.CatchUpGate;
 import io.metastore.raft.lifecycle.LeaderHandover;
+import io.metastore.raft.lifecycle.ReplicaLag;
 import io.metastore.raft.lifecycle.Startup;
 import io.metastore.raft.log.ProposeStage;
 import io.metastore.raft.log.Proposer;
@@ -50,7 +51,9 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -84,6 +87,7 @@ final class Replication {
   private final ReadBarrier barrier;
   private final Consensus consensus;
   private final ReadBarrier ownBarrier;
+  private final ReplicaLag replicaLag;
   private final CatchUpGate catchUp;
   private final Startup startup;
   private final Membership membership;
@@ -122,11 +126,16 @@ final class Replication {
     barrier =
         new ReadBarrier(
             log, timer, Readers.WAITING_MAX, tuning.requestTimeout(), options.metrics());
-    consensus = new Consensus(proposer, barrier, log::status, clock);
+    boolean replica = directory.identity().replica();
+    replicaLag = new ReplicaLag(replica, tuning, System::nanoTime);
+    consensus = replicaLag.guard(new Consensus(proposer, barrier, log::status, clock));
     ownBarrier = new ReadBarrier(log, timer, 1, tuning.peerTimeout(), NodeMetrics.NONE);
     Duration share = tuning.tokenTtl().dividedBy(BARRIERS_PER_TOKEN_TTL);
-    Duration interval = Collections.max(List.of(share, tuning.electionTimeout()));
-    catchUp = new CatchUpGate(ownBarrier, views, () -> log.status().hasLeader(), timer, interval);
+    Duration election = tuning.electionTimeout();
+    Duration interval = replica ? election : Collections.max(List.of(share, election));
+    catchUp =
+        new CatchUpGate(
+            ownBarrier, views, () -> log.status().hasLeader(), timer, interval, replicaLag);
     var entries = new RatisLogReader(ratis);
     startup = new Startup(options, directory.path(), catchUp, views, log, entries, ratis::isIntact);
     ClusterLog cluster = new RatisMembership(ratis);
@@ -188,19 +197,23 @@ final class Replication {
     scope.fork("startup", startup::run);
     scope.fork("cluster-clock", () -> clock.run(peers, this::timekeepers, log::status));
     membership.start(scope);
+    replicaLag.start(scope, options.member().name(), barrier);
     long self = directory.identity().memberId();
     new PeerHealthLog(
             options.member().name(),
             options.tuning().leaderMissedWithin(),
             member -> options.metrics().peerLost(self, member))
-        .start(
-            scope,
-            () ->
-                new PeerHealthLog.Observation(
-                    log.status().leaderId(), ratis.followers().silentMillis()));
+        .start(scope, this::observePeers);
     if (archiver != null) {
       archiver.start(scope);
     }
+  }
+
+  /** Leaves out replicas. A stopped one is no fault, and each new leader would report it again. */
+  private PeerHealthLog.Observation observePeers() {
+    Map<Long, Long> silentMillis = new HashMap<>(ratis.followers().silentMillis());
+    silentMillis.keySet().removeIf(ratis::isReplica);
+    return new PeerHealthLog.Observation(log.status().leaderId(), silentMillis);
   }
 
   /** Returns the members whose clocks count. Many replicas would outvote the voters' clocks. */
@@ -234,7 +247,9 @@ final class Replication {
         long began = System.nanoTime();
         barrier.await(timeout).get(Math.max(0, deadline - began), TimeUnit.NANOSECONDS);
         catchUp.passed(began);
-        return true;
+        if (!replicaLag.isFarBehind()) {
+          return true;
+        }
       } catch (ExecutionException e) {
         if (!(e.getCause() instanceof MetastoreException)) {
           return false;
@@ -291,6 +306,10 @@ final class Replication {
 
   Consensus consensus() {
     return consensus;
+  }
+
+  ReplicaLag replicaLag() {
+    return replicaLag;
   }
 
   CatchUpGate catchUp() {

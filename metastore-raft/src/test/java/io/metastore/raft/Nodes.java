@@ -114,6 +114,18 @@ public final class Nodes {
         options.metrics());
   }
 
+  /** Returns the same options with another request timeout. */
+  static NodeOptions withRequestTimeout(NodeOptions options, Duration timeout) {
+    return new NodeOptions(
+        options.member(),
+        options.engine(),
+        options.cluster(),
+        options.tuning().withLimits(options.tuning().limits().keyBytesMax(), timeout),
+        options.maintenance(),
+        options.serverVersion(),
+        options.metrics());
+  }
+
   static NodeOptions with(
       NodeOptions options, MemberOptions member, MaintenanceOptions maintenance) {
     return new NodeOptions(

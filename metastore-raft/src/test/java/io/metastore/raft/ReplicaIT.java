@@ -21,6 +21,7 @@ import io.metastore.core.message.MemberRemoveRequest;
 import io.metastore.core.message.MoveLeaderRequest;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.raft.directory.StoreFolders;
+import io.metastore.raft.lifecycle.Startup;
 import io.metastore.raft.membership.ClusterLog;
 import io.metastore.raft.options.MaintenanceOptions;
 import io.metastore.raft.options.NodeOptions;
@@ -29,6 +30,7 @@ import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.RatisMembership;
 import io.metastore.raft.testing.TestHooks;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -164,6 +166,38 @@ final class ReplicaIT {
       assertEquals(List.of("a", "b", "c", "d"), Nodes.keys(replica));
       assertFalse(cluster.figures("r").snapshots().isEmpty());
       assertEquals(id, id(replica));
+    }
+  }
+
+  @Test
+  void aReplicaThatIsCutOffRefusesWhatNeedsTheLeaderUntilItHasCaughtUp() throws Exception {
+    try (TestCluster cluster = TestCluster.startForReplicas(temp, 1)) {
+      Node voter = cluster.node("n1");
+      Nodes.put(voter, "key", "1");
+      NodeOptions impatient = Nodes.withRequestTimeout(cluster.replica("r"), Duration.ofMillis(2));
+      Node replica = ready(cluster.adopt("r", Node.start(impatient)));
+      RangeRequest read = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build();
+
+      cluster.stop("n1");
+      assertRefused(ErrorCode.NO_LEADER, replica.store().range(read, TIMEOUT));
+      until("it is far behind", replica::isFarBehind);
+      assertTrue(replica.replicaLag().isPositive());
+      assertTrue(replica.store().range(read, TIMEOUT).isCompletedExceptionally(), "at once");
+      assertRefused(ErrorCode.NO_LEADER, Nodes.putAsync(replica, "refused", "2"));
+      get(replica.whenCurrent(TIMEOUT));
+      var serializable = read.toBuilder().setSerializable(true).build();
+      assertEquals(1, get(replica.store().range(serializable, TIMEOUT)).getCount());
+
+      // Without the record of its join, it must not authorise clients by its store.
+      cluster.stop("r");
+      Files.deleteIfExists(cluster.data("r").resolve(Startup.JOINED));
+      Node restarted = cluster.adopt("r", Node.start(impatient));
+      until("it is far behind again", restarted::isFarBehind);
+      assertTrue(restarted.whenCurrent(TIMEOUT).isCompletedExceptionally(), "at once");
+
+      assertEquals(List.of("key"), Nodes.keys(ready(cluster.start("n1"))));
+      until("it has caught up", () -> !restarted.isFarBehind() && restarted.replicaLag().isZero());
+      get(restarted.ready());
     }
   }
 

@@ -215,7 +215,9 @@ public final class TestCluster implements AutoCloseable {
   /** Returns the options of a replica with another engine. */
   NodeOptions replica(String name, StorageEngineProvider provider) {
     ports.computeIfAbsent(name, unused -> FreePorts.next());
-    return options(name, provider, founding().withEntry(ClusterEntry.REPLICA));
+    ClusterOptions joins = founding().withEntry(ClusterEntry.REPLICA);
+    // With the default timeout, a pause of the machine would make the replica refuse calls.
+    return Nodes.withRequestTimeout(options(name, provider, joins), Nodes.TIMEOUT.multipliedBy(2));
   }
 
   /** Starts a replica with its present data, and waits until it is ready. */

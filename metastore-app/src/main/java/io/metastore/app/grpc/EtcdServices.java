@@ -3,6 +3,7 @@ package io.metastore.app.grpc;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
@@ -172,6 +173,11 @@ public final class EtcdServices implements AutoCloseable {
     return all;
   }
 
+  /** Sets the status of the health service. */
+  public void setHealthy(boolean healthy) {
+    health.setStatus("", healthy ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
+  }
+
   /** Sets the health service to NOT_SERVING for good, refuses logins, and ends all streams. */
   public void stopServing() {
     health.enterTerminalState();
@@ -317,8 +323,7 @@ public final class EtcdServices implements AutoCloseable {
   }
 
   private ServerServiceDefinition mirror() {
-    ServerServiceDefinition.Builder service =
-        ServerServiceDefinition.builder(MirrorGrpc.SERVICE_NAME);
+    var service = ServerServiceDefinition.builder(MirrorGrpc.SERVICE_NAME);
     Callers callers = methods.callers();
     methods.add(
         service,

@@ -12,12 +12,14 @@ import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Info;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Metrics that are read from the running node at each scrape. */
 public final class NodeGauges {
@@ -125,6 +127,7 @@ public final class NodeGauges {
   public static void register(PrometheusRegistry registry, Node node) {
     NodeGauges gauges = new NodeGauges(registry, node);
     gauges.consensus();
+    gauges.replica();
     gauges.peers();
     gauges.storage();
     gauges.store();
@@ -156,24 +159,51 @@ public final class NodeGauges {
     gauge("metastore_raft_term", "Current Raft term.", () -> node.consensus().term());
   }
 
+  private void replica() {
+    gauge(
+        "metastore_server_is_replica",
+        "1 if this member is a replica, 0 otherwise.",
+        () -> node.isReplica() ? 1 : 0);
+    gauge(
+        "metastore_replica_lag_seconds",
+        "Time since this replica last had all committed writes, less two election timeouts.",
+        () -> node.replicaLag().toMillis() / 1000.0);
+    gauge(
+        "metastore_replica_behind",
+        "1 while this replica refuses writes and linearizable reads because of its lag.",
+        () -> node.isFarBehind() ? 1 : 0);
+  }
+
+  /** Leaves out replicas, because alerts take a missing peer as a danger to the quorum. */
   private void peers() {
-    peers("etcd_network_known_peers", "The current number of known peers.", this::members);
+    peers("etcd_network_known_peers", "The current number of known peers.", this::knownPeers);
     peers(
         "etcd_network_active_peers",
         "The current number of active peer connections.",
-        node::followers);
+        this::activePeers);
   }
 
-  /** Returns all members, this one included, as in etcd. */
-  private Map<Long, Boolean> members() {
+  /** Includes this member, as in etcd. */
+  private Map<Long, Boolean> knownPeers() {
+    return members()
+        .filter(member -> !member.getMetastoreReplica())
+        .collect(Collectors.toMap(Member::getID, member -> true));
+  }
+
+  private Map<Long, Boolean> activePeers() {
+    Map<Long, Boolean> peers = new HashMap<>(node.followers());
+    members().filter(Member::getMetastoreReplica).map(Member::getID).forEach(peers::remove);
+    return peers;
+  }
+
+  private Stream<Member> members() {
     // Not linearizable, so it is there at once.
     return node
         .cluster()
         .memberList(MemberListRequest.getDefaultInstance(), Duration.ZERO)
         .join()
         .getMembersList()
-        .stream()
-        .collect(Collectors.toMap(Member::getID, member -> true));
+        .stream();
   }
 
   private void peers(String name, String help, Supplier<Map<Long, Boolean>> peers) {

@@ -53,6 +53,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /**
  * Front end of a node: its client port, and its port for health and metrics if there is one. The
@@ -64,6 +65,8 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
 
   /** Time for running scrapes when the server stops. */
   private static final Duration METRICS_DRAIN = Duration.ofMillis(200);
+
+  private static final Duration HEALTH_INTERVAL = Duration.ofMillis(250);
 
   /** Bytes in Base64 take a third more, and names take room. */
   private static final int JSON_BYTES_PER_BYTE = 2;
@@ -174,6 +177,9 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       MemoryBudget memory = memory(node);
       EtcdServices services = services(node, logins, limits, memory, timer, monitoring);
       undo.addFirst(services::close);
+      if (node.isReplica()) {
+        reportHealth(scope, services, serving, spreader::isReady);
+      }
       BacklogGauges.register(registry, node::backlogs);
       InfoEndpoints info = new InfoEndpoints(registry, timer);
       Map<String, Endpoint> watched = new HashMap<>(info.metrics());
@@ -265,7 +271,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
     return new HealthEndpoints(
         node.store(),
         new HealthEndpoints.MemberState(
-            () -> node.consensus().hasLeader(),
+            () -> followsLeader(node),
             () -> servesLittle(node),
             node::diskTrouble,
             monitoring.warm()),
@@ -273,6 +279,27 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
         monitoring.process()::healthChecked,
         timer,
         limits.requestTimeout());
+  }
+
+  /**
+   * Returns true if the member has a leader. A replica that is far behind counts as without one.
+   */
+  private static boolean followsLeader(Node node) {
+    return node.consensus().hasLeader() && !node.isFarBehind();
+  }
+
+  /** Makes the health service of gRPC follow the readiness of a replica. */
+  private static void reportHealth(
+      TaskScope scope, EtcdServices services, AtomicBoolean serving, BooleanSupplier ready) {
+    services.setHealthy(ready.getAsBoolean());
+    scope.forkEvery(
+        "health",
+        HEALTH_INTERVAL,
+        () -> {
+          if (serving.get()) {
+            services.setHealthy(ready.getAsBoolean());
+          }
+        });
   }
 
   /** Returns true for a learner that refuses most requests, as in etcd. A replica serves all. */
@@ -310,7 +337,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
             new NodeOverview(node),
             monitoring.audit()),
         () -> servesLittle(node),
-        () -> node.consensus().hasLeader(),
+        () -> followsLeader(node),
         new ServiceLimits(
             limits.electionTimeout(), limits.requestTimeout(), limits.requestBytesMax(), memory),
         timer,

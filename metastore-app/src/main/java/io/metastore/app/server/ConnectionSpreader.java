@@ -3,7 +3,9 @@ package io.metastore.app.server;
 import io.metastore.app.config.ConnectionLimits;
 import io.metastore.app.metrics.ConnectionMetrics;
 import io.metastore.app.port.GrpcConnections;
+import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.message.ClusterReport;
+import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberReport;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
@@ -64,10 +66,12 @@ final class ConnectionSpreader {
     return isReady() ? report.toBuilder().setClients(clients).build() : report;
   }
 
-  private boolean isReady() {
+  /** Returns true if the member is ready for clients. */
+  boolean isReady() {
     return serving.getAsBoolean()
         && caughtUp.isDone()
         && node.consensus().hasLeader()
+        && !node.isFarBehind()
         && node.diskTrouble().isEmpty();
   }
 
@@ -118,15 +122,19 @@ final class ConnectionSpreader {
     }
   }
 
+  /** Returns true for another member with the role of this node: voter, learner or replica. */
+  static boolean sharesClients(Node node, Member peer) {
+    ConsensusStatus own = node.consensus();
+    return peer.getID() != own.memberId()
+        && peer.getIsLearner() == own.learner()
+        && peer.getMetastoreReplica() == node.isReplica();
+  }
+
   /** Returns the connections of each other ready member that has the role of this member. */
   private List<Integer> connectionsOfPeers() throws InterruptedException {
-    long self = node.consensus().memberId();
-    boolean learner = node.consensus().learner();
     try {
       return new NodeOverview(node)
-              .cluster(
-                  ConnectionBalance.PAUSE_MIN,
-                  peer -> peer.getID() != self && peer.getIsLearner() == learner)
+              .cluster(ConnectionBalance.PAUSE_MIN, peer -> sharesClients(node, peer))
               .get()
               .getMembersList()
               .stream()

@@ -159,6 +159,9 @@ public final class ServiceNotifier implements AutoCloseable {
     if (!status.hasLeader()) {
       return "no leader";
     }
+    if (node.isReplica()) {
+      return node.isFarBehind() ? "far behind the leader" : "serving as replica";
+    }
     String follower = status.learner() ? "learner" : "follower";
     return "serving as " + (status.isLeader() ? "leader" : follower);
   }

@@ -62,6 +62,17 @@ final class ServiceNotifierTest {
   }
 
   @Test
+  void aReplicaSaysThatItIsFarBehind() throws Exception {
+    try (ServiceNotifier notifier = notifier(Duration.ZERO)) {
+      node.becomeReplica(Duration.ZERO);
+      notifier.listening(node);
+      assertEquals("READY=1\nSTATUS=serving as replica\n", report(notifier, 0));
+      node.becomeReplica(Duration.ofSeconds(9));
+      assertEquals("STATUS=far behind the leader\n", report(notifier, 1));
+    }
+  }
+
+  @Test
   void readinessWaitsForTheWarmUp() throws Exception {
     try (ServiceNotifier notifier = notifier(Duration.ZERO)) {
       CompletableFuture<Void> warm = new CompletableFuture<>();

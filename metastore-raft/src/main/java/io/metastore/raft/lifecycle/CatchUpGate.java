@@ -45,6 +45,7 @@ public final class CatchUpGate implements AutoCloseable {
   private final BooleanSupplier leaderKnown;
   private final long intervalNanos;
   private final ScopeTimer timer;
+  private final ReplicaLag replicaLag;
   private final Semaphore wake = new Semaphore(0);
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, like the next two fields.
@@ -61,13 +62,16 @@ public final class CatchUpGate implements AutoCloseable {
    *
    * @param barrier a read barrier that no client shares
    * @param interval time from one barrier to the next
+   * @param replicaLag gets each passed barrier
    */
   public CatchUpGate(
       Consensus.Barrier barrier,
       PublishedViews views,
       BooleanSupplier leaderKnown,
       ScopeTimer timer,
-      Duration interval) {
+      Duration interval,
+      ReplicaLag replicaLag) {
+    this.replicaLag = replicaLag;
     this.barrier = barrier;
     this.views = views;
     this.timer = timer;
@@ -103,6 +107,7 @@ public final class CatchUpGate implements AutoCloseable {
 
   /** Records that a read barrier has passed that began at this time. */
   public void passed(long beganNanos) {
+    replicaLag.passed(beganNanos);
     lock.lock();
     try {
       Long before = confirmedAtNanos;
@@ -147,6 +152,11 @@ public final class CatchUpGate implements AutoCloseable {
     return confirmed;
   }
 
+  /** Returns true for a replica that refuses linearizable reads and writes. */
+  boolean isFarBehind() {
+    return replicaLag.isFarBehind();
+  }
+
   private boolean isCurrent() {
     return confirmed || (acceptedWithoutLeader && !leaderKnown.getAsBoolean());
   }
@@ -170,6 +180,9 @@ public final class CatchUpGate implements AutoCloseable {
     }
     if (isCurrent()) {
       return CURRENT;
+    }
+    if (isFarBehind()) {
+      return refused(ErrorCode.NO_LEADER);
     }
     CompletableFuture<Void> caller = new CompletableFuture<>();
     lock.lock();

@@ -105,7 +105,7 @@ public final class Startup implements AutoCloseable {
           recordJoin(true);
           recorded = true;
         }
-        if (!ready.isDone() && isPublished()) {
+        if (!ready.isDone() && !catchUp.isFarBehind() && isPublished()) {
           ready.complete(null);
         }
       }

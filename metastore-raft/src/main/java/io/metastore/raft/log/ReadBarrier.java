@@ -293,10 +293,12 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
     } finally {
       lock.unlock();
     }
-    var unused = timer.delay(closingMax).whenComplete((paused, stopped) -> stop());
+    var unused =
+        timer.delay(closingMax).whenComplete((paused, stopped) -> failAll(ErrorCode.STOPPED));
   }
 
-  private void stop() {
+  /** Fails all callers that wait now. */
+  public void failAll(ErrorCode code) {
     List<Caller> left;
     Round last;
     lock.lock();
@@ -308,8 +310,8 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
       lock.unlock();
     }
     if (last != null) {
-      last.outcome().completeExceptionally(failure(ErrorCode.STOPPED));
+      last.outcome().completeExceptionally(failure(code));
     }
-    left.forEach(caller -> caller.fail(ErrorCode.STOPPED));
+    left.forEach(caller -> caller.fail(code));
   }
 }

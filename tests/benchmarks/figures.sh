@@ -36,3 +36,8 @@ rounded() { # number digits
 }
 
 calculate() { awk "BEGIN { printf \"%.6f\", $1 }"; }
+
+# A time as an option of bench takes it.
+as_duration() { # seconds
+  echo "$(rounded "$(calculate "$1 * 1000")")ms"
+}

@@ -36,7 +36,7 @@ load() { # row seconds
     cas) echo -n "compare-and-put $CAS $in_turns" ;;
     put) if ((conns > n)); then echo -n "put $keys $in_turns"; else echo -n "put $keys --clients $n --conns $conns"; fi ;;
   esac
-  echo " --warmup 0s --duration $(rounded "$(calculate "$2 * 1000")")ms"
+  echo " --warmup 0s --duration $(as_duration "$2")"
 }
 
 # Puts the keys that a row gets, once for each cluster. A failure is only reported: the row shows whether it matters.

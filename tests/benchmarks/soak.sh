@@ -32,16 +32,8 @@ faults=$results/faults
 command=SERVER_$SERVER
 plain=${!command}
 
-post() { # path json
-  curl -sf --max-time 120 --retry 5 -d "$2" "$(endpoints 1)/v3/$1"
-}
-
 revision() {
   post kv/range '{"key":"AA=="}' | sed -n 's/.*"revision":"\([0-9]*\)".*/\1/p'
-}
-
-member_id() { # member
-  post cluster/member/list '{}' | tr '{' '\n' | sed -n "s/.*\"ID\":\"\([0-9]*\)\",\"name\":\"m$1\".*/\1/p"
 }
 
 restart() { # member
@@ -52,7 +44,7 @@ restart() { # member
 }
 
 replace() { # member
-  post cluster/member/remove "{\"ID\":\"$(member_id "$1")\"}" >/dev/null
+  remove_member "$1"
   kill_member "$1"
   rm -rf "$WORK/data-$SERVER/m$1"
   post cluster/member/add "{\"peerURLs\":[\"$(peer_url "$1")\"]}" >/dev/null

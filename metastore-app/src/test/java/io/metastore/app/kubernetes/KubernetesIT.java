@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -45,17 +46,23 @@ final class KubernetesIT {
     cluster = new TlsCluster(folder);
     STARTED.add(cluster);
     cluster.start();
-    server =
-        ApiServer.start(
-            folder.resolve("kubernetes"),
-            cluster.members().stream().map(Member::clientUrl).toList(),
-            "--etcd-cafile=" + cluster.authority(),
-            "--etcd-certfile=" + cluster.client().certificate(),
-            "--etcd-keyfile=" + cluster.client().key(),
-            "--watch-cache-sizes=secrets#0",
-            // A compaction would expire old versions, as only the restore may do here.
-            "--etcd-compaction-interval=0");
+    server = startServer("registry", cluster.members());
     STARTED.add(server);
+  }
+
+  /** Starts an API server that keeps its objects below a prefix of its own. */
+  private static ApiServer startServer(String prefix, List<Member> endpoints) throws Exception {
+    return ApiServer.start(
+        folder.resolve(prefix),
+        endpoints.stream().map(Member::clientUrl).toList(),
+        "--etcd-prefix=/" + prefix,
+        "--etcd-cafile=" + cluster.authority(),
+        "--etcd-certfile=" + cluster.client().certificate(),
+        "--etcd-keyfile=" + cluster.client().key(),
+        "--watch-cache-sizes=secrets#0",
+        "--event-ttl=3s",
+        // A compaction would expire old versions, as only the restore may do here.
+        "--etcd-compaction-interval=0");
   }
 
   @BeforeEach
@@ -72,11 +79,15 @@ final class KubernetesIT {
 
   /** Repeats a call of kubectl until it succeeds, because any election may fail a call. */
   private static String kubectl(String... arguments) {
+    return kubectl(server, arguments);
+  }
+
+  private static String kubectl(ApiServer api, String... arguments) {
     return Await.answer(
         "kubectl " + List.of(arguments),
         () -> {
           try {
-            Command run = server.tryKubectl(arguments);
+            Command run = api.tryKubectl(arguments);
             if (run.exitCode() != 0) {
               throw new IllegalStateException(run.errors());
             }
@@ -217,6 +228,42 @@ final class KubernetesIT {
         .map(item -> new Event("ADDED", item.text("metadata", "name"), version(item)))
         .sorted(Comparator.comparingLong(Event::version))
         .toList();
+  }
+
+  @Test
+  void apiServerRunsOnAReplicaAlone() throws Exception {
+    Member replica = cluster.startReplica("replica");
+    try (ApiServer api = startServer("alone", List.of(replica))) {
+      for (String kind : List.of("ConfigMap", "Secret", "Event")) {
+        String resource = kind.toLowerCase(Locale.ROOT) + "s";
+        String path = path("default", resource);
+        long before = version(Document.parse(kubectl(api, "get", "--raw=" + path)));
+        try (ObjectWatch watch =
+            new ObjectWatch(api, folder.resolve("alone.watch"), path, before)) {
+          boolean isEvent = kind.equals("Event");
+          Path file =
+              Files.writeString(
+                  folder.resolve("alone.yaml"),
+                  "{apiVersion: v1, kind: %s, metadata: {name: one}%s}"
+                      .formatted(kind, isEvent ? ", involvedObject: {namespace: default}" : ""));
+          kubectl(api, "apply", "--server-side", "--validate=false", "--filename=" + file);
+          // An event ends with its lease.
+          if (!isEvent) {
+            assertTrue(
+                namesIn(Document.parse(kubectl(api, "get", "--raw=" + path))).contains("one"));
+            kubectl(api, "delete", resource, "one", "--ignore-not-found");
+          }
+          List<String> seen =
+              watch.await("DELETED", "one").stream()
+                  .filter(event -> event.name().equals("one"))
+                  .map(Event::type)
+                  .toList();
+          assertEquals("ADDED", seen.getFirst(), kind);
+        }
+      }
+    } finally {
+      cluster.kill(replica);
+    }
   }
 
   /** Returns the flags of a restore that the manual advises for Kubernetes. */

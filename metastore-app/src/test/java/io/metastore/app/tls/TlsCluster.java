@@ -42,15 +42,18 @@ public final class TlsCluster implements AutoCloseable {
     this.client = authority.client("client");
     this.processes = ServerProcesses.planWithPeerTls(folder, ServerProcesses.THREE);
     for (String name : processes.names()) {
-      members.add(
-          new Member(
-              name,
-              processes.folder(name),
-              authority.member(name),
-              processes.clientPort(name),
-              processes.peerUrl(name),
-              FreePorts.next()));
+      members.add(plan(name));
     }
+  }
+
+  private Member plan(String name) throws IOException {
+    return new Member(
+        name,
+        processes.folder(name),
+        authority.member(name),
+        processes.clientPort(name),
+        processes.peerUrl(name),
+        FreePorts.next());
   }
 
   /** Returns all members, also those that do not run. */
@@ -85,6 +88,27 @@ public final class TlsCluster implements AutoCloseable {
       }
     }
     processes.awaitServing();
+  }
+
+  /** Adds a replica, and waits until it serves. It is not among the {@link #members}. */
+  public Member startReplica(String name) throws Exception {
+    Member replica = plan(name);
+    // An election may fail the call, before or after it has taken effect.
+    String[] add = {"member", "add", name, "--learner", "--peer-urls=" + replica.peerUrl()};
+    Await.until("the replica is added", () -> isAdded(add));
+    running.add(replica);
+    launch(replica, "--replica");
+    processes.process(name).awaitServing();
+    return replica;
+  }
+
+  private boolean isAdded(String... add) {
+    try {
+      Command run = tryCall(add);
+      return run.exitCode() == 0 || run.errors().contains("already exists");
+    } catch (IOException | InterruptedException e) {
+      throw new AssertionError(e);
+    }
   }
 
   private void launch(Member member, String... flags) throws IOException {

@@ -1,7 +1,20 @@
 # docs/kubernetes.md explains the chart. values.schema.json refuses unknown keys and wrong values.
 
-# Members. Three survive the loss of one, five the loss of two. Change it with helm upgrade, not with kubectl scale.
+# Voters. Three survive the loss of one, five the loss of two. Change it with helm upgrade, not with kubectl scale.
 replicaCount: 3
+
+# Members without a vote that serve clients, with a StatefulSet and a Service of their own.
+readReplicas:
+  # 0 to 50. Without a number, the release has no objects for read replicas.
+  count: null
+  # Default: the voters' resources.
+  resources: {}
+  # Flags that add to the voters' settings, or replace them.
+  settings: {}
+  # Each replica's volume, which is deleted with its pod. Default: persistence.size.
+  size: ''
+  # Default: no claim, but an emptyDir on the node's disk.
+  storageClass: ''
 
 image:
   # Where you have pushed the image.

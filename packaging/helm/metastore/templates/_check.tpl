@@ -1,6 +1,7 @@
 {{/* Refuses values that the schema cannot judge. */}}
 {{- define "metastore.check" -}}
 {{- $name := include "metastore.name" . -}}
+{{- $prefix := ternary "" "readReplicas." (empty .Voters) -}}
 {{- if or (gt (len $name) 52) (not (regexMatch "^[a-z][-a-z0-9]*$" $name)) -}}
 {{- fail (printf "the name %q must begin with a letter and have at most 52 letters, digits and dashes: set fullnameOverride" $name) -}}
 {{- end -}}
@@ -24,16 +25,16 @@
 {{- $number := regexFind "^[0-9.]+" $limit -}}
 {{- $units := dict "" 1 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 -}}
 {{- if lt (mulf $number (get $units (trimPrefix $number $limit))) 402653184.0 -}}
-{{- fail (printf "resources.limits.memory must be a size of at least 384Mi, not %s" $limit) -}}
+{{- fail (printf "%sresources.limits.memory must be a size of at least 384Mi, not %s" $prefix $limit) -}}
 {{- end -}}
 {{- end -}}
 
 {{- $own := include "metastore.flags" . | fromYaml -}}
 {{- range $flag, $_ := .Values.settings -}}
 {{- if not (regexMatch "^[a-z][-a-z0-9]*$" $flag) -}}
-{{- fail (printf "settings.%s must be the name of a flag without the leading dashes, such as max-request-bytes" $flag) -}}
-{{- else if or (hasKey $own $flag) (hasPrefix "initial-cluster" $flag) (eq $flag "force-new-cluster") -}}
-{{- fail (printf "settings.%s is not allowed, because the chart decides it" $flag) -}}
+{{- fail (printf "%ssettings.%s must be the name of a flag without the leading dashes, such as max-request-bytes" $prefix $flag) -}}
+{{- else if or (hasKey $own $flag) (hasPrefix "initial-cluster" $flag) (has $flag (list "force-new-cluster" "replica")) -}}
+{{- fail (printf "%ssettings.%s is not allowed, because the chart decides it" $prefix $flag) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

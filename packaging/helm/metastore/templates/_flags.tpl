@@ -1,15 +1,20 @@
 {{/* The flags that follow from the values, as a map. All members have the same, except for their pod's name (ADR 70). */}}
 {{- define "metastore.flags" -}}
-{{- $name := include "metastore.name" . -}}
+{{- $voters := .Voters | default . -}}
+{{- $name := include "metastore.name" $voters -}}
+{{- $votersDomain := include "metastore.domain" $voters -}}
 {{- $domain := include "metastore.domain" . -}}
 {{- $scheme := include "metastore.scheme" . -}}
 {{- $ports := .Values.ports -}}
 {{- $members := list -}}
-{{- range until (int .Values.replicaCount) -}}
-{{- $members = append $members (printf "%s-%d=%s://%s-%d.%s:%v" $name . $scheme $name . $domain $ports.peer) -}}
+{{- range until (int $voters.Values.replicaCount) -}}
+{{- $members = append $members (printf "%s-%d=%s://%s-%d.%s:%v" $name . $scheme $name . $votersDomain $ports.peer) -}}
 {{- end -}}
 name: $(POD_NAME)
 data-dir: /var/lib/metastore/data
+{{- if .Voters }}
+replica: true
+{{- end }}
 initial-cluster-state: auto
 initial-cluster: {{ join "," $members | quote }}
 initial-cluster-token: "{{ .Release.Namespace }}/{{ $name }}"
@@ -36,6 +41,6 @@ peer-trusted-ca-file: /etc/metastore/tls/ca.crt
 peer-client-cert-auth: true
 {{- /* A new pod has no reverse DNS record yet. A member is whoever has a certificate for the first member's name. */}}
 peer-skip-client-san-verification: true
-peer-cert-allowed-hostname: "{{ $name }}-0.{{ $domain }}"
+peer-cert-allowed-hostname: "{{ $name }}-0.{{ $votersDomain }}"
 {{- end }}
 {{- end -}}

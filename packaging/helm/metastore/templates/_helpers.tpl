@@ -1,5 +1,7 @@
+{{/* The name of the StatefulSet and of its Service: that of the voters, or that of the read replicas (_replicas.tpl). */}}
 {{- define "metastore.name" -}}
 {{- .Values.fullnameOverride | default (ternary .Release.Name (printf "%s-metastore" .Release.Name) (contains "metastore" .Release.Name)) -}}
+{{- if .Voters }}-replicas{{ end -}}
 {{- end -}}
 
 {{/* The domain of the members' host names. */}}
@@ -19,13 +21,13 @@
 {{- end -}}
 
 {{- define "metastore.secret" -}}
-{{ .Values.tls.secretName | default (printf "%s-tls" (include "metastore.name" .)) }}
+{{ .Values.tls.secretName | default (printf "%s-tls" (include "metastore.name" (.Voters | default .))) }}
 {{- end -}}
 
 {{- define "metastore.selector" -}}
 app.kubernetes.io/name: metastore
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
-app.kubernetes.io/component: member
+app.kubernetes.io/component: {{ if .Voters }}replica{{ else }}member{{ end }}
 {{- end -}}
 
 {{- define "metastore.labels" -}}

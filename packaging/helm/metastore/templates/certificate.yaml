@@ -14,11 +14,17 @@ spec:
     encoding: PKCS8
     rotationPolicy: Always
   dnsNames:
-    - "*.{{ include "metastore.domain" $ }}"
-    - "{{ $name }}"
-    - "{{ $name }}.{{ $.Release.Namespace }}"
-    - "{{ $name }}.{{ $.Release.Namespace }}.svc"
-    - "{{ $name }}.{{ $.Release.Namespace }}.svc.{{ $.Values.clusterDomain }}"
+    {{- $services := list $name }}
+    {{- if include "metastore.hasReplicas" $ }}
+    {{- $services = append $services (print $name "-replicas") }}
+    {{- end }}
+    {{- range $services }}
+    - "*.{{ . }}-peers.{{ $.Release.Namespace }}.svc.{{ $.Values.clusterDomain }}"
+    - "{{ . }}"
+    - "{{ . }}.{{ $.Release.Namespace }}"
+    - "{{ . }}.{{ $.Release.Namespace }}.svc"
+    - "{{ . }}.{{ $.Release.Namespace }}.svc.{{ $.Values.clusterDomain }}"
+    {{- end }}
     # For kubectl exec and kubectl port-forward.
     - localhost
   ipAddresses: [127.0.0.1]

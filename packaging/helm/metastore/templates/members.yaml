@@ -6,3 +6,13 @@ metadata:
 data:
   urls: |
     {{- include "metastore.endpoints" . | replace "," "\n" | nindent 4 }}
+  {{- if include "metastore.hasReplicas" . }}
+  {{- /* For each lower number of read replicas, the names of those that would go. */}}
+  {{- $count := int .Values.readReplicas.count }}
+  {{- range $staying := until $count }}
+  replicas-from-{{ $staying }}: |
+    {{- range untilStep $staying $count 1 }}
+    {{ include "metastore.name" $ }}-replicas-{{ . }}
+    {{- end }}
+  {{- end }}
+  {{- end }}

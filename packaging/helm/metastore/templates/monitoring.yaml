@@ -1,17 +1,5 @@
 {{- if .Values.monitoring.serviceMonitor }}
-apiVersion: monitoring.coreos.com/v1
-kind: ServiceMonitor
-metadata:
-  {{- include "metastore.metadata" (list . "") | nindent 2 }}
-    {{- with .Values.monitoring.labels }}{{ toYaml . | nindent 4 }}{{ end }}
-spec:
-  selector:
-    matchLabels:
-      {{- include "metastore.selector" . | nindent 6 }}
-  endpoints:
-    # Only the headless Service has this port, and it also lists members that are not ready.
-    - port: metrics
-      interval: {{ .Values.monitoring.interval }}
+{{- include "metastore.each" (list . "metastore.serviceMonitor") }}
 {{- end }}
 {{- if .Values.monitoring.alerts }}
 ---
@@ -33,3 +21,26 @@ metadata:
 data:
   metastore.json: {{ .Files.Get "monitoring/dashboard.json" | toJson }}
 {{- end }}
+
+{{- define "metastore.serviceMonitor" -}}
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  {{- include "metastore.metadata" (list . "") | nindent 2 }}
+    {{- with .Values.monitoring.labels }}{{ toYaml . | nindent 4 }}{{ end }}
+spec:
+  selector:
+    matchLabels:
+      {{- include "metastore.selector" . | nindent 6 }}
+  endpoints:
+    # Only the headless Service has this port, and it also lists members that are not ready.
+    - port: metrics
+      interval: {{ .Values.monitoring.interval }}
+      {{- with .Voters }}
+      # The alerts take each job for a cluster.
+      relabelings:
+        - action: replace
+          targetLabel: job
+          replacement: {{ include "metastore.name" . }}-peers
+      {{- end }}
+{{- end -}}

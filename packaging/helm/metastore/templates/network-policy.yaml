@@ -1,4 +1,8 @@
 {{- if .Values.networkPolicy.enabled }}
+{{- include "metastore.each" (list . "metastore.networkPolicy") }}
+{{- end }}
+
+{{- define "metastore.networkPolicy" -}}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -13,9 +17,13 @@ spec:
         - port: {{ .Values.ports.client }}
         - port: {{ .Values.ports.metrics }}
     - from:
+        {{- $selector := include "metastore.selector" (.Voters | default .) | fromYaml }}
         - podSelector:
-            matchLabels:
-              {{- include "metastore.selector" . | nindent 14 }}
+            matchLabels: {{ toJson $selector }}
+        {{- if include "metastore.hasReplicas" . }}
+        - podSelector:
+            matchLabels: {{ set $selector "app.kubernetes.io/component" "replica" | toJson }}
+        {{- end }}
       ports:
         - port: {{ .Values.ports.peer }}
-{{- end }}
+{{- end -}}

@@ -7,12 +7,17 @@ the job before every sync, also before the first one, when none of its volumes' 
 {{- $count := int .Values.replicaCount -}}
 {{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
 {{- $shrinks := or (not $running) (gt (dig "metadata" "annotations" "metastore/members" 0 $running | int) $count) -}}
+{{- $fewerReplicas := false -}}
+{{- if include "metastore.hasReplicas" . -}}
+{{- $replicas := lookup "apps/v1" "StatefulSet" .Release.Namespace (print $name "-replicas") -}}
+{{- $fewerReplicas = gt (dig "metadata" "annotations" "metastore/members" 0 $replicas | int) (int .Values.readReplicas.count) -}}
+{{- end -}}
 apiVersion: batch/v1
 kind: Job
 metadata:
   {{- include "metastore.metadata" (list . "-scale-down") | nindent 2 }}
   annotations:
-    helm.sh/hook: {{ if $shrinks }}pre-upgrade,{{ end }}pre-rollback
+    helm.sh/hook: {{ if or $shrinks $fewerReplicas }}pre-upgrade,{{ end }}pre-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
   backoffLimit: 0
@@ -39,6 +44,9 @@ spec:
             {{- /* An earlier chart has no ConfigMap, and without pods it would look like no installation. */}}
             {{- if or (not $running) (not $shrinks) (lookup "v1" "ConfigMap" .Release.Namespace (print $name "-members")) }}
             - --deployed=/etc/metastore/members/urls
+            {{- end }}
+            {{- if include "metastore.hasReplicas" . }}
+            - --remove-replicas=/etc/metastore/members/replicas-from-{{ int .Values.readReplicas.count }}
             {{- end }}
             {{- if .Values.tls.enabled }}
             - --cacert=/etc/metastore/tls/ca.crt

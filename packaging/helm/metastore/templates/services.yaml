@@ -1,3 +1,6 @@
+{{- include "metastore.each" (list . "metastore.services") }}
+
+{{- define "metastore.services" -}}
 apiVersion: v1
 kind: Service
 metadata:
@@ -26,3 +29,4 @@ spec:
       port: {{ $port }}
       targetPort: {{ $name }}
     {{- end }}
+{{- end -}}

@@ -1,3 +1,6 @@
+{{- include "metastore.each" (list . "metastore.statefulSet") }}
+
+{{- define "metastore.statefulSet" -}}
 {{- include "metastore.check" . -}}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -91,13 +94,19 @@ spec:
             {{- include "metastore.mounts" . | nindent 12 }}
       volumes:
         {{- include "metastore.volumes" (list . false) | nindent 8 }}
+        {{- if .Voters }}
+        {{- include "metastore.replicaVolume" . | nindent 8 }}
+        {{- end }}
         {{- if and .Values.snapshots.enabled .Values.snapshots.existingClaim }}
         - name: snapshots
           persistentVolumeClaim:
             claimName: {{ quote .Values.snapshots.existingClaim }}
         {{- end }}
+  {{- if not .Voters }}
   volumeClaimTemplates:
     {{- include "metastore.claim" (list "data" .Values.persistence) | nindent 4 }}
     {{- if and .Values.snapshots.enabled (not .Values.snapshots.existingClaim) }}
     {{- include "metastore.claim" (list "snapshots" .Values.snapshots) | nindent 4 }}
     {{- end }}
+  {{- end }}
+{{- end -}}

@@ -5,13 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.AccessControl;
 import io.metastore.api.ClusterMember;
 import io.metastore.api.Metastore;
 import io.metastore.app.Command;
 import io.metastore.app.Document;
 import io.metastore.testkit.Await;
 import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -137,6 +140,76 @@ final class ChartMembersIT {
     assertJobSucceeds(release);
     release.delete(0);
     release.reconcile();
+  }
+
+  @Test
+  void readReplicasWithTlsAndUsersScaleToZeroAndBack() throws Exception {
+    try (ChartProcesses release = new ChartProcesses(folder, true)) {
+      release.render("replicaCount=1", "readReplicas.count=2", "settings.request-timeout=120000");
+      release.applyReplicas();
+      release.create(0);
+      assertReplicasRead(release, "started before the voter");
+      enableAuthentication(release);
+      Map<String, Long> first = replicas(release);
+      assertEquals(
+          List.of(release.replicaName(0), release.replicaName(1)), List.copyOf(first.keySet()));
+
+      // The kubelet restarts the first replica with its volume. The second is a new pod.
+      release.replica(0).stop();
+      release.scaleReplicas(1);
+      release.scaleReplicas(2);
+      assertReplicasRead(release, "restarted");
+      assertEquals(first, replicas(release));
+
+      // With a wrong password the job removes nobody, but lets the upgrade go on.
+      release.render("readReplicas.count=0", "rootPasswordSecret=root");
+      Path password = Files.createDirectory(folder.resolve("root")).resolve("password");
+      Files.writeString(password, "wrong");
+      assertJobSucceeds(release);
+      assertEquals(first, replicas(release));
+
+      Files.writeString(password, "secret");
+      Pod job = release.startJob("--command-timeout=2m");
+      assertEquals(0, job.exitCode(), job::log);
+      assertEquals(Map.of(), replicas(release), job::log);
+      release.applyReplicas();
+
+      release.render("readReplicas.count=2");
+      release.applyReplicas();
+      assertReplicasRead(release, "back from zero");
+      assertEquals(first.keySet(), replicas(release).keySet());
+    }
+  }
+
+  private void enableAuthentication(ChartProcesses release) {
+    AccessControl access =
+        release.clients().getFirst().withTimeout(Duration.ofMinutes(2)).admin().access();
+    access.addRole("root");
+    access.addUser("root", "secret");
+    access.grantRole("root", "root");
+    // The name in the certificate of the test's clients.
+    access.addUserWithoutPassword("tls");
+    access.grantRole("tls", "root");
+    access.enable();
+  }
+
+  private static void assertReplicasRead(ChartProcesses release, String value) {
+    release.awaitAll("readinessProbe");
+    var unused = Await.answer("a put", () -> release.clients().getFirst().put("key", value));
+    for (int ordinal = 0; ordinal < 2; ordinal++) {
+      Metastore replica = release.connect(release.replica(ordinal));
+      assertEquals(
+          value, Await.answer("a read", () -> replica.get("key")).orElseThrow().value().utf8());
+    }
+  }
+
+  /** Returns the ids of the read replicas by name. */
+  private static Map<String, Long> replicas(ChartProcesses release) {
+    Map<String, Long> ids = new TreeMap<>();
+    Await.answer("the members", () -> release.clients().getFirst().admin().members()).stream()
+        .filter(ClusterMember::replica)
+        .forEach(member -> ids.put(member.name(), member.id()));
+    return ids;
   }
 
   private void assertRestoreTakesTheFlagsOfAPod(ChartProcesses release) throws Exception {

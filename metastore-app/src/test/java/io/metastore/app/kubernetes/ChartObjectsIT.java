@@ -83,6 +83,19 @@ class ChartObjectsIT {
     // A rollback from a later, larger cluster runs the hooks of this revision.
     Document hook = Document.parseAll(api.helm("get", "hooks", "store", "--revision=2")).getFirst();
     assertEquals("pre-rollback", hook.text("metadata", "annotations", "helm.sh/hook"));
+
+    addAndRemoveReadReplicas();
+  }
+
+  private static void addAndRemoveReadReplicas() throws Exception {
+    String set = "statefulset/store-metastore-replicas";
+    Document voters = get("statefulset/store-metastore").at("spec");
+    assertSucceeds(manual("readReplicas.count=2"));
+    assertEquals("2", get(set).text("spec", "replicas"));
+
+    assertSucceeds(shrink("readReplicas.count=0", set, "2", SUCCEEDED));
+    assertEquals("0", get(set).text("spec", "replicas"));
+    assertEquals(voters, get("statefulset/store-metastore").at("spec"));
   }
 
   @Test
@@ -119,6 +132,13 @@ class ChartObjectsIT {
     assertTrue(
         pod.texts("containers", 0, "args")
             .contains("--advertise-client-urls=https://$(POD_NAME)." + domain + ":2379"));
+
+    api.helm("upgrade", "secure", CHART, "--reuse-values", "--set=readReplicas.count=1");
+    Document replicas = get("statefulset/secure-metastore-replicas").at("spec");
+    List<String> names = get("certificate/secure-metastore").texts("spec", "dnsNames");
+    assertEquals(pod.at("volumes", 1), replicas.at("template", "spec", "volumes", 1));
+    assertTrue(names.contains("*." + replicas.text("serviceName") + ".default.svc.cluster.local"));
+    assertTrue(names.contains("secure-metastore-replicas.default.svc"));
   }
 
   @Test
@@ -129,6 +149,7 @@ class ChartObjectsIT {
         folder.resolve("all.yaml"),
         """
         replicaCount: 5
+        readReplicas: {count: 2, size: 4Gi, storageClass: local}
         image: {tag: '1.0', pullSecrets: [registry]}
         persistence: {storageClass: fast}
         snapshots: {existingClaim: backups, schedule: '02:30,14:30'}
@@ -161,12 +182,18 @@ class ChartObjectsIT {
             "configmap/all-members",
             "job.batch/all-scale-down",
             "networkpolicy.networking.k8s.io/all",
+            "networkpolicy.networking.k8s.io/all-replicas",
             "poddisruptionbudget.policy/all",
+            "poddisruptionbudget.policy/all-replicas",
             "prometheusrule.monitoring.coreos.com/all",
             "service/all",
             "service/all-peers",
+            "service/all-replicas",
+            "service/all-replicas-peers",
             "servicemonitor.monitoring.coreos.com/all",
-            "statefulset.apps/all"),
+            "servicemonitor.monitoring.coreos.com/all-replicas",
+            "statefulset.apps/all",
+            "statefulset.apps/all-replicas"),
         created.lines().sorted().toList());
   }
 
@@ -195,10 +222,15 @@ class ChartObjectsIT {
 
   /** Runs the manual's command for three replicas, and gives its job a status. */
   private static Command shrink(String status) throws Exception {
+    return shrink("replicaCount=3", "statefulset/store-metastore", "5", status);
+  }
+
+  private static Command shrink(String value, String set, String podsBefore, String status)
+      throws Exception {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      Future<Command> upgrade = threads.submit(() -> manual("replicaCount=3"));
+      Future<Command> upgrade = threads.submit(() -> manual(value));
       api.kubectl("wait", "--for=create", "--timeout=2m", JOB);
-      assertEquals("5", replicas());
+      assertEquals(podsBefore, get(set).text("spec", "replicas"));
       api.kubectl("patch", JOB, "--subresource=status", "--type=merge", "--patch", status);
       return upgrade.get();
     }

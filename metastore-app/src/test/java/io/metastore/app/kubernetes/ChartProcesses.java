@@ -38,6 +38,7 @@ final class ChartProcesses implements AutoCloseable {
   private final boolean tls;
   private final List<String> values = new ArrayList<>();
   private final NavigableMap<Integer, Pod> pods = new TreeMap<>();
+  private final List<Pod> readReplicas = new ArrayList<>();
   private final Map<Integer, Metastore> clients = new ConcurrentSkipListMap<>();
   private final List<Pod> allPods = new ArrayList<>();
   private final List<Metastore> allClients = new ArrayList<>();
@@ -62,7 +63,10 @@ final class ChartProcesses implements AutoCloseable {
     Path secret = Files.createDirectories(root.resolve(SECRET));
     // The addresses are for the clients of the test, which do not know the pods' names.
     Stream<String> addresses = IntStream.range(0, ADDRESSES).mapToObj(ChartProcesses::address);
-    String[] hosts = Stream.concat(Stream.of("*." + domain()), addresses).toArray(String[]::new);
+    // The names that the manual asks for.
+    Stream<String> names =
+        Stream.of("*." + domain(), "*.metastore-replicas-peers." + NAMESPACE + ".svc." + DOMAIN);
+    String[] hosts = Stream.concat(names, addresses).toArray(String[]::new);
     var unused = new Authority(secret, "ca").member("tls", hosts);
   }
 
@@ -85,8 +89,20 @@ final class ChartProcesses implements AutoCloseable {
     return objects.stream().filter(one -> one.text("kind").equals(kind)).findFirst().orElseThrow();
   }
 
+  private Document replicaSet() {
+    return objects.stream()
+        .filter(one -> one.text("kind").equals("StatefulSet"))
+        .filter(one -> one.text("metadata", "name").endsWith("-replicas"))
+        .findFirst()
+        .orElseThrow();
+  }
+
   private String domain() {
-    return object("StatefulSet").text("spec", "serviceName") + "." + NAMESPACE + ".svc." + DOMAIN;
+    return domain(object("StatefulSet"));
+  }
+
+  private static String domain(Document set) {
+    return set.text("spec", "serviceName") + "." + NAMESPACE + ".svc." + DOMAIN;
   }
 
   private static String address(int number) {
@@ -95,6 +111,14 @@ final class ChartProcesses implements AutoCloseable {
 
   String name(int ordinal) {
     return object("StatefulSet").text("metadata", "name") + "-" + ordinal;
+  }
+
+  String replicaName(int ordinal) {
+    return replicaSet().text("metadata", "name") + "-" + ordinal;
+  }
+
+  Pod replica(int ordinal) {
+    return readReplicas.get(ordinal);
   }
 
   Pod pod(int ordinal) {
@@ -129,28 +153,66 @@ final class ChartProcesses implements AutoCloseable {
 
   /** Starts pods from the rendered template, without names in DNS. */
   void createUnpublished(int... ordinals) throws IOException {
-    // The ConfigMap changes together with the StatefulSet. This folder is the job's volume of it.
-    Path members = Files.createDirectories(root.resolve("members-job"));
-    Files.writeString(members.resolve("urls"), object("ConfigMap").text("data", "urls"));
+    applyConfigMap();
     for (int ordinal : ordinals) {
       Document template = object("StatefulSet").at("spec", "template");
       Pod pod = new Pod(root, name(ordinal), address(allPods.size()), template);
       allPods.add(pod);
       pods.put(ordinal, pod);
-      ConnectOptions options =
-          ConnectOptions.to(
-                  (tls ? "https://" : "http://") + pod.address() + ":" + pod.port("client"))
-              .withRequestTimeout(Duration.ofSeconds(3));
-      Path secret = root.resolve(SECRET);
-      allClients.add(
-          Metastore.connect(
-              tls
-                  ? options
-                      .trusting(secret.resolve("ca.crt"))
-                      .identifiedBy(secret.resolve("tls.crt"), secret.resolve("tls.key"))
-                  : options));
-      clients.put(ordinal, allClients.getLast());
+      clients.put(ordinal, connect(pod));
     }
+  }
+
+  /** The ConfigMap changes together with the StatefulSets. A folder is the job's volume of it. */
+  private void applyConfigMap() throws IOException {
+    Path members = root.resolve("members-job");
+    if (Files.exists(members)) {
+      discard(members);
+    }
+    Files.createDirectory(members);
+    Document data = object("ConfigMap").at("data");
+    for (String key : data.keys()) {
+      Files.writeString(members.resolve(key), data.text(key));
+    }
+  }
+
+  /** Returns a new client of a pod. It is closed with the release. */
+  Metastore connect(Pod pod) {
+    ConnectOptions options =
+        ConnectOptions.to((tls ? "https://" : "http://") + pod.address() + ":" + pod.port("client"))
+            .withRequestTimeout(Duration.ofSeconds(3));
+    Path secret = root.resolve(SECRET);
+    allClients.add(
+        Metastore.connect(
+            tls
+                ? options
+                    .trusting(secret.resolve("ca.crt"))
+                    .identifiedBy(secret.resolve("tls.crt"), secret.resolve("tls.key"))
+                : options));
+    return allClients.getLast();
+  }
+
+  /** Applies the rendered number of read replicas, and does not wait for new pods. */
+  void applyReplicas() throws IOException, InterruptedException {
+    applyConfigMap();
+    scaleReplicas(Integer.parseInt(replicaSet().text("spec", "replicas")));
+  }
+
+  /** Does what {@code kubectl scale} does to the read replicas. Only a claim outlives its pod. */
+  void scaleReplicas(int count) throws IOException, InterruptedException {
+    Document set = replicaSet().at("spec");
+    while (readReplicas.size() > count) {
+      readReplicas.removeLast().stop();
+      if (set.list("volumeClaimTemplates").isEmpty()) {
+        discard(root.resolve("data-" + replicaName(readReplicas.size())));
+      }
+    }
+    while (readReplicas.size() < count) {
+      String name = replicaName(readReplicas.size());
+      allPods.add(new Pod(root, name, address(allPods.size()), set.at("template")));
+      readReplicas.add(allPods.getLast());
+    }
+    publishNames();
   }
 
   /** Starts pods from the rendered template. */
@@ -163,6 +225,10 @@ final class ChartProcesses implements AutoCloseable {
   void publishNames() throws IOException {
     List<String> lines = new ArrayList<>(List.of("127.0.0.1 localhost"));
     pods.forEach((ordinal, pod) -> lines.add(pod.address() + " " + name(ordinal) + "." + domain()));
+    for (int ordinal = 0; ordinal < readReplicas.size(); ordinal++) {
+      lines.add(
+          replica(ordinal).address() + " " + replicaName(ordinal) + "." + domain(replicaSet()));
+    }
     Path written = Files.write(root.resolve("hosts.new"), lines);
     Files.move(written, root.resolve("hosts"), StandardCopyOption.ATOMIC_MOVE);
   }
@@ -177,7 +243,15 @@ final class ChartProcesses implements AutoCloseable {
 
   /** Takes the data volume from a deleted pod. */
   void loseData(int ordinal) throws IOException {
-    Files.move(volume("data", ordinal), Files.createTempDirectory(root, "lost").resolve("data"));
+    discard(volume("data", ordinal));
+  }
+
+  private void discard(Path volume) throws IOException {
+    Files.move(volume, Files.createTempDirectory(root, "lost").resolve("data"));
+  }
+
+  private List<Pod> presentPods() {
+    return Stream.concat(pods.values().stream(), readReplicas.stream()).toList();
   }
 
   /**
@@ -203,7 +277,7 @@ final class ChartProcesses implements AutoCloseable {
 
   /** Waits until each pod has passed a probe. */
   void awaitAll(String probe) {
-    for (Pod pod : pods.values()) {
+    for (Pod pod : presentPods()) {
       await(pod.address() + " passes its " + probe, () -> pod.passes(probe));
     }
   }
@@ -214,11 +288,11 @@ final class ChartProcesses implements AutoCloseable {
       Await.until(
           what,
           () -> {
-            pods.values().forEach(Pod::restartIfEnded);
+            presentPods().forEach(Pod::restartIfEnded);
             return condition.getAsBoolean();
           });
     } catch (AssertionError e) {
-      pods.values().forEach(pod -> System.err.println(pod.address() + ":\n" + pod.log()));
+      presentPods().forEach(pod -> System.err.println(pod.address() + ":\n" + pod.log()));
       throw e;
     }
   }

@@ -9,6 +9,7 @@ import io.metastore.app.Document;
 import io.metastore.app.Programs;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,6 +32,11 @@ class ChartValuesIT {
           """
           replicaCount=0                                 | replicaCount
           replicaCount=three                             | replicaCount
+          readReplicas.count=-1                          | readReplicas/count
+          readReplicas.count=0,readReplicas.resources.limits.memory=256Mi | readReplicas.resources.limits.memory
+          readReplicas.count=0,readReplicas.settings.name=a | readReplicas.settings.name
+          readReplicas.count=0,fullnameOverride=a123456789b123456789c123456789d123456789e123 | fullnameOverride
+          settings.replica=true                          | settings.replica
           replicas=5                                     | replicas
           persistence.size=8GB                           | persistence/size
           snapshots.schedule=0 2 * * *                   | snapshots/schedule
@@ -103,9 +109,63 @@ class ChartValuesIT {
     }
   }
 
+  @Test
+  void readReplicasHaveTheirOwnValuesAndTheVotersJob() throws Exception {
+    String values =
+        "--set=readReplicas.count=2,readReplicas.resources.limits.memory=2Gi,readReplicas.size=3Gi"
+            + ",readReplicas.settings.auto-compaction-retention=2h,monitoring.serviceMonitor=true";
+    List<Document> all = renderedAll(values);
+
+    Document pod = named(all, "StatefulSet", "-replicas").at("spec", "template", "spec");
+    assertEquals("2Gi", pod.text("containers", 0, "resources", "limits", "memory"));
+    assertEquals("3Gi", pod.text("volumes", 1, "emptyDir", "sizeLimit"));
+    assertEquals("--auto-compaction-retention=2h", pod.texts("containers", 0, "args").getLast());
+    assertEquals(rendered("StatefulSet", "--set=replicaCount=3"), named(all, "StatefulSet", ""));
+    assertEquals(
+        named(all, "Service", "-peers").text("metadata", "name"),
+        named(all, "ServiceMonitor", "-replicas")
+            .text("spec", "endpoints", 0, "relabelings", 0, "replacement"));
+  }
+
+  @Test
+  void votersAndReadReplicasShareOnlyThePeerPort() throws Exception {
+    List<Document> all = renderedAll("--set=readReplicas.count=0");
+    List<String> suffixes = List.of("", "-replicas");
+    List<Document> selectors = new ArrayList<>();
+    for (String suffix : suffixes) {
+      selectors.add(named(all, "StatefulSet", suffix).at("spec", "selector"));
+    }
+    assertEquals("member", selectors.get(0).text("matchLabels", "app.kubernetes.io/component"));
+    assertEquals("replica", selectors.get(1).text("matchLabels", "app.kubernetes.io/component"));
+
+    for (String suffix : suffixes) {
+      Document own = selectors.get(suffixes.indexOf(suffix));
+      for (String service : List.of(suffix, suffix + "-peers")) {
+        assertEquals(own.at("matchLabels"), named(all, "Service", service).at("spec", "selector"));
+      }
+      assertEquals(own, named(all, "PodDisruptionBudget", suffix).at("spec", "selector"));
+      Document policy = named(all, "NetworkPolicy", suffix).at("spec");
+      assertEquals(own, policy.at("podSelector"));
+      assertEquals(
+          selectors,
+          policy.list("ingress", 1, "from").stream().map(peer -> peer.at("podSelector")).toList());
+    }
+  }
+
+  private static Document named(List<Document> objects, String kind, String suffix) {
+    return objects.stream()
+        .filter(object -> object.text("kind").equals(kind))
+        .filter(object -> object.text("metadata", "name").equals("store-metastore" + suffix))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private List<Document> renderedAll(String values) throws Exception {
+    return Document.parseAll(Programs.output(folder, "helm", "template", "store", CHART, values));
+  }
+
   private Document rendered(String kind, String values) throws Exception {
-    return Document.parseAll(Programs.output(folder, "helm", "template", "store", CHART, values))
-        .stream()
+    return renderedAll(values).stream()
         .filter(object -> object.text("kind").equals(kind))
         .filter(object -> !object.text("metadata", "name").endsWith("-members"))
         .findFirst()

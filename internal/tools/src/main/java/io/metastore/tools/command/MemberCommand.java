@@ -10,6 +10,7 @@ import io.metastore.tools.terminal.OutputTable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -142,6 +143,13 @@ final class MemberCommand extends ClientCommand {
                   "For hooks: the client URLs of the members that are deployed, one on each line."
                       + " No cluster is needed if there are no more of them than names, or none was founded.")
           @Nullable Path deployed,
+      @Option(
+              names = "--remove-replicas",
+              paramLabel = "<file>",
+              description =
+                  "For hooks: the names of replicas to remove too, one on each line. The file may be"
+                      + " missing. The command succeeds even if the cluster does not remove them.")
+          @Nullable Path replicas,
       @Mixin ConsentFlags consent)
       throws IOException {
     return locally(
@@ -151,9 +159,45 @@ final class MemberCommand extends ClientCommand {
                   ? Optional.empty()
                   : new DeployedMembers(InetAddress::getByName)
                       .whyNoRemoval(deployed, names.size(), access().resolve(streams()));
-          return needless.isPresent()
-              ? done(needless.get())
-              : removeOthers(names, patience, consent);
+          int exitCode =
+              needless.isPresent() ? done(needless.get()) : removeOthers(names, patience, consent);
+          if (exitCode != 0 || replicas == null || Files.notExists(replicas)) {
+            return exitCode;
+          }
+          // A replica that stays listed does no harm, so an unhealthy cluster can still shed them.
+          return removeReplicas(lines(replicas), consent) == ExitCodes.USAGE ? ExitCodes.USAGE : 0;
+        });
+  }
+
+  private static List<String> lines(Path replicas) {
+    try {
+      return Files.readString(replicas).lines().map(String::strip).toList();
+    } catch (IOException e) {
+      throw CommandFailure.usage(
+          "--remove-replicas=" + replicas + ": must be a readable text file");
+    }
+  }
+
+  private int removeReplicas(List<String> names, ConsentFlags consent) throws IOException {
+    return connected(
+        store -> {
+          List<ClusterMember> surplus =
+              store.admin().members().stream()
+                  .filter(member -> member.replica() && names.contains(member.name()))
+                  .toList();
+          if (surplus.isEmpty()) {
+            return 0;
+          }
+          String listed = String.join(", ", surplus.stream().map(ClusterMember::name).toList());
+          if (consent.isDryRun()) {
+            return done("Would remove " + listed + ".");
+          }
+          consent.require(this, "Remove " + listed);
+          for (ClusterMember replica : surplus) {
+            store.admin().removeMember(replica.id());
+            printRemoved(replica.name());
+          }
+          return 0;
         });
   }
 
@@ -187,10 +231,13 @@ final class MemberCommand extends ClientCommand {
   private void removeSurplus(ScaleDown scaleDown, Duration wait)
       throws IOException, InterruptedException {
     while (!scaleDown.surplus().isEmpty()) {
-      String removed = scaleDown.removeNext(wait);
-      out().result(new OutputRow().with("removed", removed), "Removed the member " + removed + ".");
-      out().flush();
+      printRemoved(scaleDown.removeNext(wait));
     }
+  }
+
+  private void printRemoved(String name) {
+    out().result(new OutputRow().with("removed", name), "Removed the member " + name + ".");
+    out().flush();
   }
 
   @Command(name = "move-leader", description = "Make a member the leader.")

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.AccessControl;
+import io.metastore.api.Bootstrap;
 import io.metastore.api.Metastore;
 import io.metastore.api.OpenOptions.Member;
 import io.metastore.api.OpenOptions.Tls;
@@ -17,6 +18,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.core.message.Enrolment;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
+import io.metastore.core.message.VersionSupport;
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.tls.TrialCertificates;
 import io.metastore.raft.transport.Greeting;
@@ -33,6 +35,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -182,6 +185,30 @@ class EmbeddedJoinIT {
         members.assertRefused("earlier release", members.joiner("new", old));
         assertTrue(Files.notExists(temp.resolve("new")));
         assertEquals(5, members.open(members.joiner("added", old)).status().member().id());
+      }
+    }
+  }
+
+  @Test
+  @SuppressWarnings("try") // The port is only kept open.
+  void aReplicaTakesNoStartingMemberForAnEarlierRelease() throws Exception {
+    try (EmbeddedMembers members = new EmbeddedMembers(temp, "http")) {
+      // A member names its versions only when it has started.
+      PeerResponse.Builder starting = PeerResponse.newBuilder().setObstacle("it starts");
+      PeerResponse.Builder started = PeerResponse.newBuilder().setRefusal("the second answer");
+      starting.setPartial(true);
+      started.setSupport(VersionSupport.getDefaultInstance());
+      AtomicBoolean asked = new AtomicBoolean();
+      RequestHandler handler =
+          (from, kind, body) ->
+              CompletableFuture.completedFuture(
+                  (asked.getAndSet(true) ? started : starting).build().toByteArray());
+      URI url = members.url("voter");
+      try (PeerListener port =
+          PeerListener.open("voter", socket(url), LocalPeer.unsecured(new Greeting(7, 1)), handler)) {
+        members.assertRefused(
+            "the second answer",
+            members.joiner("new", url).withBootstrap(Bootstrap.Join.asReplica(List.of(url))));
       }
     }
   }

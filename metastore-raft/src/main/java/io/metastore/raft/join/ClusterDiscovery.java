@@ -177,7 +177,8 @@ public final class ClusterDiscovery {
             .build();
     try {
       PeerResponse answer = probe.requestJoin(address, node, ANSWER_MAX);
-      if (node.getReplica() && !answer.hasSupport()) {
+      // A member that still starts gives a partial answer, which names no versions.
+      if (node.getReplica() && !answer.hasSupport() && !answer.getPartial()) {
         // That member would answer the second request by adding an ordinary learner.
         return withoutReplicas();
       }

@@ -205,7 +205,8 @@ class EmbeddedJoinIT {
                   (asked.getAndSet(true) ? started : starting).build().toByteArray());
       URI url = members.url("voter");
       try (PeerListener port =
-          PeerListener.open("voter", socket(url), LocalPeer.unsecured(new Greeting(7, 1)), handler)) {
+          PeerListener.open(
+              "voter", socket(url), LocalPeer.unsecured(new Greeting(7, 1)), handler)) {
         members.assertRefused(
             "the second answer",
             members.joiner("new", url).withBootstrap(Bootstrap.Join.asReplica(List.of(url))));

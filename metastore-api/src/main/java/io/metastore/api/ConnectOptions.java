@@ -158,6 +158,9 @@ public record ConnectOptions(
    * <p>An advertised URL is used only if it has the scheme of the given endpoints, and once it has
    * answered with the id of their cluster. A given endpoint that no member advertises, such as a
    * load balancer, stays in use while no member can be reached.
+   *
+   * <p>If the given endpoints lead to replicas, the client follows only the replicas. If they lead
+   * to voters, it follows no replica. If they lead to both kinds, it follows all members.
    */
   public ConnectOptions followingMembers() {
     return new ConnectOptions(endpoints, requestTimeout, tls, user, true);

@@ -160,7 +160,7 @@ final class EndpointFailover {
           if (connection.isClosed()) {
             return;
           }
-          answer.ifPresent(list -> endpoints.answered(endpoint, list.getHeader().getClusterId()));
+          answer.ifPresent(list -> endpoints.answered(endpoint, list));
           if (StatusErrors.blamesMember(status)) {
             failed(endpoint, status);
           } else if (!endpoint.isTrusted()) {

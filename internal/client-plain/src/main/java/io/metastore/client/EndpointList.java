@@ -3,6 +3,7 @@ package io.metastore.client;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.net.HostPort;
 import io.metastore.core.message.Member;
+import io.metastore.core.message.MemberListResponse;
 import io.metastore.protocol.logging.LogLine;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -25,6 +26,9 @@ import org.slf4j.LoggerFactory;
  * <p>On request the list follows the cluster's members. Example: the program names a load balancer
  * and the member a. The cluster has a and b, so the order becomes b, a, balancer. When a is removed
  * and c is added, it becomes b, c, balancer.
+ *
+ * <p>The list follows replicas only if a given URL leads to a replica. It follows the other members
+ * unless the given URLs lead only to replicas.
  */
 final class EndpointList {
   private static final Logger LOG = LoggerFactory.getLogger(EndpointList.class);
@@ -37,6 +41,9 @@ final class EndpointList {
   private volatile List<EndpointChannel> order;
   // Id with which a given endpoint has answered last.
   private long clusterId;
+  // Kinds of members to which the given URLs have led.
+  private boolean givenReplica;
+  private boolean givenVoter;
 
   EndpointList(ClusterConnection connection, ConnectOptions options) {
     this.connection = connection;
@@ -82,11 +89,31 @@ final class EndpointList {
    * Takes the cluster's id from the answer to a probe. An advertised URL, such as localhost, may
    * lead to another cluster, which must get neither writes nor the password.
    */
-  void answered(EndpointChannel endpoint, long id) {
+  void answered(EndpointChannel endpoint, MemberListResponse answer) {
+    long id = answer.getHeader().getClusterId();
     if (endpoint.isGiven()) {
       clusterId = id;
+      for (Member member : options.followsMembers() ? answer.getMembersList() : List.<Member>of()) {
+        // The id also finds the member behind a load balancer.
+        if (member.getID() == answer.getHeader().getMemberId()
+            || hasOtherGivenUrl(member, endpoint)) {
+          givenReplica |= member.getMetastoreReplica();
+          givenVoter |= !member.getMetastoreReplica();
+        }
+      }
     }
     endpoint.trust(id == clusterId);
+  }
+
+  private boolean hasOtherGivenUrl(Member member, EndpointChannel endpoint) {
+    return options.endpoints().stream()
+        .map(HostPort::of)
+        .filter(given -> !given.equals(HostPort.of(endpoint.url())))
+        .anyMatch(clientUrls(List.of(member))::containsKey);
+  }
+
+  private boolean isFollowed(Member member) {
+    return member.getMetastoreReplica() ? givenReplica : givenVoter || !givenReplica;
   }
 
   /**
@@ -95,7 +122,10 @@ final class EndpointList {
    * @param current endpoint that has the calls; it stays until they have moved
    */
   void follow(List<Member> members, EndpointChannel current) {
-    Map<HostPort, URI> urls = options.followsMembers() ? clientUrls(members) : Map.of();
+    Map<HostPort, URI> urls =
+        options.followsMembers()
+            ? clientUrls(members.stream().filter(this::isFollowed).toList())
+            : Map.of();
     if (urls.isEmpty()) {
       return;
     }

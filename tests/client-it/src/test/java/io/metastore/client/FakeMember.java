@@ -65,6 +65,9 @@ final class FakeMember implements AutoCloseable {
   /** Client URLs in the list of members. */
   volatile List<String> advertised = List.of();
 
+  /** Further entries in the list of members. */
+  volatile List<Member> replicas = List.of();
+
   /** Methods of the requests that were refused for their token. */
   final Queue<String> denied = new ConcurrentLinkedQueue<>();
 
@@ -83,6 +86,7 @@ final class FakeMember implements AutoCloseable {
             MemberListResponse.newBuilder()
                 .setHeader(header.toBuilder().setClusterId(clusterId))
                 .addMembers(Member.newBuilder().addAllClientURLs(advertised))
+                .addAllMembers(replicas)
                 .build());
     add(
         EtcdMethods.AUTH_STATUS,

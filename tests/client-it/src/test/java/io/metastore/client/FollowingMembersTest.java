@@ -10,6 +10,7 @@ import io.metastore.api.Metastore;
 import io.metastore.api.Watch;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.core.message.AuthStatusRequest;
+import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberListRequest;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.WatchRequest;
@@ -127,6 +128,37 @@ final class FollowingMembersTest {
       awaitEndpoints(store, other);
       store.put("k", "v");
       assertEquals(1, other.count(PutRequest.class));
+    }
+  }
+
+  private static Member replica(long id, FakeMember server) {
+    return Member.newBuilder()
+        .setID(id)
+        .setMetastoreReplica(true)
+        .addClientURLs(server.url())
+        .build();
+  }
+
+  @Test
+  void clientFollowsOnlyTheKindsOfMembersThatItWasGiven() throws IOException {
+    FakeMember voter = start(1);
+    FakeMember otherVoter = start(1);
+    FakeMember replica = start(1);
+    FakeMember otherReplica = start(1);
+    // It answers with the id 4, which is that of a replica.
+    FakeMember balancer = start(1);
+    advertise(voter.url(), otherVoter.url());
+    List<Member> replicas = List.of(replica(2, replica), replica(4, otherReplica));
+    started.forEach(member -> member.replicas = replicas);
+    try (Metastore ofVoter = Metastore.connect(following(voter));
+        Metastore ofReplica = Metastore.connect(following(replica));
+        Metastore ofBalancer = Metastore.connect(following(balancer));
+        Metastore ofBoth =
+            Metastore.connect(ConnectOptions.to(voter.url(), replica.url()).followingMembers())) {
+      awaitEndpoints(ofBoth, voter, otherVoter, replica, otherReplica);
+      awaitEndpoints(ofVoter, voter, otherVoter);
+      awaitEndpoints(ofReplica, replica, otherReplica);
+      awaitEndpoints(ofBalancer, balancer, replica, otherReplica);
     }
   }
 

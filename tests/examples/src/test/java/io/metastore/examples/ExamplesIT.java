@@ -138,6 +138,25 @@ final class ExamplesIT {
   }
 
   @Test
+  void programWithALocalCopyJoinsAServer() throws Exception {
+    Guide guide = new Guide("docs/embedded-clusters.md");
+    Distribution distribution = Distribution.create(FOLDER.resolve("voter"));
+    int peerPort = FreePorts.next();
+    String serve = "bin/" + guide.command("metastore serve");
+    String command =
+        guide
+            .command("example.LocalCopy")
+            .replaceFirst(":2381 ", ":" + FreePorts.next() + " ")
+            .replaceFirst(":2380$", ":" + peerPort);
+    try (Distribution.Server server =
+        distribution.serve(distribution.folder(), serve, FreePorts.next(), peerPort)) {
+      List<String> output = Program.run(jobs.folder(), "sh", "-c", command);
+      assertTrue(output.contains("the copy has hello"), output::toString);
+      assertTrue(server.isAlive());
+    }
+  }
+
+  @Test
   void embeddingProgramRunsOnADirectoryAndFindsWhatItLeft() throws Exception {
     assertEquals(JOBS, withoutLog(EMBEDDING.run(jobs.folder(), "example.Jobs data")));
     assertTrue(EMBEDDING.run(jobs.folder(), "example.Jobs data").contains("/jobs/1 exists"));

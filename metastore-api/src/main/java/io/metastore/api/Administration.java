@@ -66,7 +66,7 @@ public interface Administration {
 
   /**
    * Asks all members for their state, at the same time. Needs no leader. A client reaches a member
-   * by its client URLs or by one of the store's endpoints.
+   * by its client URLs or by one of the store's endpoints. A replica gets at most seven seconds.
    *
    * @return a report for each member that the answering one knows
    */

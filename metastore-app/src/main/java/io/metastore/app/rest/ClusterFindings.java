@@ -53,10 +53,13 @@ final class ClusterFindings {
     return name.isEmpty() ? ResponseJson.id(entry.getMember().getID()) : name;
   }
 
-  /** Returns {@code leader}, {@code follower} or {@code learner}. */
+  /** Returns {@code leader}, {@code follower}, {@code learner} or {@code replica}. */
   String role(Entry entry) {
     if (entry.equals(leader)) {
       return "leader";
+    }
+    if (entry.getMember().getMetastoreReplica()) {
+      return "replica";
     }
     return entry.getMember().getIsLearner() ? "learner" : "follower";
   }
@@ -83,18 +86,29 @@ final class ClusterFindings {
     return own.isEmpty() ? "healthy" : "warning";
   }
 
-  /** Returns all problems, the critical ones first. */
+  /** Returns all problems but those of replicas, the critical ones first. */
   List<Finding> all() {
     List<Finding> all = new ArrayList<>();
     if (leader == null) {
       all.add(noLeader());
     }
     cluster.getAlarmsList().forEach(alarm -> all.add(of(alarm)));
-    cluster.getMembersList().stream()
-        .sorted(Comparator.comparing(ClusterFindings::name))
-        .forEach(entry -> all.addAll(of(entry)));
+    all.addAll(ofMembers(false));
     all.sort(Comparator.comparing(Finding::critical).reversed());
     return all;
+  }
+
+  /** Returns the problems of replicas. The cluster is healthy in spite of them. */
+  List<Finding> notes() {
+    return ofMembers(true);
+  }
+
+  private List<Finding> ofMembers(boolean replicas) {
+    return cluster.getMembersList().stream()
+        .filter(entry -> entry.getMember().getMetastoreReplica() == replicas)
+        .sorted(Comparator.comparing(ClusterFindings::name))
+        .flatMap(entry -> of(entry).stream())
+        .toList();
   }
 
   private Finding noLeader() {
@@ -131,6 +145,13 @@ final class ClusterFindings {
 
   private List<Finding> of(Entry entry) {
     String name = name(entry);
+    if (!entry.getAnswers() && entry.getMember().getMetastoreReplica()) {
+      return List.of(
+          new Finding(
+              false,
+              "Replica " + name + " does not answer",
+              "The cluster does not need it. Start it, or remove it."));
+    }
     if (!entry.getAnswers()) {
       return List.of(
           new Finding(

@@ -35,6 +35,14 @@ final class ClusterResource {
         });
     ResponseJson.objects(
         json,
+        "notes",
+        findings.notes(),
+        (out, note) -> {
+          out.writeStringField("summary", note.summary());
+          out.writeStringField("remedy", note.remedy());
+        });
+    ResponseJson.objects(
+        json,
         "alarms",
         cluster.getAlarmsList(),
         (out, alarm) -> {

@@ -33,6 +33,7 @@ final class MemberResource {
     ResponseJson.texts(json, "peer_urls", member.getPeerURLsList());
     ResponseJson.texts(json, "client_urls", member.getClientURLsList());
     json.writeBooleanField("learner", member.getIsLearner());
+    json.writeBooleanField("replica", member.getMetastoreReplica());
     json.writeEndObject();
   }
 

@@ -85,4 +85,26 @@ final class ClusterFindingsTest {
             cluster(member(1, 1, 1, 6000), troubled)
                 .addAlarms(AlarmMember.newBuilder().setMemberID(2).setAlarm(AlarmType.NOSPACE))));
   }
+
+  private static Entry.Builder replica(Entry.Builder entry) {
+    entry.getMemberBuilder().setIsLearner(true).setMetastoreReplica(true);
+    return entry;
+  }
+
+  @Test
+  void theTroubleOfAReplicaIsOnlyANote() {
+    ClusterReport.Builder cluster =
+        cluster(member(1, 1, 1, 6000), replica(silent(2)), replica(member(3, 0, 1, 10)));
+    assertEquals(List.of(), summaries(cluster));
+    ClusterFindings findings = new ClusterFindings(cluster.build());
+    assertEquals(
+        List.of("leader", "replica", "replica"),
+        cluster.getMembersList().stream().map(findings::role).toList());
+    assertEquals(
+        List.of(
+            "Replica n2 does not answer",
+            "Member n3 knows no leader",
+            "Member n3 is 5990 log entries behind"),
+        findings.notes().stream().map(ClusterFindings.Finding::summary).toList());
+  }
 }

@@ -50,6 +50,10 @@ import java.util.function.Supplier;
 record TypedAdministration(AdminCalls calls, Supplier<List<URI>> endpoints, TaskScope scope)
     implements Administration {
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(20);
+
+  /** The default timeout. With less, a JVM that has just started misses healthy replicas. */
+  private static final Duration REPLICA_ANSWER_MAX = Duration.ofSeconds(7);
+
   private static final int PORT_MAX = 65_535;
 
   /** Failures of a transfer that went to a member that does not lead, or to none. */
@@ -128,9 +132,16 @@ record TypedAdministration(AdminCalls calls, Supplier<List<URI>> endpoints, Task
   @Override
   public SequencedMap<ClusterMember, StatusReport> memberStatuses() {
     SequencedMap<ClusterMember, StatusReport> reports = new LinkedHashMap<>();
-    ask(list(false), member -> calls.port().statusOf(member, calls.timeout()))
+    ask(list(false), member -> calls.port().statusOf(member, timeoutFor(member)))
         .forEach((member, report) -> reports.put(member(member), report));
     return reports;
+  }
+
+  /** Returns less time for a replica, because a frozen one must not delay the report for long. */
+  private Duration timeoutFor(Member member) {
+    return member.getMetastoreReplica() && calls.timeout().compareTo(REPLICA_ANSWER_MAX) > 0
+        ? REPLICA_ANSWER_MAX
+        : calls.timeout();
   }
 
   @Override

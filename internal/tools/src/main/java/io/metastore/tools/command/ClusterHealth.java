@@ -21,9 +21,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Verdict on a cluster, from the states of its members and a read. */
+/**
+ * Verdict on a cluster, from the states of its members and a read. The trouble of a replica is only
+ * a note, because the cluster does not depend on replicas.
+ */
 final class ClusterHealth {
   /** Entries that a member may be behind. etcd refuses writes beyond this gap. */
   private static final long LAG_MAX = 5000;
@@ -49,6 +55,7 @@ final class ClusterHealth {
   private final List<Status> answers = new ArrayList<>();
   // The level of each problem, by its text.
   private final Map<String, Level> problems = new LinkedHashMap<>();
+  private final SortedSet<String> notes = new TreeSet<>();
 
   /**
    * Judges a cluster.
@@ -66,7 +73,7 @@ final class ClusterHealth {
       problems.put(failure, Level.CRITICAL);
     }
     members.forEach(this::judge);
-    if (answers.stream().map(status -> status.member().version()).distinct().count() > 1) {
+    if (answersOf(false).map(status -> status.member().version()).distinct().count() > 1) {
       problems.put("The members have different versions: finish the upgrade.", Level.DEGRADED);
     }
   }
@@ -113,7 +120,9 @@ final class ClusterHealth {
 
   private void judge(ClusterMember member, StatusReport report) {
     String name = name(member);
-    if (report instanceof StatusReport.Failed(MetastoreException failure)) {
+    if (member.replica()) {
+      judgeReplica(member, report);
+    } else if (report instanceof StatusReport.Failed(MetastoreException failure)) {
       problems.put(
           member.name().isEmpty()
               ? name + " was added and has not started: start it, or remove it."
@@ -153,6 +162,37 @@ final class ClusterHealth {
     }
   }
 
+  private void judgeReplica(ClusterMember member, StatusReport report) {
+    String name = "Replica " + name(member);
+    if (!(report instanceof Answered(Status status, long quota, Duration took))) {
+      notes.add(
+          member.clientUrls().isEmpty()
+              ? name + " has no client URL, so its state is unknown."
+              : name + " does not answer: start it, or remove it.");
+      return;
+    }
+    for (String error : status.errors()) {
+      // A replica may know old alarms, so its word counts only if no other member has answered.
+      if (answersOf(false).findAny().isEmpty()) {
+        judge(name, error);
+      } else {
+        notes.add(name + " reports: " + error);
+      }
+    }
+    if (lag(status) > LAG_MAX) {
+      notes.add(name + " is " + lag(status) + " entries behind: check its disk and network.");
+    }
+  }
+
+  /** Returns the answers of the replicas, or those of the other members. */
+  private Stream<Status> answersOf(boolean replicas) {
+    return members.keySet().stream()
+        .filter(member -> member.replica() == replicas)
+        .map(members::get)
+        .flatMap(
+            report -> report instanceof Answered own ? Stream.of(own.status()) : Stream.empty());
+  }
+
   /** Returns the name of a member, or its id if it has never started. */
   static String name(ClusterMember member) {
     return member.name().isEmpty() ? Notation.id(member.id()) : member.name();
@@ -178,19 +218,20 @@ final class ClusterHealth {
         .with("health", level().name().toLowerCase(Locale.ROOT))
         .with("revision", revision())
         .with("problems", List.copyOf(problems.keySet()))
+        .with("notes", List.copyOf(notes))
         .with("members", memberRows(true));
   }
 
-  /** Prints the verdict, the problems with the worst first, and the members. */
+  /** Prints the verdict, the problems with the worst first, the notes, and the members. */
   void print(CommandOutput out) {
+    boolean hasReplicas = members.keySet().stream().anyMatch(ClusterMember::replica);
     String summary =
-        ": %d of %s, revision %d"
-            .formatted(
-                answers.size(), Notation.count(members.size(), "member") + " up", revision());
+        ": %s%s, revision %d".formatted(up(false), hasReplicas ? ", " + up(true) : "", revision());
     out.line(level().style, level() + (members.isEmpty() ? "" : summary));
     problems.entrySet().stream()
         .sorted(Map.Entry.<String, Level>comparingByValue().reversed())
         .forEach(problem -> out.line(problem.getValue().style, "- " + problem.getKey()));
+    notes.forEach(note -> out.line("Note: " + note));
     if (!members.isEmpty()) {
       out.line("");
     }
@@ -199,9 +240,18 @@ final class ClusterHealth {
     }
   }
 
+  private String up(boolean replicas) {
+    long count = members.keySet().stream().filter(member -> member.replica() == replicas).count();
+    return "%d of %s up"
+        .formatted(
+            answersOf(replicas).count(), Notation.count(count, replicas ? "replica" : "member"));
+  }
+
   private List<OutputRow> memberRows(boolean json) {
     return members.entrySet().stream()
-        .sorted(Comparator.comparing(member -> name(member.getKey())))
+        .sorted(
+            Map.Entry.comparingByKey(
+                Comparator.comparing(ClusterMember::replica).thenComparing(ClusterHealth::name)))
         .map(member -> memberRow(member.getKey(), member.getValue(), json))
         .toList();
   }
@@ -214,17 +264,18 @@ final class ClusterHealth {
             ? "leader"
             : "follower";
     String role = member.learner() ? "learner" : voter;
+    String shown = status.isPresent() ? role : "unreachable";
     Optional<Long> size = status.map(own -> own.sizes().totalBytes());
     return new OutputRow()
         .with("name", member.name())
         .with("id", Notation.id(member.id()))
-        .with("role", status.isPresent() ? role : "unreachable")
+        .with("role", member.replica() ? "replica" : shown)
         .with("lag", status.map(this::lag).orElse(null))
         .with(
             json ? "size_bytes" : "size",
             json ? size.orElse(null) : size.map(Notation::size).orElse(null))
         .with("version", status.map(own -> own.member().version()).orElse(null))
         .with("client_urls", member.clientUrls())
-        .styled(status.isPresent() ? TextStyle.PLAIN : TextStyle.RED);
+        .styled(status.isPresent() || member.replica() ? TextStyle.PLAIN : TextStyle.RED);
   }
 }

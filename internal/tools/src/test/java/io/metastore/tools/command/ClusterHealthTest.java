@@ -9,6 +9,7 @@ import io.metastore.api.StatusReport;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.tools.command.ClusterHealth.Level;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -50,5 +51,46 @@ final class ClusterHealthTest {
         Level.DEGRADED,
         "\"n2 does not answer",
         new StatusReport.Failed(MetastoreException.of(ErrorCode.TIMEOUT)));
+  }
+
+  private static ClusterHealth withReplica(StatusReport voter, StatusReport replica, URI... urls) {
+    return new ClusterHealth(
+        Map.of(
+            new ClusterMember(1, "n1", List.of(), List.of(), false),
+            voter,
+            new ClusterMember(2, "a", List.of(), List.of(urls), true, true),
+            replica),
+        null);
+  }
+
+  private static void assertNote(String note, StatusReport replica, URI... urls) {
+    ClusterHealth health = withReplica(answer(9000, 1, "3.7.1"), replica, urls);
+    String json = health.row().json();
+    assertEquals(Level.HEALTHY, health.level(), json);
+    assertTrue(json.contains("\"problems\":[],\"notes\":[" + note), json);
+    assertTrue(json.contains("\"role\":\"replica\""), json);
+  }
+
+  private static StatusReport reporting(String error) {
+    return new StatusReport.Answered(
+        new Status(
+            new Status.Member(2, 1, "3.7.1", true),
+            7,
+            new Status.Raft(1, 1, 9000, 9000),
+            new Status.Sizes(1, 1),
+            List.of(error)),
+        0,
+        Duration.ZERO);
+  }
+
+  @Test
+  void theTroubleOfAReplicaIsOnlyANote() {
+    StatusReport silent = new StatusReport.Failed(MetastoreException.of(ErrorCode.TIMEOUT));
+    assertNote("]", answer(9000, 1, "3.6.0"));
+    assertNote("\"Replica a is 5001 entries behind", answer(3999, 1, "3.7.1"));
+    assertNote("\"Replica a does not answer", silent, URI.create("http://a:2379"));
+    assertNote("\"Replica a has no client URL", silent);
+    assertNote("\"Replica a reports: alarm:NOSPACE", reporting("alarm:NOSPACE"));
+    assertEquals(Level.CRITICAL, withReplica(silent, reporting("alarm:NOSPACE")).level());
   }
 }

@@ -28,8 +28,9 @@ import { Usage } from './usage.js';
  * @property {number} [archive_age_seconds]
  * @property {Activity} [activity]
  */
-/** @typedef {{severity: string, summary: string, remedy: string}} Problem */
-/** @typedef {{reporter: string, problems: Problem[], alarms: {type: string}[], members: Member[]}} Cluster */
+/** @typedef {{summary: string, remedy: string}} Note */
+/** @typedef {Note & {severity: string}} Problem */
+/** @typedef {{reporter: string, problems: Problem[], notes: Note[], alarms: {type: string}[], members: Member[]}} Cluster */
 /** @typedef {{time: number, cluster: Cluster}} Reading */
 
 const READING_MILLIS = 2000;
@@ -67,6 +68,9 @@ function least(values, show) {
 const ago = (/** @type {number} */ seconds) => `${duration(seconds)} ago`;
 const expiry = (/** @type {number} */ seconds) => (seconds < 0 ? 'expired' : `${duration(seconds)} left`);
 const backups = (/** @type {Member} */ member) => [member.snapshot_age_seconds, member.archive_age_seconds];
+const isReplica = (/** @type {Member} */ member) => member.role === 'replica';
+const answering = (/** @type {Member[]} */ members) =>
+  `${members.filter((member) => member.health !== 'unreachable').length} of ${members.length}`;
 
 /** @param {{cluster: Cluster}} props */
 function Members({ cluster }) {
@@ -76,7 +80,7 @@ function Members({ cluster }) {
       <td>
         <strong><${Name} of=${member.name || member.id} /></strong>
         ${member.id === cluster.reporter && html` <span class="muted">this one</span>`}
-        <small class="muted block">${member.client_urls[0] ?? 'not started yet'}</small>
+        <small class="muted block">${member.client_urls[0] ?? (member.name ? 'no client URL' : 'not started yet')}</small>
       </td>
       <td><span class="badge ${member.role}">${member.role}</span></td>
       <td><span class="state ${member.health}">${member.health}</span></td>
@@ -88,16 +92,19 @@ function Members({ cluster }) {
       <td>${least(member.certificates?.map((each) => each.seconds_left), expiry) ?? '–'}</td>
     </tr>
   `;
-  const members = cluster.members.toSorted((a, b) => a.name.localeCompare(b.name));
+  const members = cluster.members.toSorted(
+    (a, b) => Number(isReplica(a)) - Number(isReplica(b)) || a.name.localeCompare(b.name),
+  );
   return html`<${Table} label="Members" columns=${columns}>${members.map(row)}<//>`;
 }
 
 /** @param {{cluster: Cluster, series: number[][]}} props */
 function State({ cluster, series }) {
-  const { problems, members, alarms } = cluster;
-  const answering = members.filter((member) => member.health !== 'unreachable');
+  const { problems, notes, members, alarms } = cluster;
+  const replicas = members.filter(isReplica);
   const facts = [
-    ['Members that answer', `${answering.length} of ${members.length}`],
+    ['Members that answer', answering(members.filter((member) => !isReplica(member)))],
+    ...(replicas.length ? [['Replicas that answer', answering(replicas)]] : []),
     ['Alarms', alarms.map((alarm) => alarm.type).join(', ') || 'none'],
     ['Newest backup', least(members.flatMap(backups), ago) ?? 'none by the members'],
   ];
@@ -105,6 +112,7 @@ function State({ cluster, series }) {
     ${problems.map((each) => html`<${Notice} tone=${each.severity} title=${each.summary}>${each.remedy}<//>`)}
     ${problems.length === 0 && html`<${Notice} tone="good" title="The cluster is healthy" />`}
     <${Card} title="Members" actions=${html`<${Facts} of=${facts} />`}><${Members} cluster=${cluster} /><//>
+    ${notes.map((each) => html`<${Notice} title=${each.summary}>${each.remedy}<//>`)}
     <div class="charts">
       ${CHARTS.map((chart, i) => html`<${Chart} ...${chart} values=${series.map((point) => point[i])} />`)}
     </div>

@@ -203,14 +203,20 @@ test('the end of the history is explained', async (t) => {
 
 test('a stopped replica is a note below a healthy cluster', async (t) => {
   const page = await open(t, `${first}/ui/#/leases`);
-  const cluster = await (await call(first, 'GET', '/cluster')).json();
-  cluster.problems = [];
-  cluster.notes.push({ summary: 'Replica a does not answer', remedy: 'Start it.' });
-  cluster.members.push({ id: 'a', name: 'a', client_urls: [], role: 'replica', health: 'unreachable' });
+  const cluster = {
+    reporter: 'b',
+    problems: [],
+    notes: [{ summary: 'Replica a does not answer', remedy: 'Start it.' }],
+    alarms: [],
+    members: [
+      { id: 'a', name: 'a', client_urls: [], role: 'replica', health: 'unreachable' },
+      { id: 'b', name: 'b', client_urls: [], role: 'leader', health: 'healthy' },
+    ],
+  };
   await page.route(`${first}/cluster`, (route) => route.fulfill({ json: cluster }));
   await visit(page, 'cluster');
   await see(page, 'The cluster is healthy');
-  await see(page, '3 of 3');
+  await see(page, '1 of 1');
   await see(page, '0 of 1');
   await see(page, 'Replica a does not answer');
   await see(page.getByRole('group', { name: 'Members' }).getByRole('row').last(), 'replica');

@@ -141,6 +141,7 @@ final class ExamplesIT {
   void programWithALocalCopyJoinsAServer() throws Exception {
     Guide guide = new Guide("docs/embedded-clusters.md");
     Distribution distribution = Distribution.create(FOLDER.resolve("voter"));
+    int port = FreePorts.next();
     int peerPort = FreePorts.next();
     String serve = "bin/" + guide.command("metastore serve");
     String command =
@@ -149,7 +150,8 @@ final class ExamplesIT {
             .replaceFirst(":2381 ", ":" + FreePorts.next() + " ")
             .replaceFirst(":2380$", ":" + peerPort);
     try (Distribution.Server server =
-        distribution.serve(distribution.folder(), serve, FreePorts.next(), peerPort)) {
+        distribution.serve(distribution.folder(), serve, port, peerPort)) {
+      etcdctl(port, List.of("OK"), "put", "a", "b");
       List<String> output = Program.run(jobs.folder(), "sh", "-c", command);
       assertTrue(output.contains("the copy has hello"), output::toString);
       assertTrue(server.isAlive());

@@ -249,4 +249,9 @@ public final class Nodes {
   public static <T> T get(CompletableFuture<T> future) throws Exception {
     return future.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
+
+  /** Returns true if a node has learned from its store that a member is a replica. */
+  public static boolean knowsReplica(Node node, long member) {
+    return ((RaftNode) node).replication.ratis().isReplica(member);
+  }
 }

@@ -7,6 +7,8 @@ import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
+import io.metastore.core.message.WatchCreateRequest;
+import io.metastore.core.message.WatchRequest;
 import io.metastore.testkit.history.Action;
 import io.metastore.testkit.history.HistoryRecorder;
 import io.metastore.testkit.history.LinearizabilityChecker;
@@ -23,15 +25,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
  * Clients that call random members. They read and write a few shared keys, whose history must be
  * linearizable, and create keys that nobody writes again, which must all be there in the end.
+ * Replicas have further clients, and a {@link LeaseHolder}.
  *
  * <p>Thread-safe.
  */
 final class Clients {
   private static final int CLIENTS = 4;
+  private static final int CLIENTS_OF_REPLICAS = 2;
   private static final int BURST_PUTS = 4;
   private static final Duration TIMEOUT = Duration.ofMillis(400);
 
@@ -61,7 +66,21 @@ final class Clients {
   void start() {
     for (int i = 1; i <= CLIENTS; i++) {
       String name = "c" + i;
-      threads.add(stage.tasks.fork(() -> run(name)));
+      threads.add(stage.tasks.fork(() -> run(name, cluster::serving)));
+    }
+    if (!cluster.replicas().isEmpty()) {
+      for (int i = 1; i <= CLIENTS_OF_REPLICAS; i++) {
+        String name = "c" + (CLIENTS + i);
+        threads.add(stage.tasks.fork(() -> run(name, cluster::servingReplicas)));
+      }
+      threads.add(stage.tasks.fork(this::holdLeases));
+    }
+  }
+
+  private void holdLeases() throws InterruptedException {
+    LeaseHolder holder = new LeaseHolder(stage, cluster, timeout);
+    for (long id = 1; !stopped; id++) {
+      holder.use(id);
     }
   }
 
@@ -72,11 +91,11 @@ final class Clients {
     }
   }
 
-  private void run(String client) throws InterruptedException {
+  private void run(String client, Supplier<List<Run>> members) throws InterruptedException {
     Dice dice = new Dice(stage.plan.seed(), client);
     while (!stopped) {
       stage.sleep(dice.between(5, 80));
-      List<Run> runs = cluster.serving();
+      List<Run> runs = members.get();
       if (runs.isEmpty()) {
         continue;
       }
@@ -127,7 +146,9 @@ final class Clients {
     if (result.value().isPresent()) {
       seenRevision.accumulateAndGet(result.value().get().getHeader().getRevision(), Math::max);
       stage.trace.count("acknowledged writes");
-      if (run.status().filter(ConsensusStatus::learner).isPresent()) {
+      if (ReplicaInvariants.isReplica(run.name())) {
+        stage.trace.count("acknowledged writes at replicas");
+      } else if (run.status().filter(ConsensusStatus::learner).isPresent()) {
         stage.trace.count("acknowledged writes at learners");
       }
     }
@@ -147,6 +168,18 @@ final class Clients {
     return RangeRequest.newBuilder().setKey(zero).setRangeEnd(zero);
   }
 
+  /** Returns a request to watch all keys from a revision on. */
+  static WatchRequest watchOfEverything(long revision) {
+    RangeRequest all = everything().build();
+    return WatchRequest.newBuilder()
+        .setCreateRequest(
+            WatchCreateRequest.newBuilder()
+                .setKey(all.getKey())
+                .setRangeEnd(all.getRangeEnd())
+                .setStartRevision(revision))
+        .build();
+  }
+
   private void read(String caller, Run run, String key) throws InterruptedException {
     RangeRequest request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
     HistoryRecorder.Running running = history.begin(caller, key, new Action.Get());
@@ -162,6 +195,9 @@ final class Clients {
     result.value().ifPresent(found -> requireFresh(run, found.getHeader().getRevision(), seen));
     if (result.value().isPresent()) {
       requireQuorum(run, frames);
+      if (ReplicaInvariants.isReplica(run.name())) {
+        stage.trace.count("linearizable reads at replicas");
+      }
     }
   }
 

@@ -1,6 +1,7 @@
 package io.metastore.raft.explorer;
 
 import io.metastore.raft.directory.StoreFolders;
+import io.metastore.raft.options.ClusterEntry;
 import io.metastore.raft.options.ClusterOptions;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,10 +13,16 @@ import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** All members that a schedule has had, also removed ones, and their network. Thread-safe. */
+/**
+ * All members that a schedule has had, also removed ones, and their network. Replicas are kept
+ * apart, so that they take no fault that is aimed at a voter. Thread-safe.
+ */
 final class Cluster implements AutoCloseable {
   /** Most members that a schedule has in all. */
   static final int MEMBERS_MAX = 8;
+
+  /** Number of ports that a schedule needs: two for each member and each replica. */
+  static final int PORTS = 2 * (MEMBERS_MAX + ReplicaPlan.COUNT_MAX);
 
   private static final int LEARNERS_MAX = 2;
 
@@ -24,12 +31,9 @@ final class Cluster implements AutoCloseable {
   private final List<Integer> ports;
   private final Network network;
   private final List<Member> members = new CopyOnWriteArrayList<>();
+  private final List<Member> replicas = new CopyOnWriteArrayList<>();
 
-  /**
-   * Creates a cluster without members.
-   *
-   * @param ports two for each member
-   */
+  /** Creates a cluster without members. */
   Cluster(Stage stage, Path folder, List<Integer> ports) {
     this.stage = stage;
     this.folder = folder;
@@ -37,12 +41,25 @@ final class Cluster implements AutoCloseable {
     this.network = new Network(stage);
   }
 
-  /** Creates the founders without starting them. */
+  /** Creates the founders and the replicas without starting them. */
   void found() throws IOException {
     for (int i = 0; i < stage.plan.founders(); i++) {
       members.add(create());
     }
-    members.forEach(member -> member.configure(options(members, false)));
+    ClusterEntry entry =
+        stage.plan.replicas().selfAdding() ? ClusterEntry.FOUND_OR_FAIL : ClusterEntry.FOUND;
+    members.forEach(member -> member.configure(options(members, false).withEntry(entry)));
+    for (int i = 0; i < stage.plan.replicas().count(); i++) {
+      replicas.add(create(ReplicaInvariants.PREFIX + (i + 1), MEMBERS_MAX + i));
+    }
+    configureReplicas();
+  }
+
+  private void configureReplicas() {
+    for (Member replica : replicas) {
+      List<Member> known = Stream.concat(members.stream(), Stream.of(replica)).toList();
+      replica.configure(options(known, true).withEntry(ClusterEntry.REPLICA));
+    }
   }
 
   /** Creates a member that joins the others when it starts. One thread at a time may call this. */
@@ -54,6 +71,7 @@ final class Cluster implements AutoCloseable {
     members.stream().filter(Member::joins).forEach(earlier -> earlier.configure(joining));
     member.configure(joining);
     members.add(member);
+    configureReplicas();
     return member;
   }
 
@@ -88,19 +106,34 @@ final class Cluster implements AutoCloseable {
     }
   }
 
-  /** Holds the messages between a member and all members that are not on its side. */
+  /**
+   * Holds the messages between a member and all members that are not on its side. A replica may
+   * reach both sides.
+   */
   void isolate(Member member, List<Member> side, long millis) {
-    for (Member other : members) {
-      if (!side.contains(other)) {
+    for (Member other : all()) {
+      if (!side.contains(other) && !reachesBothSides(other)) {
         stage.links.cut(member.name(), other.name(), millis);
         stage.links.cut(other.name(), member.name(), millis);
       }
     }
   }
 
+  private boolean reachesBothSides(Member member) {
+    return member.isReplica()
+        && !stage
+            .choices
+            .at(
+                member.name() + " at a partition",
+                dice -> dice.chance(0.5) ? Decision.of("reach-both-sides") : Decision.NONE)
+            .equals(Decision.NONE);
+  }
+
   private Member create() throws IOException {
-    int index = members.size();
-    String name = "n" + (index + 1);
+    return create("n" + (members.size() + 1), members.size());
+  }
+
+  private Member create(String name, int index) throws IOException {
     Member member =
         new Member(
             stage, name, folder.resolve(name), ports.get(2 * index), ports.get(2 * index + 1));
@@ -149,8 +182,17 @@ final class Cluster implements AutoCloseable {
     return network;
   }
 
+  /** Returns the members without the replicas. */
   List<Member> members() {
     return List.copyOf(members);
+  }
+
+  List<Member> replicas() {
+    return List.copyOf(replicas);
+  }
+
+  List<Member> all() {
+    return Stream.concat(members.stream(), replicas.stream()).toList();
   }
 
   List<Member> founders() {
@@ -167,8 +209,20 @@ final class Cluster implements AutoCloseable {
     return members.stream().skip(stage.plan.founders()).filter(m -> m.id() == 0).findFirst();
   }
 
-  /** Returns the runs that clients can call. */
+  /** Returns the runs that clients can call, without those of replicas. */
   List<Run> serving() {
+    return serving(members);
+  }
+
+  List<Run> servingReplicas() {
+    return serving(replicas);
+  }
+
+  List<Run> allServing() {
+    return serving(all());
+  }
+
+  private static List<Run> serving(List<Member> members) {
     return members.stream()
         .flatMap(member -> member.run().stream())
         .filter(run -> run.node().isPresent())
@@ -183,14 +237,14 @@ final class Cluster implements AutoCloseable {
   /** Ends all threads and members, and deletes their files. */
   @Override
   public void close() throws IOException {
-    members.forEach(member -> member.run().ifPresent(Run::abandon));
+    all().forEach(member -> member.run().ifPresent(Run::abandon));
     try {
       network.close();
       stage.tasks.close();
     } finally {
-      members.forEach(member -> member.run().ifPresent(Run::abandon));
+      all().forEach(member -> member.run().ifPresent(Run::abandon));
       try (ExecutorService closing = Executors.newVirtualThreadPerTaskExecutor()) {
-        members.forEach(member -> closing.execute(member::stop));
+        all().forEach(member -> closing.execute(member::stop));
       }
       // Again, for a member that was being added.
       network.close();

@@ -1,5 +1,7 @@
 package io.metastore.raft.explorer;
 
+import io.metastore.raft.Nodes;
+import io.metastore.raft.ratis.peer.RatisIds;
 import io.metastore.raft.transport.RequestKind;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -15,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.protocol.RaftPeerId;
 
 /**
  * Connection through the proxy. It reads each frame as soon as it is sent, shows it to the
@@ -136,7 +139,8 @@ final class Connection implements AutoCloseable {
         stage.moment(Moment.CANDIDATE, from);
       }
     }
-    if (request.kind() == RequestKind.APPEND) {
+    checkRoles(request);
+    if (request.kind() == RequestKind.APPEND && !ReplicaInvariants.isReplica(to)) {
       stage.moment(Moment.ENTRIES, from);
     }
     boolean cut = stage.links.isCut(from, to);
@@ -163,6 +167,19 @@ final class Connection implements AutoCloseable {
               .flatMap(Member::run)
               .ifPresent(other -> stage.tasks.fork(() -> repeat(request, fate, term, other)));
       default -> {}
+    }
+  }
+
+  private void checkRoles(Request request) {
+    if (request.kind() == RequestKind.VOTE) {
+      stage.replicas.requireVoter(from, "sends " + request.text());
+    }
+    String addressee = request.addressee();
+    if (request.hasEntries() && ReplicaInvariants.isReplica(stage.name(addressee))) {
+      long id = RatisIds.member(RaftPeerId.valueOf(addressee));
+      boolean known =
+          sender.flatMap(Run::node).filter(node -> Nodes.knowsReplica(node, id)).isPresent();
+      stage.replicas.sent(request.term(), addressee, known, request.last());
     }
   }
 
@@ -285,6 +302,9 @@ final class Connection implements AutoCloseable {
           Invariant.ADDRESSEE,
           "%s accepts %s from %s to %s".formatted(to, request.text(), from, addressee));
     }
+    if (request.kind() == RequestKind.VOTE || request.kind() == RequestKind.ELECTION) {
+      stage.replicas.requireVoter(to, "grants " + request.text());
+    }
     if (request.isBallot()) {
       receiver.promises().votes(request.term(), from, request.last());
       stage.logs.voted(to, request.term(), from);
@@ -299,7 +319,8 @@ final class Connection implements AutoCloseable {
         stage.logs.requireSynced(to, request.last());
       }
       if (request.kind() == RequestKind.SNAPSHOT) {
-        stage.trace.count("snapshot notices");
+        stage.trace.count(
+            ReplicaInvariants.isReplica(to) ? "snapshot notices to replicas" : "snapshot notices");
         stage.moment(Moment.SNAPSHOT, to);
       }
     }

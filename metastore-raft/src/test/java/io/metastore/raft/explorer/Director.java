@@ -42,6 +42,7 @@ final class Director implements Moment.Listener {
   private final Steps steps;
   private final Losses losses;
   private final Operator operator;
+  private final ReplicaSteps replicaSteps;
   // Taken while a member is being stranded, which other faults would spoil.
   private final Semaphore stranding = new Semaphore(1);
   private final AtomicInteger reactions = new AtomicInteger();
@@ -56,11 +57,13 @@ final class Director implements Moment.Listener {
     this.steps = new Steps(stage, cluster);
     this.losses = new Losses(stage, cluster);
     this.operator = new Operator(stage, cluster, losses);
+    this.replicaSteps = new ReplicaSteps(stage, cluster, operator, this::take);
   }
 
   /** Takes all steps. */
   void run() throws InterruptedException {
     Dice pace = new Dice(stage.plan.seed(), "pace");
+    stage.tasks.fork(replicaSteps::run);
     if (stage.plan.learners() > 0) {
       stage.sleep(LEARNERS_MILLIS);
     }
@@ -93,12 +96,19 @@ final class Director implements Moment.Listener {
 
   @Override
   public void at(Moment moment, String member) {
+    boolean ofReplica = ReplicaInvariants.isReplica(member);
     if (moment == Moment.APPENDING) {
-      suspend(member);
+      if (!ofReplica) {
+        suspend(member);
+      }
       return;
     }
     if (moment == Moment.ENTRIES) {
       depose(named(member));
+      return;
+    }
+    replicaSteps.at(moment, member);
+    if (ofReplica) {
       return;
     }
     take(
@@ -140,7 +150,7 @@ final class Director implements Moment.Listener {
       case DEPOSE -> deposingMillis.set(step.millis());
       case SUSPEND -> suspendingMillis.set(step.millis());
       case SLOW_CONNECT -> stage.links.slowSetUp(Long.parseLong(step.word(1)), step.millis());
-      case PURGE -> cluster.serving().forEach(run -> stage.tasks.fork(() -> purge(run)));
+      case PURGE -> cluster.allServing().forEach(run -> stage.tasks.fork(() -> purge(run)));
       default -> named(step.word(1)).forEach(member -> take(fault, member, step));
     }
   }
@@ -148,7 +158,7 @@ final class Director implements Moment.Listener {
   /** Returns the members in an argument. In a replay some of them may not exist. */
   private List<Member> named(String names) {
     List<String> listed = List.of(names.split(",", -1));
-    return cluster.members().stream()
+    return cluster.all().stream()
         .filter(member -> listed.contains(Steps.ALL) || listed.contains(member.name()))
         .toList();
   }
@@ -253,7 +263,7 @@ final class Director implements Moment.Listener {
     // A log is purged by whole segments, and each term begins a segment.
     beginTermWithout(member);
     if (after == Fault.PURGE) {
-      cluster.serving().stream()
+      cluster.allServing().stream()
           .filter(run -> !run.name().equals(member.name()))
           .forEach(this::purge);
     } else {
@@ -263,7 +273,7 @@ final class Director implements Moment.Listener {
     if (lags) {
       take(Decision.of(before.verb(), member.name(), millis));
     }
-    stage.trace.count("stranded members");
+    stage.trace.count(member.isReplica() ? "stranded replicas" : "stranded members");
   }
 
   /** Moves the leadership to another voter than a member, or else restarts the leader. */
@@ -310,7 +320,7 @@ final class Director implements Moment.Listener {
       losses.replaced(member);
       String what = copy.isPresent() ? "rolled back" : "lost";
       stage.trace.event("the directory of " + member.name() + " is " + what);
-      stage.trace.count("directories " + what);
+      stage.trace.count("directories " + (member.isReplica() ? "of replicas " : "") + what);
     }
     stage.links.delay(downMillis);
     member.start();

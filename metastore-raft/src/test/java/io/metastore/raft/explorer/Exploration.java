@@ -114,10 +114,11 @@ public final class Exploration implements Callable<List<String>> {
     stage.trace.count("schedules");
     stage.trace.counts().forEach((what, count) -> counts.merge(what, count, Long::sum));
     System.out.printf(
-        "explorer: %d s, seed %d, %d founders, tempo %d, %d elections, %d commits: %s%n",
+        "explorer: %d s, seed %d, %d founders, %d replicas, tempo %d, %d elections, %d commits: %s%n",
         elapsed().toSeconds(),
         stage.plan.seed(),
         stage.plan.founders(),
+        stage.plan.replicas().count(),
         stage.tempo,
         stage.trace.counts().getOrDefault("elections", 0L),
         stage.trace.counts().getOrDefault("commits", 0L),

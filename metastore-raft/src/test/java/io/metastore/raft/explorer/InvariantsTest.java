@@ -15,6 +15,7 @@ class InvariantsTest {
 
   private final Trace trace = new Trace();
   private final LogInvariants logs = new LogInvariants(trace);
+  private final ReplicaInvariants replicas = new ReplicaInvariants(trace, logs);
   private final Promises promises = new Promises("n2", trace);
   private final ElectionInvariants elections = new ElectionInvariants(trace, THREE::isQuorum);
 
@@ -49,6 +50,34 @@ class InvariantsTest {
     elect("n2", 2, SECOND, "n3");
     logs.requireCommitted("n3", "applies", SECOND);
     assertViolated();
+  }
+
+  @Test
+  void aReplicaAmongTheVotersIsNoticed() {
+    replicas.configured(THREE);
+    assertViolated();
+    replicas.configured(new Voters(Set.of("n1", "r1"), Set.of("n1")));
+    assertViolated(Invariant.REPLICA_NO_VOTER);
+  }
+
+  @Test
+  void theCopyOfAReplicaCommitsNothing() {
+    lead();
+    commitWith("r1");
+    assertViolated(Invariant.COMMIT_QUORUM);
+  }
+
+  @Test
+  void aKnownReplicaMayGetOnlyCommittedEntries() {
+    lead();
+    replicas.sent(1, "r1", false, FIRST);
+    // The leader may have made this request before it knew the replica.
+    replicas.sent(1, "r1", true, SECOND);
+    Position third = new Position(1, 2);
+    logs.appended("n1", third, 2, SECOND, Optional.empty());
+    assertViolated();
+    replicas.sent(1, "r1", true, third);
+    assertViolated(Invariant.REPLICA_GETS_COMMITTED);
   }
 
   @Test

@@ -51,8 +51,7 @@ final class Lanes implements AutoCloseable {
   Lanes(Path folder, int lanesMax) throws Exception {
     this.backups = Backups.create(folder);
     for (int i = 0; i < lanesMax; i++) {
-      List<Integer> ports =
-          Stream.generate(FreePorts::next).limit(2 * Cluster.MEMBERS_MAX).toList();
+      List<Integer> ports = Stream.generate(FreePorts::next).limit(Cluster.PORTS).toList();
       free.add(new Lane(folder.resolve("lane-" + i), ports));
     }
   }

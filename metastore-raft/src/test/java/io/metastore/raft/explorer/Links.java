@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 
 /**
  * What held messages wait for: the ends of cuts, and later terms. Every wait ends with {@link
- * #heal}. Thread-safe.
+ * #heal}, except that for a frozen member. Thread-safe.
  */
 final class Links {
   /** Stands for a sender in a cut that holds only requests with entries, of any leader. */
@@ -29,6 +29,7 @@ final class Links {
   private final Map<String, Long> terms = new HashMap<>();
   private final List<String> awaited = new ArrayList<>();
   private final Map<String, Long> lastFrames = new HashMap<>();
+  private final List<String> frozen = new ArrayList<>();
   private long frames;
   private long setUpMillis;
   private long slowUntilNanos = System.nanoTime();
@@ -64,6 +65,21 @@ final class Links {
     }
   }
 
+  /** Holds all messages from and to a member until {@link #thaw}. */
+  void freeze(String member) {
+    locked(() -> frozen.add(member));
+  }
+
+  void thaw() {
+    lock.lock();
+    try {
+      frozen.clear();
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** Makes each connection that begins within {@code forMillis} wait for {@code millis}. */
   void slowSetUp(long millis, long forMillis) {
     lock.lock();
@@ -85,6 +101,9 @@ final class Links {
   }
 
   private long cutNanos(String from, String to) {
+    if (frozen.contains(from) || frozen.contains(to)) {
+      return Long.MAX_VALUE;
+    }
     Long until = cutUntilNanos.get(new Link(from, to));
     return healed || until == null ? 0 : until - System.nanoTime();
   }

@@ -50,6 +50,7 @@ final class LogEvents {
     report(entry, Position.of(log.getLastEntryTermIndex()));
     if (entry.hasConfigurationEntry()) {
       stage.trace.event(name + " appends " + Position.of(entry) + ", voters " + voters(entry));
+      stage.replicas.configured(voters(entry));
       countChange(entry.getConfigurationEntry());
       // Not for the entry with which a term begins: an election has moments of its own.
       if (Position.of(log.getLastEntryTermIndex()).term() == entry.getTerm()) {
@@ -153,6 +154,7 @@ final class LogEvents {
             names(used.getCurrentPeers(), RaftPeer::getAddress),
             names(used.getPreviousPeers(), RaftPeer::getAddress));
     stage.trace.event("%s leads term %d, last %s, voters %s".formatted(name, term, last, voters));
+    stage.replicas.requireVoter(name, "leads term " + term);
     stage.trace.count("elections");
     stage.trace.count("elections among " + voters.current().size());
     stage.logs.elected(name, term, last, voters, used.getLogEntryIndex());

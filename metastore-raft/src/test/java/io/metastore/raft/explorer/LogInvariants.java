@@ -196,6 +196,11 @@ final class LogInvariants {
         });
   }
 
+  /** Returns true if a leader has committed an entry. */
+  boolean isCommitted(Position entry) {
+    return guarded.get(() -> entry.equals(committed.get(entry.index())));
+  }
+
   /** Returns true if some members are a majority of any configuration so far. */
   boolean isAnyQuorum(Set<String> members) {
     return guarded.get(

@@ -20,6 +20,8 @@ import java.util.stream.Collectors;
  *   <li>A wrong store is the only damage until it is rebuilt, and the others have a majority.
  * </ul>
  *
+ * <p>A replica may lose its directory at any time, unless a store is wrong.
+ *
  * <p>Thread-safe.
  */
 final class Losses {
@@ -43,6 +45,9 @@ final class Losses {
   boolean lose(Member member) {
     return guarded.get(
         () -> {
+          if (member.isReplica()) {
+            return !hasWrongStore();
+          }
           foundersHaveMet |=
               !hasOddFounder()
                   && cluster.founders().stream().allMatch(one -> isKnown(one, cluster.founders()));
@@ -91,7 +96,9 @@ final class Losses {
 
   /** Called when the data is gone, before the member starts again. */
   void replaced(Member member) {
-    guarded.run(() -> losses.put(member, stage.logs.highestIndex()));
+    if (!member.isReplica()) {
+      guarded.run(() -> losses.put(member, stage.logs.highestIndex()));
+    }
   }
 
   /** Returns the newest copy of a member's directory that all others can tell from the present. */

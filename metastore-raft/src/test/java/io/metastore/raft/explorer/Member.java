@@ -118,7 +118,7 @@ final class Member {
   /** Starts a run. The one before must have ended. */
   void start() throws InterruptedException {
     NodeOptions options = options();
-    boolean asks = options.cluster().joining() && !Node.hasData(directory);
+    boolean asks = options.cluster().joining() && !hasData();
     int number = runs + 1;
     runs = number;
     left = false;
@@ -267,6 +267,14 @@ final class Member {
   /** Returns the id of the cluster of the member's first run; 0 before that. */
   long firstClusterId() {
     return firstClusterId;
+  }
+
+  boolean isReplica() {
+    return ReplicaInvariants.isReplica(name);
+  }
+
+  boolean hasData() {
+    return Node.hasData(directory);
   }
 
   String name() {

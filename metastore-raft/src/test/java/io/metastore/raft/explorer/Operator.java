@@ -47,17 +47,41 @@ final class Operator {
       }
       if (candidate.isPresent()) {
         Member member = candidate.get();
-        MemberAddRequest request =
-            MemberAddRequest.newBuilder()
-                .addPeerURLs(member.url().toString())
-                .setIsLearner(learner)
-                .build();
-        ask("addition", member, api -> api.memberAdd(request, TIMEOUT));
+        requestAddition(member, learner);
         cluster.start(member);
       }
     } finally {
       adding.release();
     }
+  }
+
+  private void requestAddition(Member member, boolean learner) throws InterruptedException {
+    MemberAddRequest request =
+        MemberAddRequest.newBuilder()
+            .addPeerURLs(member.url().toString())
+            .setIsLearner(learner)
+            .build();
+    ask("addition", member, api -> api.memberAdd(request, TIMEOUT));
+  }
+
+  /** Starts a replica that does not run, on another thread. A removed one joins as a new member. */
+  void addReplica(Member replica) {
+    if (replica.run().isPresent()) {
+      return;
+    }
+    cluster.with(
+        replica,
+        () -> {
+          replica.stop();
+          if (replica.hasLeft()) {
+            replica.replaceDirectory(Optional.empty());
+          }
+          boolean addsItself = stage.plan.replicas().selfAdding() && !stage.plan.authentication();
+          if (!replica.hasData() && !addsItself) {
+            requestAddition(replica, /* learner= */ true);
+          }
+          replica.start();
+        });
   }
 
   void promote(Member member) throws InterruptedException {
@@ -67,9 +91,15 @@ final class Operator {
 
   void remove(Member member) throws InterruptedException {
     if (losses.remove(member)) {
-      var request = MemberRemoveRequest.newBuilder().setID(member.id()).build();
-      ask("removal", member, api -> api.memberRemove(request, TIMEOUT));
+      requestRemoval(member);
     }
+  }
+
+  /** Asks for a removal without a look at the {@link Losses}. */
+  void requestRemoval(Member member) throws InterruptedException {
+    member.askRemoval();
+    var request = MemberRemoveRequest.newBuilder().setID(member.id()).build();
+    ask("removal", member, api -> api.memberRemove(request, TIMEOUT));
   }
 
   void transferTo(Member member) throws InterruptedException {
@@ -88,7 +118,10 @@ final class Operator {
     if (leader.isPresent()) {
       Result<T> result = Result.of(leader.get(), node -> call.apply(node.cluster()), TIMEOUT);
       stage.trace.event(what + " of " + member.name() + ": " + result);
-      result.value().ifPresent(done -> stage.trace.count(what + "s"));
+      result
+          .value()
+          .ifPresent(
+              done -> stage.trace.count(what + (member.isReplica() ? "s of replicas" : "s")));
     }
   }
 

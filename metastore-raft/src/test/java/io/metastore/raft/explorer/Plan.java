@@ -34,7 +34,8 @@ record Plan(
     double leakRate,
     double momentRate,
     double lagRate,
-    List<Fault> faults) {
+    List<Fault> faults,
+    ReplicaPlan replicas) {
 
   static final Duration HEARTBEAT = Duration.ofMillis(30);
   static final Duration ELECTION = Duration.ofMillis(150);
@@ -77,7 +78,8 @@ record Plan(
         dice.oneOf(List.of(0.0, 0.5, 1.0, 1.0)),
         dice.oneOf(List.of(0.1, 0.25, 0.5)),
         dice.oneOf(hasLearners ? List.of(0.3, 0.5) : List.of(0.0, 0.05, 0.3)),
-        faults(dice, founders));
+        faults(dice, founders),
+        ReplicaPlan.of(seed, origin));
   }
 
   private static List<Fault> faults(Dice dice, int founders) {

@@ -2,19 +2,19 @@ package io.metastore.raft.explorer;
 
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.MemberListRequest;
+import io.metastore.core.message.MemberListResponse;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -26,13 +26,30 @@ final class Recovery {
 
   private final Stage stage;
   private final Cluster cluster;
+  private final Supplier<List<Member>> expected;
+  private List<Member> compared = List.of();
   private Stage.Obstacle obstacle = Stage.Obstacle.of("");
   private List<KeyValue> data = List.of();
   private int attempts;
 
   Recovery(Stage stage, Cluster cluster) {
+    this(stage, cluster, cluster::all);
+  }
+
+  private Recovery(Stage stage, Cluster cluster, Supplier<List<Member>> expected) {
     this.stage = stage;
     this.cluster = cluster;
+    this.expected = expected;
+  }
+
+  /** Returns a wait that neither starts replicas nor asks them. */
+  static Recovery withoutReplicas(Stage stage, Cluster cluster) {
+    return new Recovery(stage, cluster, cluster::members);
+  }
+
+  /** Returns the members that have the data, after a successful wait. */
+  List<Member> compared() {
+    return compared;
   }
 
   /** Returns all keys; empty after a violation, or if the machine is too slow. */
@@ -56,14 +73,16 @@ final class Recovery {
   private Stage.Obstacle report() {
     return new Stage.Obstacle(
         obstacle.rule(),
-        cluster.members().stream()
+        cluster.all().stream()
             .map(member -> member.name() + " " + member.run().flatMap(Run::status))
             .collect(Collectors.joining(", ", obstacle.evidence() + "; ", "")));
   }
 
   private boolean isComplete() throws InterruptedException {
     cluster.members().forEach(cluster::retrieve);
-    cluster.members().stream().filter(member -> !member.hasLeft()).forEach(cluster::start);
+    expected.get().stream()
+        .filter(member -> !member.hasLeft() && (!member.isReplica() || member.runs() > 0))
+        .forEach(cluster::start);
     List<Run> runs = cluster.serving();
     if (runs.isEmpty()) {
       return blocked("no member runs");
@@ -78,13 +97,20 @@ final class Recovery {
     if (list.value().isEmpty()) {
       return blocked(run.name() + " lists no members: " + list);
     }
-    Set<String> urls = new HashSet<>();
-    list.value().get().getMembersList().forEach(member -> urls.addAll(member.getPeerURLsList()));
-    return haveEqualData(
-        cluster.members().stream()
-            .filter(member -> urls.contains(member.url().toString()))
-            .toList(),
-        put.value().get().getHeader().getRevision());
+    compared =
+        expected.get().stream().filter(member -> isListed(member, list.value().get())).toList();
+    return haveEqualData(compared, put.value().get().getHeader().getRevision());
+  }
+
+  /**
+   * A learner that was added for a replica does not count until the replica has taken its place.
+   */
+  private static boolean isListed(Member member, MemberListResponse list) {
+    return list.getMembersList().stream()
+        .anyMatch(
+            listed ->
+                listed.getPeerURLsList().contains(member.url().toString())
+                    && listed.getMetastoreReplica() == member.isReplica());
   }
 
   private boolean haveEqualData(List<Member> members, long revision) throws InterruptedException {

@@ -1,5 +1,6 @@
 package io.metastore.raft.explorer;
 
+import io.metastore.core.message.KeyValue;
 import io.metastore.raft.options.StartException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,6 +54,8 @@ final class Schedule {
     stage.choices.setOpen(true);
     Clients clients = new Clients(stage, cluster);
     clients.start();
+    Watchers watchers = new Watchers(stage, cluster);
+    watchers.start();
     if (plan.authentication()) {
       stage.tasks.fork(new Stranger(stage, cluster)::run);
     }
@@ -64,11 +67,22 @@ final class Schedule {
     if (plan.origin() == Plan.Origin.TWO_BACKUPS) {
       restoreAgain(cluster.founders().getLast());
     }
-    new Recovery(stage, cluster).await().ifPresent(clients::check);
+    if (plan.replicas().absence() && !new Absence(stage, cluster).run()) {
+      return;
+    }
+    Recovery recovery = new Recovery(stage, cluster);
+    Optional<List<KeyValue>> data = recovery.await();
+    if (data.isPresent()) {
+      clients.check(data.get());
+      watchers.check(data.get(), recovery.compared());
+    }
   }
 
   private void found() throws IOException, StartException {
     cluster.found();
+    if (plan.replicas().count() > 0) {
+      stage.trace.count("schedules with replicas");
+    }
     if (plan.origin() != Plan.Origin.EMPTY) {
       for (Member member : cluster.founders()) {
         boolean odd =
@@ -84,6 +98,10 @@ final class Schedule {
       return false;
     }
     Operator operator = new Operator(stage, cluster, new Losses(stage, cluster));
+    // Before the learners, because a replica may need the place of one.
+    if (!cluster.replicas().isEmpty() && !joins(cluster.replicas().getFirst(), operator)) {
+      return false;
+    }
     for (int i = 0; i < plan.learners(); i++) {
       operator.add(/* learner= */ true);
       if (!recovers()) {
@@ -101,6 +119,16 @@ final class Schedule {
     }
     operator.transferTo(cluster.members().getFirst());
     return true;
+  }
+
+  private boolean joins(Member replica, Operator operator) throws Exception {
+    return stage.expect(
+            () -> {
+              operator.addReplica(replica);
+              return replica.id() != 0;
+            },
+            () -> Stage.Obstacle.of(replica.name() + " does not join"))
+        && recovers();
   }
 
   private boolean recovers() throws Exception {

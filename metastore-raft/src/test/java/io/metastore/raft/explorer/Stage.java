@@ -28,6 +28,7 @@ final class Stage {
   final Trace trace = new Trace();
   final Choices choices;
   final LogInvariants logs = new LogInvariants(trace);
+  final ReplicaInvariants replicas = new ReplicaInvariants(trace, logs);
   final ElectionInvariants elections;
   final Links links;
   final Slowness slowness = new Slowness();

@@ -96,7 +96,7 @@ final class Steps {
     };
   }
 
-  private static Decision strand(Dice dice, String member, long millis) {
+  static Decision strand(Dice dice, String member, long millis) {
     Fault before = dice.oneOf(BEFORE_STRANDING);
     // A rebuild fetches a snapshot anyway, which then races with the entries.
     Fault after = dice.chance(before == Fault.DIVERGE ? 0.6 : 0.1) ? Fault.THROTTLE : Fault.PURGE;

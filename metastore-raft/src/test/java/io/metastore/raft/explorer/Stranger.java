@@ -9,8 +9,6 @@ import io.metastore.core.message.AuthEnableRequest;
 import io.metastore.core.message.AuthUserAddRequest;
 import io.metastore.core.message.AuthUserGrantRoleRequest;
 import io.metastore.core.message.RangeRequest;
-import io.metastore.core.message.WatchCreateRequest;
-import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
 import io.metastore.core.watch.ServedWatchStream;
 import io.metastore.core.watch.WatchReceiver;
@@ -52,7 +50,7 @@ final class Stranger {
                 .setUserGrantRole(
                     AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root")),
             AuthCommand.newBuilder().setEnable(AuthEnableRequest.getDefaultInstance()));
-    List<Run> runs = cluster.serving();
+    List<Run> runs = cluster.allServing();
     if (runs.stream().allMatch(run -> run.node().orElseThrow().auth().state().enabled())) {
       return true;
     }
@@ -70,7 +68,7 @@ final class Stranger {
   /** Calls the members until the faults end. */
   void run() throws InterruptedException {
     while (stage.choices.isOpen()) {
-      for (Run run : cluster.serving()) {
+      for (Run run : cluster.allServing()) {
         int round = rounds.merge(run, 1, Integer::sum);
         if (round < ROUNDS || round % ROUNDS == 0) {
           call(run);
@@ -106,15 +104,7 @@ final class Stranger {
   private static CompletableFuture<WatchResponse> watch(MetadataStore store) {
     FirstEvent first = new FirstEvent();
     ServedWatchStream stream = store.watch(first);
-    RangeRequest all = Clients.everything().build();
-    stream.request(
-        WatchRequest.newBuilder()
-            .setCreateRequest(
-                WatchCreateRequest.newBuilder()
-                    .setKey(all.getKey())
-                    .setRangeEnd(all.getRangeEnd())
-                    .setStartRevision(1))
-            .build());
+    stream.request(Clients.watchOfEverything(1));
     return first
         .arrived
         .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)

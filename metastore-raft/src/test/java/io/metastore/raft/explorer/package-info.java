@@ -28,6 +28,10 @@
  * only that has a pipeline and a leader to lose. No schedule is written by hand. {@code
  * tests/planted-bugs/run} tests the aim.
  *
+ * <p><b>Replicas.</b> Some schedules have replicas. Their {@link
+ * io.metastore.raft.explorer.ReplicaSteps} and their clients come in addition to the others. In an
+ * {@link io.metastore.raft.explorer.Absence} the voters must do without them.
+ *
  * <p><b>Checks.</b> Each {@link io.metastore.raft.explorer.Invariant} of Raft is checked at the
  * message or the change that would violate it, long before a client could notice. These checks use
  * the order of causes and no clock, so a slow machine finds less but reports nothing wrong. Only

@@ -29,19 +29,11 @@ final class AppliedWrites {
   static List<Event> read(ProcessCluster cluster, String member, String prefix, long from)
       throws Exception {
     MemberClient client = cluster.client(member);
-    // A final put by the test marks the end of the events.
-    String end = prefix + "end";
+    String end = endOf(prefix);
     cluster.await("a last put", () -> client.run(end, new Action.Put(prefix)).isAcknowledged());
     BlockingQueue<WatchResponse> responses = new LinkedBlockingQueue<>();
     StreamObserver<WatchRequest> requests = client.watches().watch(new Collector(responses));
-    requests.onNext(
-        WatchRequest.newBuilder()
-            .setCreateRequest(
-                WatchCreateRequest.newBuilder()
-                    .setKey(MemberClient.bytes(prefix))
-                    .setRangeEnd(MemberClient.bytes(prefix.substring(0, prefix.length() - 1) + "."))
-                    .setStartRevision(from))
-            .build());
+    requests.onNext(watchOf(prefix, from));
     List<Event> events = new ArrayList<>();
     try {
       while (true) {
@@ -59,6 +51,22 @@ final class AppliedWrites {
     } finally {
       requests.onCompleted();
     }
+  }
+
+  /** Returns the key whose put marks the end of a load's events. */
+  static String endOf(String prefix) {
+    return prefix + "end";
+  }
+
+  /** Returns a request to watch a load's keys from a revision on. */
+  static WatchRequest watchOf(String prefix, long from) {
+    return WatchRequest.newBuilder()
+        .setCreateRequest(
+            WatchCreateRequest.newBuilder()
+                .setKey(MemberClient.bytes(prefix))
+                .setRangeEnd(MemberClient.bytes(prefix.substring(0, prefix.length() - 1) + "."))
+                .setStartRevision(from))
+        .build();
   }
 
   private record Collector(BlockingQueue<WatchResponse> responses)

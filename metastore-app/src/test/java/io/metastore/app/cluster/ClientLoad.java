@@ -49,7 +49,7 @@ final class ClientLoad {
   static ClientLoad start(
       ProcessCluster cluster, Connections connections, String name, Random random) {
     ClientLoad load = new ClientLoad(cluster, name);
-    for (String member : cluster.names()) {
+    for (String member : cluster.withClients()) {
       AtomicLong count = new AtomicLong();
       load.acknowledged.put(member, count);
       for (int i = 0; i < CLIENTS_PER_MEMBER; i++) {
@@ -101,7 +101,13 @@ final class ClientLoad {
     return "last answers to its clients: " + all.subList(Math.max(0, all.size() - 6), all.size());
   }
 
-  private long acknowledged(String member) {
+  /** Returns the operations so far. */
+  List<RecordedOperation> operations() {
+    return history.operations();
+  }
+
+  /** Returns the number of responses that the clients of a member have received. */
+  long acknowledged(String member) {
     return Objects.requireNonNull(acknowledged.get(member), member).get();
   }
 
@@ -119,7 +125,7 @@ final class ClientLoad {
    */
   List<RecordedOperation> end() throws Exception {
     List<RecordedOperation> unused = stop();
-    for (String member : cluster.names()) {
+    for (String member : cluster.withClients()) {
       for (String key : keys()) {
         cluster.await(
             "a last read through " + member,

@@ -66,6 +66,9 @@ abstract class ClusterFaults {
     if (COUNT == 0 && hasRecipes()) {
       Rotation.ofThisBuild().ifPresent(rotation -> faults.add(FailoverFault.of(rotation.number())));
     }
+    if (hasReplica() && faults.size() > 1) {
+      faults.add(ReplicaFault.WITH_LEADER);
+    }
     ProcessCluster cluster =
         tls
             ? ProcessCluster.start(
@@ -82,6 +85,10 @@ abstract class ClusterFaults {
     assumeTrue(impossible.isEmpty(), () -> impossible.orElse(""));
     assumeFalse(failed, "the cluster has not come out of an earlier fault");
     failed = true;
+    if (hasReplica() && !run.cluster().hasReplica()) {
+      new Membership(run.cluster()).begin(run.cluster().leader(), ProcessCluster.REPLICA);
+      run.cluster().await("the replica serves", run.cluster().client(ProcessCluster.REPLICA)::serves);
+    }
     run.run(engine + " " + transport + " " + fault, fault);
     failed = false;
   }
@@ -89,6 +96,11 @@ abstract class ClusterFaults {
   /** Returns true if clients of the recipes take part. They do not depend on the engine. */
   private boolean hasRecipes() {
     return engine.equals("memory") && transport.equals("builtin");
+  }
+
+  /** Returns true if the cluster has a replica. Only one run has it, to save time. */
+  private boolean hasReplica() {
+    return engine.equals("rocksdb");
   }
 
   /** Returns the faults of a rotation. */

@@ -32,6 +32,7 @@ import java.util.stream.LongStream;
  *   <li>the store has applied each acknowledged write exactly once, and no failed one;
  *   <li>no two clients had a lock at the same time;
  *   <li>the histories of the {@linkplain RecipeLoad recipes} are correct, if the run has them;
+ *   <li>a watch at the replica, if the run has one, has got every event once and in order;
  *   <li>all members have the same hash at the same revision;
  *   <li>each revision has the same time on all members, in order, and not in the future.
  * </ul>
@@ -115,6 +116,28 @@ final class FaultRun {
     // one.
     revisionBefore = revision(cluster.leader());
     ClientLoad load = ClientLoad.start(cluster, trouble::client, name, random);
+    if (!cluster.hasReplica()) {
+      var unused = run(what, trouble, ReplicaFault.UNHARMED, load, recipes);
+      return load.operations();
+    }
+    MemberClient replica = cluster.client(ProcessCluster.REPLICA);
+    ReplicaFault ofReplica = ReplicaFault.beside(trouble, count);
+    String both = what + ", replica " + ofReplica;
+    try (ResumingWatch watch = ResumingWatch.start(replica, load.prefix(), revisionBefore + 1)) {
+      List<Event> events = run(both, trouble, ofReplica, load, recipes);
+      cluster.await("the last event at the replica, after " + both, watch::isComplete);
+      assertEquals(events, watch.events(), "the watch at the replica, after " + both);
+      System.out.printf(
+          "%s: %d answers and %d events at the replica%n",
+          both, load.acknowledged(ProcessCluster.REPLICA), events.size());
+    }
+    return load.operations();
+  }
+
+  /** Causes the faults and ends the load. Returns the load's events, from a voter. */
+  private List<Event> run(
+      String what, Trouble trouble, ReplicaFault ofReplica, ClientLoad load, RecipeLoad recipes)
+      throws Exception {
     LockLoad locks = LockLoad.start(cluster, trouble::client, load.prefix() + "lock");
     List<RecordedOperation> history;
     try {
@@ -122,8 +145,13 @@ final class FaultRun {
       if (withRecipes) {
         recipes.start();
       }
+      ofReplica.begin(cluster);
       trouble.happen(this, load);
       load.awaitProgress(cluster.names(), SERVED);
+      if (cluster.hasReplica()) {
+        ofReplica.end(cluster);
+        load.awaitProgress(List.of(ProcessCluster.REPLICA), SERVED);
+      }
       if (withRecipes) {
         recipes.end();
       }
@@ -143,9 +171,9 @@ final class FaultRun {
     if (withRecipes) {
       System.out.println(what + ": " + recipes.check(events));
     }
-    checkHashes(what, cluster.names());
+    checkHashes(what, cluster.withClients());
     checkTimes(what);
-    return history;
+    return events;
   }
 
   private void checkTimes(String what) throws Exception {
@@ -153,7 +181,7 @@ final class FaultRun {
     for (long from = revisionBefore + 1; from < end; from += 1000) {
       List<Long> revisions = LongStream.range(from, Math.min(end, from + 1000)).boxed().toList();
       Set<List<OriginRecord>> answers = new HashSet<>();
-      for (String name : cluster.names()) {
+      for (String name : cluster.withClients()) {
         answers.add(
             Await.answer("the times of " + name, () -> cluster.client(name).origins(revisions)));
       }

@@ -54,7 +54,7 @@ final class LockLoad {
   /** Starts one client of each member. */
   static LockLoad start(ProcessCluster cluster, ClientLoad.Connections connections, String name) {
     LockLoad load = new LockLoad(name);
-    for (String member : cluster.names()) {
+    for (String member : cluster.withClients()) {
       MemberClient client = connections.client(cluster, member);
       load.threads.add(TestThread.start(() -> load.contend(client, cluster.starts())));
     }

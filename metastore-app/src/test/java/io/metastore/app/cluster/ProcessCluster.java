@@ -36,6 +36,9 @@ final class ProcessCluster implements AutoCloseable {
   /** Members that can join. */
   static final List<String> SPARES = List.of("n4", "n5");
 
+  /** Replica that can join, and then stays. */
+  static final String REPLICA = "r1";
+
   /** Member whose data are on a disk of their own if that is possible. */
   static final String SMALL_DISK = "n3";
 
@@ -108,7 +111,7 @@ final class ProcessCluster implements AutoCloseable {
       Path folder, Optional<PeerCertificates> certificates, boolean etcd, String... flags)
       throws IOException {
     Map<String, Integer> peerPorts = new LinkedHashMap<>();
-    for (String name : Stream.concat(FOUNDERS.stream(), SPARES.stream()).toList()) {
+    for (String name : Stream.of(FOUNDERS, SPARES, List.of(REPLICA)).flatMap(List::stream).toList()) {
       Path own = Files.createDirectories(folder.resolve(name));
       peerPorts.put(name, Integer.valueOf(ServerProcess.peerPort(own)));
     }
@@ -157,9 +160,18 @@ final class ProcessCluster implements AutoCloseable {
     return FOUNDERS;
   }
 
-  /** Returns the original members whose processes run. */
+  boolean hasReplica() {
+    return processes.started().contains(REPLICA);
+  }
+
+  /** Returns the members that have clients: the original ones, and the replica if it has joined. */
+  List<String> withClients() {
+    return hasReplica() ? Stream.concat(FOUNDERS.stream(), Stream.of(REPLICA)).toList() : FOUNDERS;
+  }
+
+  /** Returns the members with clients whose processes run. */
   List<String> running() {
-    return FOUNDERS.stream().filter(name -> process(name).isAlive()).toList();
+    return withClients().stream().filter(name -> process(name).isAlive()).toList();
   }
 
   private Path folder(String name) {
@@ -239,6 +251,9 @@ final class ProcessCluster implements AutoCloseable {
       arguments.addAll(certificates.get().flags());
     }
     arguments.addAll(List.of(more));
+    if (name.equals(REPLICA)) {
+      arguments.add("--replica");
+    }
     if (etcd) {
       processes.launch(name, ServerProcess::launchEtcd, arguments.toArray(String[]::new));
       return;

@@ -87,7 +87,8 @@ abstract class ClusterFaults {
     failed = true;
     if (hasReplica() && !run.cluster().hasReplica()) {
       new Membership(run.cluster()).begin(run.cluster().leader(), ProcessCluster.REPLICA);
-      run.cluster().await("the replica serves", run.cluster().client(ProcessCluster.REPLICA)::serves);
+      run.cluster()
+          .await("the replica serves", run.cluster().client(ProcessCluster.REPLICA)::serves);
     }
     run.run(engine + " " + transport + " " + fault, fault);
     failed = false;

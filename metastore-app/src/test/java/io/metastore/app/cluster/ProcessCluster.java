@@ -111,7 +111,8 @@ final class ProcessCluster implements AutoCloseable {
       Path folder, Optional<PeerCertificates> certificates, boolean etcd, String... flags)
       throws IOException {
     Map<String, Integer> peerPorts = new LinkedHashMap<>();
-    for (String name : Stream.of(FOUNDERS, SPARES, List.of(REPLICA)).flatMap(List::stream).toList()) {
+    for (String name :
+        Stream.of(FOUNDERS, SPARES, List.of(REPLICA)).flatMap(List::stream).toList()) {
       Path own = Files.createDirectories(folder.resolve(name));
       peerPorts.put(name, Integer.valueOf(ServerProcess.peerPort(own)));
     }

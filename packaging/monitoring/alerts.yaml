@@ -2,7 +2,7 @@
 #
 # A cluster is the targets with the same labels job and namespace; the latter may be missing.
 # metastore_build_info keeps the rules on etcd_* metrics away from servers of etcd.
-# Replicas have no part in the quorum or the quota, so those rules leave them out.
+# The rules about the quorum, the quota and full disks leave out replicas, because the cluster does not depend on them.
 groups:
   - name: metastore-availability
     rules:
@@ -51,7 +51,7 @@ groups:
           summary: The replica {{ $labels.instance }} is not ready, with a lag of {{ $value | humanizeDuration }}.
           runbook_url: docs/monitoring.md#replica-behind-or-down
 
-      # Prometheus' view, because the cluster still lists a replica that was stopped on purpose.
+      # This asks Prometheus and not the leader, because the cluster still lists a replica that was stopped on purpose.
       - alert: MetastoreReplicaDown
         expr: up == 0 and on (job, instance) last_over_time(metastore_server_is_replica[1d]) == 1
         for: 5m

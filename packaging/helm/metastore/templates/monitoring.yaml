@@ -37,7 +37,7 @@ spec:
     - port: metrics
       interval: {{ .Values.monitoring.interval }}
       {{- with .Voters }}
-      # The alerts take each job for a cluster.
+      # The alerts count each job as one cluster, so the replicas get the voters' job.
       relabelings:
         - action: replace
           targetLabel: job

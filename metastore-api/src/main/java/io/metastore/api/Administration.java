@@ -66,7 +66,8 @@ public interface Administration {
 
   /**
    * Asks all members for their state, at the same time. Needs no leader. A client reaches a member
-   * by its client URLs or by one of the store's endpoints. A replica gets at most seven seconds.
+   * by its client URLs or by one of the store's endpoints. A replica has at most seven seconds to
+   * answer.
    *
    * @return a report for each member that the answering one knows
    */

@@ -83,7 +83,7 @@ public interface Node extends AutoCloseable {
   }
 
   /**
-   * Returns the time since this replica last had everything that the cluster had committed, less
+   * Returns the time since this replica last had everything that the cluster had committed, minus
    * two election timeouts. It is zero on a replica that keeps up, and on every other member.
    */
   default Duration replicaLag() {

@@ -144,10 +144,7 @@ final class Replication {
     archiver = options.maintenance().archive().map(this::newArchiver).orElse(null);
   }
 
-  /**
-   * Returns true if this member is the only one of its cluster but for replicas, as far as it
-   * knows.
-   */
+  /** Returns true if this member knows of no other voter or learner. */
   private boolean isAlone() {
     try (PublishedView view = views.acquire()) {
       return directory.identity().founders().size() == 1
@@ -209,7 +206,7 @@ final class Replication {
     }
   }
 
-  /** Leaves out replicas. A stopped one is no fault, and each new leader would report it again. */
+  /** Leaves out replicas. The cluster does not need a stopped one, yet each leader would log it. */
   private PeerHealthLog.Observation observePeers() {
     Map<Long, Long> silentMillis = new HashMap<>(ratis.followers().silentMillis());
     silentMillis.keySet().removeIf(ratis::isReplica);

@@ -80,7 +80,7 @@ final class StoreUpkeep {
     peerSnapshots = new StoreSnapshots(engine, folders.snapshots(), StoreSnapshots.IDLE_MAX);
     BooleanSupplier viewsHeld = () -> replies.holdsViews() || clientSnapshots.backlog().bytes() > 0;
     contents = new ContentSize(views::acquire, viewsHeld, System::nanoTime);
-    // A quota raises an alarm, which stops the puts of the whole cluster.
+    // A replica has no quota, because its alarm would stop the puts of the whole cluster.
     long quotaBytes =
         directory.identity().replica() ? Quota.UNLIMITED : options.maintenance().quotaBytes();
     quota = new Quota(quotaBytes, () -> engine.sizes().totalBytes(), System::nanoTime, contents);

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Program that prints what a member costs on Linux, for docs/benchmarks.md. */
+/** Program that prints the start time, the threads and the memory of an embedded store on Linux. */
 public final class Footprint {
   private Footprint() {}
 

@@ -31,8 +31,8 @@ public record ConnectionLimits(
   /**
    * Reasons for which a member asks clients to reconnect.
    *
-   * @param ageMax age by which a connection is asked; zero for never
-   * @param rebalances true to ask connections while the member has far more than its share
+   * @param ageMax a client is asked before its connection is this old; zero for never
+   * @param rebalances true to ask clients while the member has far more than its share of them
    */
   public record Spreading(Duration ageMax, boolean rebalances) {}
 

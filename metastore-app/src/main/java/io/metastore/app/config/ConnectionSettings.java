@@ -64,7 +64,7 @@ final class ConnectionSettings {
           "duration",
           "0s",
           Parsers.duration(Duration.ZERO),
-          "Age of a gRPC connection by which its client is asked to reconnect; 0 disables that.");
+          "Ask each gRPC client to reconnect before its connection is this old; 0 disables that.");
   static final Setting<Boolean> REBALANCE_CLIENT_CONNECTIONS =
       new Setting<>(
           "rebalance-client-connections",

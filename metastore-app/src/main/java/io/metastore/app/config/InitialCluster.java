@@ -53,7 +53,7 @@ record InitialCluster(Map<String, List<URI>> members, AdvertisedUrls own, List<S
     return listed ? listed(found, name, own, hosts) : alone(name, own, List.of());
   }
 
-  /** Returns the members that a replica asks for a place. The list need not name the replica. */
+  /** Returns the members through which a replica joins. The flag need not name the replica. */
   private static InitialCluster ofReplica(Resolution found, String name, AdvertisedUrls own)
       throws ConfigException {
     Value state = found.value(Settings.INITIAL_CLUSTER_STATE);

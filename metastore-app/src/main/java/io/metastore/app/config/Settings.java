@@ -126,8 +126,8 @@ public final class Settings {
           Setting.BOOLEAN,
           "false",
           Parsers.bool(),
-          "Join the cluster of the members in --initial-cluster as a read replica, which serves"
-              + " clients and never votes.");
+          "Join as a read replica, which serves clients and never votes. Name one or more voters"
+              + " in --initial-cluster.");
   static final Setting<Boolean> FORCE_NEW_CLUSTER =
       new Setting<>(
           "force-new-cluster",

@@ -166,7 +166,7 @@ public final class NodeGauges {
         () -> node.isReplica() ? 1 : 0);
     gauge(
         "metastore_replica_lag_seconds",
-        "Time since this replica last had all committed writes, less two election timeouts.",
+        "Time since this replica last had all committed writes, minus two election timeouts.",
         () -> node.replicaLag().toMillis() / 1000.0);
     gauge(
         "metastore_replica_behind",

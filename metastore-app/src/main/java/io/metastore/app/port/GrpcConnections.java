@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 public final class GrpcConnections {
   private static final Attributes.Key<Entry> KEY = Attributes.Key.create("grpc-connection");
 
-  /** Largest part by which a connection's age is cut, so that clients do not return together. */
+  /** A client is asked early by up to this part of the age, so that not all move at once. */
   private static final double JITTER = 0.25;
 
   private final ReentrantLock lock = new ReentrantLock();
@@ -68,7 +68,7 @@ public final class GrpcConnections {
     return ask(entry -> true, countMax);
   }
 
-  /** Asks connections to reconnect that are near an age or older. Returns how many there were. */
+  /** Asks connections that are almost this old, or older, to reconnect. Returns their number. */
   public int askAged(Duration age, int countMax) {
     long now = System.nanoTime();
     long nanos = TimeUnit.NANOSECONDS.convert(age);

@@ -31,7 +31,9 @@ public final class HttpPort {
     // One thread is enough: probes and scrapers send a request every few seconds.
     EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     ConnectionGate gate =
-        new ConnectionGate(CONNECTIONS_MAX, "--listen-metrics-urls allows no more connections");
+        new ConnectionGate(
+            CONNECTIONS_MAX,
+            "the ports of --listen-metrics-urls have reached their fixed limit of connections");
     PortSockets sockets =
         new PortSockets(loop, loop, gate, new GrpcConnections(), ConnectionLimits.defaults());
     try {

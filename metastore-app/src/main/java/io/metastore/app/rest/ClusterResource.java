@@ -30,17 +30,9 @@ final class ClusterResource {
         findings.all(),
         (out, problem) -> {
           out.writeStringField("severity", problem.critical() ? "critical" : "warning");
-          out.writeStringField("summary", problem.summary());
-          out.writeStringField("remedy", problem.remedy());
+          texts(out, problem);
         });
-    ResponseJson.objects(
-        json,
-        "notes",
-        findings.notes(),
-        (out, note) -> {
-          out.writeStringField("summary", note.summary());
-          out.writeStringField("remedy", note.remedy());
-        });
+    ResponseJson.objects(json, "notes", findings.notes(), ClusterResource::texts);
     ResponseJson.objects(
         json,
         "alarms",
@@ -51,6 +43,12 @@ final class ClusterResource {
         });
     ResponseJson.objects(
         json, "members", cluster.getMembersList(), (out, entry) -> member(out, entry, findings));
+  }
+
+  private static void texts(JsonGenerator json, ClusterFindings.Finding finding)
+      throws IOException {
+    json.writeStringField("summary", finding.summary());
+    json.writeStringField("remedy", finding.remedy());
   }
 
   private static void member(

@@ -172,7 +172,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       CompletableFuture<?> prepared = node.auth().enabled().thenCompose(on -> passwords.prepare());
       NodeGauges.register(registry, node);
       AtomicBoolean serving = new AtomicBoolean(true);
-      ConnectionSpreader spreader = report(node, serving, monitoring);
+      ConnectionSpreader spreader = reportingSpreader(node, serving, monitoring);
       Logins logins = logins(node.auth(), passwords, auth, new LoginMetrics(registry));
       MemoryBudget memory = memory(node);
       EtcdServices services = services(node, logins, limits, memory, timer, monitoring);
@@ -228,8 +228,8 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
     }
   }
 
-  /** Completes the member's report. Returns the owner of its figures about connections. */
-  private static ConnectionSpreader report(
+  /** Creates the spreader, and adds its figures and the server's metrics to the member's report. */
+  private static ConnectionSpreader reportingSpreader(
       Node node, AtomicBoolean serving, Monitoring monitoring) {
     PrometheusRegistry registry = monitoring.registry();
     ConnectionSpreader spreader =

@@ -109,11 +109,10 @@ public final class StoppedMember implements AutoCloseable {
     if (members == 0) {
       members = directory.identity().founders().size();
     }
-    if (directory.identity().replica()) {
-      return directory.logMark().index();
-    }
-    // What the only member has on its disk is on a majority of disks.
-    return members == 1 ? Long.MAX_VALUE : directory.logMark().index();
+    // What the only voter has on its disk is on a majority of disks.
+    return members == 1 && !directory.identity().replica()
+        ? Long.MAX_VALUE
+        : directory.logMark().index();
   }
 
   /** Returns the contents of the store. They are valid until this is closed. */

@@ -37,7 +37,7 @@ public final class Incarnation {
   /** A copy is recognised if it is not older than this many starts. */
   private static final int RUNS_MAX = 64;
 
-  /** Number of known members from which on removed ones are forgotten, the earliest first. */
+  /** With this many known members, each new one displaces the removed member that started first. */
   private static final int KNOWN_MAX = 128;
 
   /** Random bits below the time in a number, so that two copies of a directory differ. */

@@ -179,7 +179,7 @@ public final class ClusterDiscovery {
       PeerResponse answer = probe.requestJoin(address, node, ANSWER_MAX);
       // A member that still starts gives a partial answer, which names no versions.
       if (node.getReplica() && !answer.hasSupport() && !answer.getPartial()) {
-        // That member would answer the second request by adding an ordinary learner.
+        // Only releases with replicas name their versions. Others would add an ordinary learner.
         return withoutReplicas();
       }
       return answer.getListen()
@@ -197,7 +197,7 @@ public final class ClusterDiscovery {
   private static PeerResponse withoutReplicas() {
     return PeerResponse.newBuilder()
         .setRefusal(
-            "it is of a release without replicas; upgrade all members, and run `metastore upgrade finalize`")
+            "it runs a release without replicas; upgrade all members, and run `metastore upgrade finalize`")
         .build();
   }
 

@@ -19,14 +19,14 @@ import org.slf4j.LoggerFactory;
  * wait in vain. Their clients can then try another member at once. Thread-safe.
  *
  * <p>The replica passes a read barrier in each election timeout. It then has everything that was
- * committed when that barrier began. The lag is the time since then, less two election timeouts, so
- * that it is 0 on a replica that keeps up. Log indexes would not do: a replica that is cut off, or
- * follows a deposed leader, does not know the cluster's index.
+ * committed when that barrier began. The lag is the time since then, minus two election timeouts,
+ * so that it is 0 on a replica that keeps up. Log indexes would not do: a replica that is cut off,
+ * or follows a deposed leader, does not know the cluster's index.
  *
  * <p>A replica is far behind when its lag exceeds half the request timeout. It remains so until a
  * barrier passes within one election timeout. Example with the defaults: if each barrier takes 3 s,
- * the lag swings between 1 s and 4 s. The replica crosses the limit of 3.5 s once, and does not
- * return in each swing.
+ * the lag swings between 1 s and 4 s. The replica stays far behind once it has crossed the limit of
+ * 3.5 s, and is not ready and unready in turn.
  */
 public final class ReplicaLag {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaLag.class);
@@ -41,7 +41,7 @@ public final class ReplicaLag {
   private final long lagMaxNanos;
   private final LongSupplier nanoTime;
   private final AtomicReference<Passed> last;
-  // Only for the task.
+  // Only the task uses this: true if its last log line said that the replica is far behind.
   private boolean logged;
 
   /**
@@ -85,7 +85,7 @@ public final class ReplicaLag {
     return passed.farBehind() || lagNanos(passed) > lagMaxNanos;
   }
 
-  /** Returns ports that fail with {@code NO_LEADER} while the replica is far behind. */
+  /** Wraps a consensus, so that its writes and reads fail while the replica is far behind. */
   public Consensus guard(Consensus ports) {
     if (!replica) {
       return ports;

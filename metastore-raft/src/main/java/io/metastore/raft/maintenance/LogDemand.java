@@ -26,7 +26,7 @@ public record LogDemand(
 
   /**
    * Returns the log index up to which no member that answers needs the log. A replica counts only
-   * while it catches up by a snapshot, and only while its log cannot cause a NOSPACE alarm.
+   * while it catches up by a snapshot, and only while the disks have enough room.
    */
   private long neededByAnswering() {
     long followers = log.lowestMatchIndexOfActiveFollowers();

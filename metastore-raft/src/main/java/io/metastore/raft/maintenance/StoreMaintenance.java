@@ -32,7 +32,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Maintenance of the store's size: automatic compaction by the leader, and the end of a member's
  * own NOSPACE alarm when the store is below its quota again. The leader also raises that alarm for
- * the writes that come through replicas. All are options, and change the store by proposals only.
+ * the writes that come through replicas. Each job is optional, and changes the store by proposals
+ * only.
  *
  * <p>Each runs as one task. They share no mutable state.
  */
@@ -129,7 +130,7 @@ public final class StoreMaintenance {
     }
   }
 
-  /** A member checks the writes of its own clients, but a replica has no quota. */
+  /** Checks the quota for the writes that come through replicas, which have no quota themselves. */
   private void watchQuota(BooleanSupplier leadsReplicas) throws InterruptedException {
     while (true) {
       boolean leads = leadsReplicas.getAsBoolean();

@@ -60,6 +60,12 @@ final class JoinRequestHandler {
   private static final Logger LOG = LoggerFactory.getLogger(JoinRequestHandler.class);
 
   private static final int UNANSWERED_MAX = 16;
+
+  /**
+   * Small, because members change one at a time, and a new voter must not wait for many replicas.
+   */
+  private static final int UNANSWERED_REPLICAS_MAX = 4;
+
   private static final String ADD_FIRST = "add this member first, by addLearner or `member add`";
 
   private final NodeOptions options;
@@ -70,8 +76,7 @@ final class JoinRequestHandler {
   private final ClusterProbe probe;
   private final TaskScope scope;
   private final Semaphore roomOfLearners = new Semaphore(UNANSWERED_MAX);
-  // Small, because changes are made one at a time, and that of a voter must not wait long.
-  private final Semaphore roomOfReplicas = new Semaphore(4);
+  private final Semaphore roomOfReplicas = new Semaphore(UNANSWERED_REPLICAS_MAX);
 
   /**
    * Creates the handler.

@@ -48,10 +48,10 @@ public final class StoreSnapshots implements AutoCloseable {
 
   private static final int SNAPSHOTS_MAX = 4;
 
-  /** Number of those that replicas may have, so that a voter always gets one. */
+  /** Replicas may have only this many of the snapshots, so that a voter can always get one. */
   private static final int OF_REPLICAS_MAX = 2;
 
-  /** The snapshot of a replica is removed after this part of the idle time. */
+  /** An unused snapshot of a replica is removed this many times sooner than that of a voter. */
   private static final int REPLICA_IDLE_DIVISOR = 4;
 
   /** Time without requests after which a snapshot is removed. */

@@ -51,7 +51,7 @@ record TypedAdministration(AdminCalls calls, Supplier<List<URI>> endpoints, Task
     implements Administration {
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(20);
 
-  /** The default timeout. With less, a JVM that has just started misses healthy replicas. */
+  /** The default request timeout. With less, a slowly starting client misses healthy replicas. */
   private static final Duration REPLICA_ANSWER_MAX = Duration.ofSeconds(7);
 
   private static final int PORT_MAX = 65_535;

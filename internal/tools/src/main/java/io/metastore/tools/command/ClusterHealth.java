@@ -172,7 +172,7 @@ final class ClusterHealth {
       return;
     }
     for (String error : status.errors()) {
-      // A replica may know old alarms, so its word counts only if no other member has answered.
+      // A replica may report alarms that have ended, so they count only if no voter has answered.
       if (answersOf(false).findAny().isEmpty()) {
         judge(name, error);
       } else {

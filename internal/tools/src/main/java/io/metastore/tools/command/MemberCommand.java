@@ -126,7 +126,7 @@ final class MemberCommand extends ClientCommand {
 
   @Command(
       name = "keep",
-      description = "Remove all other members but replicas, while the named ones are healthy.")
+      description = "Remove all other members, while the named ones are healthy. Replicas stay.")
   int keep(
       @Parameters(paramLabel = "<name>", arity = "1..*", description = "Members that stay.")
           List<String> names,
@@ -164,7 +164,7 @@ final class MemberCommand extends ClientCommand {
           if (exitCode != 0 || replicas == null || Files.notExists(replicas)) {
             return exitCode;
           }
-          // A replica that stays listed does no harm, so an unhealthy cluster can still shed them.
+          // A replica that stays listed does no harm, so a failed removal must not stop an upgrade.
           return removeReplicas(lines(replicas), consent) == ExitCodes.USAGE ? ExitCodes.USAGE : 0;
         });
   }

@@ -92,7 +92,7 @@ public final class UpgradeCommand implements Runnable {
       description = {
         "Raise the cluster version to the newest one that the members support.",
         "Afterwards no member can go back to a release without that version. All members must"
-            + " answer, and support the same newest version.",
+            + " answer, and support the same newest version. A replica that does not answer is ignored.",
         ENDPOINTS
       })
   static final class Finalize implements Callable<Integer> {

@@ -208,7 +208,7 @@ final class AppendStream {
     if (further) {
       LeaderLog.confirmed(sender.getServer(), sender.getLeaderState(), follower);
     }
-    // After the commit, because the task that goes on with the reads may take this processor.
+    // After the commit, because this wakes the task of the reads, which may take this processor.
     sender.onConfirmed(sent.reads());
     lock.lock();
     try {

@@ -57,7 +57,7 @@ public final class EntrySenders {
     return replicas.contains(member);
   }
 
-  /** Returns true if this member leads a replica. */
+  /** Returns true if this member leads a cluster with replicas. */
   public boolean hasReplica() {
     return senders.values().stream().anyMatch(EntrySender::isReplica);
   }
@@ -80,7 +80,7 @@ public final class EntrySenders {
   }
 
   /**
-   * Returns the senders but those to replicas, beginning with the one whose follower has answered
+   * Returns the senders to voters and learners, beginning with the one whose follower has answered
    * most recently.
    */
   public List<EntrySender> latestFirst() {

@@ -23,8 +23,9 @@ final class FollowerRole {
   }
 
   /**
-   * Takes the mark in the table of members. A store that is behind may still mark a replica that
-   * was forced to become a voter. Treating that voter as a replica could prevent every commit.
+   * Records whether the table of members marks the follower as a replica. The mark of a voter is
+   * ignored: after {@code --force-new-cluster}, a store that is behind may still have it. Treating
+   * that voter as a replica could prevent every commit.
    */
   void setMarked(boolean marked) {
     replica = marked && !beganAsVoter;

@@ -121,9 +121,7 @@ public final class Heartbeats {
     }
   }
 
-  /**
-   * Pauses longer after each failure. A replica that returns introduces itself, which ends that.
-   */
+  /** Pauses longer after each failure. The introduction of a returning replica ends the pause. */
   private void backOff() throws InterruptedException {
     boolean called = isStopped() || triggered.tryAcquire(backoffNanos, TimeUnit.NANOSECONDS);
     backoffNanos =

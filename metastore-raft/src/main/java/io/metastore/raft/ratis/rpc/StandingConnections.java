@@ -15,8 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Connections that this member keeps open to each other member but the replicas, in every role. So
- * a member that can be elected can also lead, and its followers can forward to it at once.
+ * Connections that this member keeps open to each other voter and learner, whatever its own role.
+ * So a member that can be elected can also lead, and its followers can forward to it at once.
  * Followers also know each other's runs.
  *
  * <p>Thread-safe; one task runs {@link #keepOpen}.

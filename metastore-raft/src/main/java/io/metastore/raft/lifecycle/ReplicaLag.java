@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A replica is far behind when its lag exceeds half the request timeout. It remains so until a
  * barrier passes within one election timeout. Example with the defaults: if each barrier takes 3 s,
- * the lag swings between 1 s and 4 s. The replica stays far behind once it has crossed the limit of
- * 3.5 s, and is not ready and unready in turn.
+ * the lag swings between 1 s and 4 s. Once the lag has crossed the limit of 3.5 s, the replica
+ * stays far behind. So its readiness does not change with each swing.
  */
 public final class ReplicaLag {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaLag.class);

@@ -23,6 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -231,6 +232,7 @@ final class KubernetesIT {
   }
 
   @Test
+  @Tag("chart")
   void apiServerRunsOnAReplicaAlone() throws Exception {
     Member replica = cluster.startReplica("replica");
     try (ApiServer api = startServer("alone", List.of(replica))) {

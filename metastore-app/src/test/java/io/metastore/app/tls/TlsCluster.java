@@ -97,7 +97,8 @@ public final class TlsCluster implements AutoCloseable {
     String[] add = {"member", "add", name, "--learner", "--peer-urls=" + replica.peerUrl()};
     Await.until("the replica is added", () -> isAdded(add));
     running.add(replica);
-    launch(replica, "--replica");
+    // With the default timeout, a pause of the machine would make the replica refuse calls.
+    launch(replica, "--replica", "--request-timeout=120000");
     processes.process(name).awaitServing();
     return replica;
   }

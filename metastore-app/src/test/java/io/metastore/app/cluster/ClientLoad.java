@@ -1,5 +1,6 @@
 package io.metastore.app.cluster;
 
+import io.metastore.api.error.ErrorCode;
 import io.metastore.testkit.TestThread;
 import io.metastore.testkit.history.Action;
 import io.metastore.testkit.history.HistoryRecorder;
@@ -148,7 +149,7 @@ final class ClientLoad {
         String key = prefix() + random.nextInt(KEYS);
         Action action = action(random, client + "#" + i, last.getOrDefault(key, Optional.empty()));
         HistoryRecorder.Running running = history.begin(client, key, action);
-        Outcome outcome = member.run(key, action);
+        Outcome outcome = judged(client, member.run(key, action));
         var unused = running.end(outcome);
         if (outcome.isAcknowledged()) {
           count.incrementAndGet();
@@ -165,6 +166,18 @@ final class ClientLoad {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /**
+   * Takes a replica's "no leader" as a refusal without effect. A replica that is cut off gives that
+   * answer at once, and so many unknown outcomes could exhaust the checker's steps.
+   */
+  private static Outcome judged(String client, Outcome outcome) {
+    return client.startsWith(ProcessCluster.REPLICA + "/")
+            && outcome instanceof Outcome.Unknown(String reason)
+            && reason.endsWith(ErrorCode.NO_LEADER.text())
+        ? new Outcome.Failed(reason)
+        : outcome;
   }
 
   /** Reads without a pause, so that a fault often meets a read. */

@@ -83,8 +83,11 @@ public final class GrpcConnections {
               first.forEach(staying::remove);
               return first;
             });
-    // gRPC's handler turns this into a GOAWAY, and completes the future when it has written that.
-    chosen.forEach(entry -> entry.channel.close().addListener(sent -> entry.leaving = true));
+    for (Entry entry : chosen) {
+      entry.channel.pipeline().addFirst(new LingeringClose());
+      // gRPC's handler turns this into a GOAWAY, and completes the future when it has written that.
+      entry.channel.close().addListener(sent -> entry.leaving = true);
+    }
     return chosen.size();
   }
 

@@ -35,6 +35,12 @@ final class ConnectionSpreader {
   /** Maximum number of connections that one step asks. Each costs some member a handshake. */
   private static final int STEP_MAX = 25;
 
+  /**
+   * The same with authentication. etcd's Go client logs in for each stream that it resumes. Its
+   * leases expire if that waits behind too many passwords.
+   */
+  private static final int STEP_MAX_WITH_LOGINS = 1;
+
   private final Node node;
   private final CompletableFuture<Void> caughtUp;
   private final BooleanSupplier serving;
@@ -89,17 +95,19 @@ final class ConnectionSpreader {
     }
   }
 
-  private void step(Duration ageMax, Runnable handOver) {
+  /** Ends the streams of the clients that were asked, and asks the next clients. */
+  void step(Duration ageMax, Runnable handOver) {
     // Without a leader, a member refuses new watches that it would have let run.
     if (!isReady()) {
       return;
     }
     // First, so that the clients of the last step have had time to connect.
     handOver.run();
-    int due = Math.min(STEP_MAX, surplus.getAndUpdate(left -> Math.max(0, left - STEP_MAX)));
+    int max = node.auth().state().enabled() ? STEP_MAX_WITH_LOGINS : STEP_MAX;
+    int due = Math.min(max, surplus.getAndUpdate(left -> Math.max(0, left - max)));
     metrics.byBalance().inc(connections.askOldest(due));
     if (ageMax.isPositive()) {
-      metrics.byAge().inc(connections.askAged(ageMax, STEP_MAX - due));
+      metrics.byAge().inc(connections.askAged(ageMax, max - due));
     }
   }
 

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Opener of client ports without gRPC services, where all requests over HTTP succeed. */
-final class BarePort {
+public final class BarePort {
   private BarePort() {}
 
   private static final class NoTracers extends ServerStreamTracer.Factory {
@@ -37,6 +37,22 @@ final class BarePort {
   static ClientPort open(
       ConnectionLimits limits, ClientPort.Room room, Optional<PortSecurity> security)
       throws StartException {
+    return open(limits, room, security, new GrpcConnections(), HttpReply.empty(200));
+  }
+
+  /** Opens a port that adds its gRPC connections to a set, and has one reply for all of HTTP. */
+  public static ClientPort open(GrpcConnections clients, HttpReply reply) throws StartException {
+    ClientPort.Room room = new ClientPort.Room(100, MemoryPool.of(1 << 30));
+    return open(ConnectionLimits.defaults(), room, Optional.empty(), clients, reply);
+  }
+
+  private static ClientPort open(
+      ConnectionLimits limits,
+      ClientPort.Room room,
+      Optional<PortSecurity> security,
+      GrpcConnections clients,
+      HttpReply reply)
+      throws StartException {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     return ClientPort.open(
         new PortAddresses(
@@ -46,11 +62,10 @@ final class BarePort {
         List.of(),
         new NoTracers(),
         new ClientPort.Http(
-            new HttpConnections(exchange -> exchange.reply(HttpReply.empty(200))),
-            PortAddresses.NONE),
+            new HttpConnections(exchange -> exchange.reply(reply)), PortAddresses.NONE),
         1 << 20,
         limits,
         room,
-        new GrpcConnections());
+        clients);
   }
 }

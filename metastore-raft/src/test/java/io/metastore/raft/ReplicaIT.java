@@ -39,6 +39,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -198,6 +199,35 @@ final class ReplicaIT {
       assertEquals(List.of("key"), Nodes.keys(ready(cluster.start("n1"))));
       until("it has caught up", () -> !restarted.isFarBehind() && restarted.replicaLag().isZero());
       get(restarted.ready());
+    }
+  }
+
+  @Test
+  void aReplicaGivesNoStaleAnswerAfterItsVoterHasStartedOnAnOlderCopy() throws Exception {
+    try (TestCluster cluster = TestCluster.startForReplicas(temp, 1)) {
+      RaftNode replica = (RaftNode) cluster.startReplica("r");
+      cluster.awaitPublished();
+      Path copy = temp.resolve("copy");
+      DataCopies.copy(cluster.data("n1"), copy);
+      for (int i = 0; i < 8; i++) {
+        Nodes.put(replica, "lost", "1");
+      }
+      long end = replica.consensus().committedIndex();
+      empty(cluster, "n1");
+      Files.move(copy, cluster.data("n1"));
+      Node voter = ready(cluster.start("n1"));
+      until("it follows", () -> replica.consensus().term() == voter.consensus().term());
+
+      // The last read index is the end of the replica's log.
+      while (voter.consensus().committedIndex() < end) {
+        Nodes.put(voter, "new", "2");
+        var passed = replica.replication.log().readIndex().handle((done, why) -> why == null);
+        if (get(passed.completeOnTimeout(false, 1, TimeUnit.SECONDS))) {
+          assertEquals(List.of("new"), Nodes.keys(replica));
+        }
+      }
+      remove(voter, id(replica));
+      assertEquals(List.of("new"), Nodes.keys(cluster.startReplica("next")));
     }
   }
 

@@ -8,6 +8,7 @@ import io.metastore.raft.log.ProposeStage;
 import io.metastore.raft.log.RaftLog;
 import io.metastore.raft.log.RaftLog.RetryableException;
 import io.metastore.raft.log.ReadIndex;
+import io.metastore.raft.ratis.peer.LastEntries;
 import io.metastore.raft.ratis.peer.RatisIds;
 import io.metastore.raft.ratis.read.Confirmation;
 import java.time.Duration;
@@ -142,11 +143,34 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
       return noLeader();
     }
     Confirmation own = new Confirmation(ratis.identity().memberId(), info.getCurrentTerm());
+    if (ratis.identity().replica()) {
+      return unwrapped(readAsReplica(leader, own));
+    }
     CompletableFuture<ReadIndex> asked =
         leader.equals(ratis.peerId())
             ? ratis.peers().reads().next(ratis.division(), own, stage::hasEntries)
             : links.readIndex(leader, own);
     return unwrapped(asked.thenCompose(this::catchUp));
+  }
+
+  /**
+   * Catches up with the read index, and checks that it belongs to this replica's log.
+   *
+   * <p>Voters that start on older copies of their directories need no replica to elect a leader.
+   * That leader uses indexes again that the replica has applied with other entries. A true read
+   * index is not below an earlier commit, and its entry is of the leader's term.
+   */
+  private CompletableFuture<Void> readAsReplica(RaftPeerId leader, Confirmation own) {
+    long committed = ratis.division().getRaftLog().getLastCommittedIndex();
+    return links
+        .readIndex(leader, own)
+        .thenCompose(answer -> catchUp(answer).thenApply(applied -> answer.index()))
+        .thenCompose(
+            index ->
+                index >= committed && LastEntries.of(ratis.division()).getTerm() >= own.term()
+                    ? CompletableFuture.completedFuture(null)
+                    : CompletableFuture.failedFuture(
+                        new RetryableException("the leader lacks committed entries", null)));
   }
 
   private CompletableFuture<Void> catchUp(ReadIndex answer) {

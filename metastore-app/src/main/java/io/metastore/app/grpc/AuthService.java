@@ -63,9 +63,14 @@ final class AuthService {
     Context call = Context.current();
     Runnable requireWanted =
         () -> {
+          if (stopping) {
+            // Not etcd's text: for that one, etcd's client gives up the watch that it is resuming.
+            throw MetastoreException.of(
+                ErrorCode.STOPPED, ErrorCode.STOPPED.text() + ": log in again");
+          }
           // The passwords of clients that have left must not delay their next attempts.
-          if (stopping || call.isCancelled()) {
-            throw MetastoreException.of(stopping ? ErrorCode.STOPPED : ErrorCode.CANCELED);
+          if (call.isCancelled()) {
+            throw MetastoreException.of(ErrorCode.CANCELED);
           }
         };
     return logins.login(request, ClientAddress.current(), requireWanted, timeout);

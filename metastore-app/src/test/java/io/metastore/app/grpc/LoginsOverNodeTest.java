@@ -2,6 +2,7 @@ package io.metastore.app.grpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.CallOptions;
@@ -10,6 +11,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
+import io.metastore.api.error.ErrorCode;
 import io.metastore.app.differential.OurNode;
 import io.metastore.app.grpc.stub.AuthGrpc;
 import io.metastore.app.grpc.stub.WatchGrpc;
@@ -109,6 +111,7 @@ final class LoginsOverNodeTest {
       login.send("right");
 
       assertFalse(login.end.join().isOk());
+      assertNotEquals(ErrorCode.STOPPED.text(), login.end.join().getDescription());
       closing.join();
     }
   }

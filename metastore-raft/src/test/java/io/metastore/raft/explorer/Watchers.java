@@ -50,11 +50,11 @@ final class Watchers {
   private void follow(String client, Supplier<Optional<Run>> member) throws InterruptedException {
     while (true) {
       Optional<Run> run = member.get();
-      Receiver receiver = new Receiver(client);
-      Optional<WatchStream> stream = run.flatMap(receiver::open);
+      Optional<Receiver> receiver = run.map(watched -> new Receiver(client, watched));
+      Optional<WatchStream> stream = receiver.flatMap(Receiver::open);
       do {
         stage.sleep(Plan.HEARTBEAT.toMillis());
-      } while (stream.isPresent() && !receiver.ended && member.get().equals(run));
+      } while (stream.isPresent() && !receiver.orElseThrow().ended && member.get().equals(run));
       stream.ifPresent(WatchStream::close);
     }
   }
@@ -87,17 +87,19 @@ final class Watchers {
   /** Receiver of one stream. */
   private final class Receiver implements WatchReceiver {
     private final String client;
+    private final Run run;
     // Written by the calls of the stream, which come one at a time.
     private volatile long next;
     private volatile boolean ended;
 
-    Receiver(String client) {
+    Receiver(String client, Run run) {
       this.client = client;
+      this.run = run;
       this.next = awaited(client);
     }
 
     /** Returns the stream; empty if the member does not serve. */
-    Optional<WatchStream> open(Run run) {
+    Optional<WatchStream> open() {
       CompletableFuture<WatchStream> stream =
           run.call(
               node -> {
@@ -110,6 +112,11 @@ final class Watchers {
 
     @Override
     public void send(WatchResponse response) {
+      if (run.isGone()) {
+        // The threads of a crashed run go on, and those of a sole voter still commit.
+        stage.trace.count("watch responses lost in crashes");
+        return;
+      }
       if (response.getCanceled()) {
         // Nobody compacts, and the client may read all keys.
         stage.trace.violation(Invariant.WATCH, "the watch at " + client + " ends: " + response);

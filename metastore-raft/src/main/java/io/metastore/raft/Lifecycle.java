@@ -125,7 +125,9 @@ final class Lifecycle {
   }
 
   /** The one way out for errors, of the scope's tasks and of Ratis' threads. Does not wait. */
-  void fail(Throwable cause) {
+  void fail(Throwable reported) {
+    // A task that fails interrupts the others, which may report the consequences before it reports.
+    Throwable cause = scope.failure().orElse(reported);
     boolean first = outcomeDecided.compareAndSet(false, true);
     try {
       EndReason reason = EndReason.of(cause, directory);

@@ -76,7 +76,6 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
   private final ClientServices clients;
   private final StateMachine stateMachine;
   private final OwnReport report;
-  private final Lifecycle lifecycle;
 
   // Only tests use these from outside.
   final ReplaceableEngine engine;
@@ -86,6 +85,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
   final StoreUpkeep upkeep;
   final ApplyLoop applyLoop;
   final Guards guards;
+  final Lifecycle lifecycle;
 
   /** Opens the store. The sequence gets a step for each part that is open, also if this fails. */
   private RaftNode(

@@ -18,15 +18,19 @@ import io.metastore.api.storage.StorageOptions;
 import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.message.MemberAddResponse;
 import io.metastore.raft.options.NodeOptions;
+import io.metastore.raft.options.RemovedException;
 import io.metastore.testkit.network.FreePorts;
 import io.metastore.testkit.storage.Seed;
 import io.metastore.testkit.storage.TestThreads;
 import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.spi.AbstractInterruptibleChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -187,6 +191,37 @@ final class LifecycleIT {
     try (Node again = start()) {
       assertEquals(1, Nodes.all(again).getCount());
     }
+  }
+
+  /** An interrupt closes a task's file at once, and so fails the write that is under way. */
+  @Test
+  void writeThatFailsBecauseTheMemberEndsDoesNotHideTheReason() throws Exception {
+    RaftNode node = (RaftNode) start();
+    CountDownLatch writing = new CountDownLatch(1);
+    class File extends AbstractInterruptibleChannel {
+      void write() throws InterruptedException {
+        begin();
+        writing.countDown();
+        new CountDownLatch(1).await();
+      }
+
+      @Override
+      protected void implCloseChannel() {
+        failLog(node, new ClosedByInterruptException());
+      }
+    }
+    node.lifecycle.scope().fork("write", new File()::write);
+    writing.await();
+    RemovedException reason = new RemovedException("n1", 1, 1);
+    node.lifecycle
+        .scope()
+        .fork(
+            "leave",
+            () -> {
+              throw reason;
+            });
+    assertEquals(Optional.of(reason), outcome(node));
+    node.close();
   }
 
   @Test

@@ -1,16 +1,18 @@
 package io.metastore.raft;
 
 import io.metastore.raft.ratis.peer.RatisIds;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import org.apache.ratis.protocol.RaftPeerId;
+import java.util.function.Consumer;
 import org.apache.ratis.util.CodeInjectionForTesting;
 
 /**
  * Member whose threads are blocked, until this is closed, at one of the points that Ratis defines
- * for its own tests. Requests that take the short way of {@code FollowerLog} pass no such point. At
- * most one member is held at each point. Thread-safe.
+ * for its own tests. Requests that take the short way of {@code FollowerLog} pass no such point.
+ * Thread-safe.
  */
 final class HeldMember implements AutoCloseable {
   /** The member is requested to start an election at once. */
@@ -22,12 +24,24 @@ final class HeldMember implements AutoCloseable {
   /** The member has written entries to its log, and has not answered the leader yet. */
   static final String ENTRIES_TAKEN = "RaftServerImpl.appendEntries.logComplete";
 
-  private final String point;
+  private record Place(String point, Object member) {}
+
+  // Ratis has one hook for each point in a JVM, which the tests share.
+  private static final Map<Place, Runnable> ACTIONS = new ConcurrentHashMap<>();
+
+  private final Place place;
   private final CountDownLatch released = new CountDownLatch(1);
   private final AtomicInteger held = new AtomicInteger();
 
-  private HeldMember(String point) {
-    this.point = point;
+  private HeldMember(String point, long member, Consumer<HeldMember> action) {
+    place = new Place(point, RatisIds.peer(member));
+    ACTIONS.put(place, () -> action.accept(this));
+    CodeInjectionForTesting.put(
+        point,
+        (at, by, what) -> {
+          ACTIONS.getOrDefault(new Place(point, at), () -> {}).run();
+          return true;
+        });
   }
 
   /**
@@ -41,33 +55,25 @@ final class HeldMember implements AutoCloseable {
 
   /** Holds the member with an id, which need not run yet. */
   static HeldMember at(String point, long member, BooleanSupplier when) {
-    HeldMember held = new HeldMember(point);
-    RaftPeerId id = RatisIds.peer(member);
-    CodeInjectionForTesting.put(
+    return new HeldMember(
         point,
-        (at, by, what) -> {
-          if (id.equals(at) && when.getAsBoolean()) {
+        member,
+        held -> {
+          if (when.getAsBoolean()) {
             held.hold();
           }
-          return true;
         });
-    return held;
   }
 
   /** Makes each request of a member that reaches a point fail, instead of holding it. */
   static HeldMember failingAt(String point, Node member) {
-    HeldMember held = new HeldMember(point);
-    RaftPeerId id = RatisIds.peer(member.consensus().memberId());
-    CodeInjectionForTesting.put(
+    return new HeldMember(
         point,
-        (at, by, what) -> {
-          if (id.equals(at)) {
-            held.held.incrementAndGet();
-            throw new IllegalStateException("refused by the test");
-          }
-          return true;
+        member.consensus().memberId(),
+        failing -> {
+          failing.held.incrementAndGet();
+          throw new IllegalStateException("refused by the test");
         });
-    return held;
   }
 
   private void hold() {
@@ -86,7 +92,7 @@ final class HeldMember implements AutoCloseable {
 
   @Override
   public void close() {
-    CodeInjectionForTesting.remove(point);
+    ACTIONS.remove(place);
     released.countDown();
   }
 }

@@ -74,7 +74,6 @@ class NewVoterIT {
 
   @ParameterizedTest(name = "after a heartbeat: {0}")
   @ValueSource(booleans = {false, true})
-  @Execution(ExecutionMode.SAME_THREAD) // one held member at a time
   void aNewMemberThatMissedItsAdditionVotes(boolean heartbeat) throws Exception {
     try (TestCluster cluster = TestCluster.start(temp.resolve("members"), "memory", 3)) {
       long id = add(cluster, false);
@@ -206,7 +205,6 @@ class NewVoterIT {
 
   @ParameterizedTest(name = "voters: {0}")
   @ValueSource(ints = {1, 3})
-  @Execution(ExecutionMode.SAME_THREAD) // one held member at a time
   void aVoterIsNotRemovedWhileItsAdditionIsUnderWay(int voters) throws Exception {
     try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", voters)) {
       Node first = cluster.node("n1");
@@ -227,7 +225,6 @@ class NewVoterIT {
   }
 
   @Test
-  @Execution(ExecutionMode.SAME_THREAD) // one held member at a time
   void aRemovalDoesNotOvertakeThatOfAStoppedVoter() throws Exception {
     try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 3)) {
       long learner = add(cluster, true);

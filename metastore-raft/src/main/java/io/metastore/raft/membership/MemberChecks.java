@@ -167,7 +167,8 @@ final class MemberChecks {
         if (learner.getMetastoreReplica()) {
           throw MetastoreException.of(ErrorCode.MEMBER_IS_REPLICA);
         }
-        if (log.configuration().find(learner.getID()).isEmpty()) {
+        // A learner with a name has started. If its addition is under way, the promotion waits.
+        if (learner.getName().isEmpty() && log.configuration().find(learner.getID()).isEmpty()) {
           throw MetastoreException.of(ErrorCode.LEARNER_NOT_READY);
         }
         if (strict) {

@@ -47,6 +47,18 @@ class MemberChecksTest {
     assertEquals(outcome, check(voters, true, MemberCommand.newBuilder().setRemove(gone)));
   }
 
+  /** A learner can be ready before the leader's configuration has it. It has a name by then. */
+  @ParameterizedTest
+  @CsvSource({"n2,PT1H,undecided", "n2,PT0S,LEARNER_NOT_READY", "'',PT1H,LEARNER_NOT_READY"})
+  void aPromotionWaitsForTheAdditionOfALearnerThatHasStarted(
+      String name, Duration timeLeft, String outcome) {
+    Member leader = Member.newBuilder().setID(1).setName("n1").build();
+    Member learner = Member.newBuilder().setID(2).setName(name).setIsLearner(true).build();
+    ClusterLog log = new LeadersLog(List.of(leader), new Followers(Map.of(), Map.of()), Set.of());
+    MemberCommand.Builder promotion = MemberCommand.newBuilder().setPromote(2);
+    assertEquals(outcome, check(log, List.of(leader, learner), true, promotion, timeLeft));
+  }
+
   /** A letter for each voter, the leader first: healthy, behind, or crashed a moment ago. */
   private static String check(String voters, boolean strict, MemberCommand.Builder change) {
     List<Member> members = new ArrayList<>();
@@ -62,16 +74,27 @@ class MemberChecksTest {
         answered.add(id);
       }
     }
+    ClusterLog log = new LeadersLog(members, new Followers(silentMillis, match), answered);
+    return check(log, members, strict, change, Duration.ZERO);
+  }
+
+  private static String check(
+      ClusterLog log,
+      List<Member> table,
+      boolean strict,
+      MemberCommand.Builder change,
+      Duration timeLeft) {
     MemberChecks checks =
         new MemberChecks(
-            new LeadersLog(members, new Followers(silentMillis, match), answered),
+            log,
             () -> 100,
             ClusterVersion.NEWEST::number,
             1,
             new ClusterOptions(Map.of(), "token", false, false, true, strict, 1),
-            Duration.ofSeconds(1));
+            Duration.ofHours(1));
     try {
-      return checks.accepts(members, change.build(), checks.begin(System.nanoTime()))
+      return checks.accepts(
+              table, change.build(), checks.begin(System.nanoTime() + timeLeft.toNanos()))
           ? "accepted"
           : "undecided";
     } catch (MetastoreException e) {

@@ -126,7 +126,8 @@ final class Lifecycle {
 
   /** The one way out for errors, of the scope's tasks and of Ratis' threads. Does not wait. */
   void fail(Throwable reported) {
-    // A task that fails interrupts the others, which may report the consequences before it reports.
+    // A failed task interrupts the others. Their errors may arrive here first, and must not hide
+    // it.
     Throwable cause = scope.failure().orElse(reported);
     boolean first = outcomeDecided.compareAndSet(false, true);
     try {

@@ -48,6 +48,12 @@
       <property name="ignoreComments" value="true"/>
       <property name="message" value="A private member of Ratis must be resolved at the start. Add it to PrivateAccess."/>
     </module>
+    <module name="RegexpSinglelineJava">
+      <property name="id" value="files"/>
+      <property name="format" value="\b(ATOMIC_MOVE|PosixFilePermissions?|FileLock)\b"/>
+      <property name="ignoreComments" value="true"/>
+      <property name="message" value="This differs on Windows. Use the package io.metastore.api.file."/>
+    </module>
     <module name="MatchXpath">
       <property name="query" value="/*/*/OBJBLOCK/(. | */OBJBLOCK | */OBJBLOCK/*/OBJBLOCK)
         /(VARIABLE_DEF | (METHOD_DEF | CTOR_DEF[not(../parent::RECORD_DEF)])/PARAMETERS/*)
@@ -103,6 +109,10 @@
     </module>
   </module>
 
+  <module name="SuppressionSingleFilter">
+    <property name="id" value="files"/>
+    <property name="files" value="/io/metastore/api/file/"/>
+  </module>
   <!-- Only these packages apply entries. -->
   <module name="SuppressionSingleFilter">
     <property name="id" value="apply"/>

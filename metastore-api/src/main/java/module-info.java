@@ -10,6 +10,19 @@ module io.metastore.api {
 
   exports io.metastore.api;
   exports io.metastore.api.error;
+  exports io.metastore.api.file to
+      io.metastore.app,
+      io.metastore.backup,
+      io.metastore.client,
+      io.metastore.embedded,
+      io.metastore.junit,
+      io.metastore.protocol,
+      io.metastore.raft,
+      io.metastore.store.memory,
+      io.metastore.store.rocksdb,
+      io.metastore.testkit,
+      io.metastore.tools,
+      org.apache.ratis;
   exports io.metastore.api.hooks to
       io.metastore.embedded,
       io.metastore.junit;

@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.file.FileTrees;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.message.MemberPromoteRequest;
@@ -20,7 +21,6 @@ import io.metastore.core.message.MemberRemoveRequest;
 import io.metastore.core.message.MemberUpdateRequest;
 import io.metastore.core.message.MoveLeaderRequest;
 import io.metastore.core.task.TaskScope;
-import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.membership.ClusterLog;
 import io.metastore.raft.options.RemovedException;
 import io.metastore.raft.options.StartException;
@@ -301,7 +301,7 @@ class ClusterMembersIT {
       cluster.stop(lost);
       Node left = cluster.nodes().getFirst();
       remove(left, gone);
-      StoreFolders.delete(cluster.data(lost));
+      FileTrees.delete(cluster.data(lost));
       long id = add(left, cluster.peerUrl(lost), false).getID();
       Node again = cluster.join(lost);
       assertTrue(again.awaitReady(TIMEOUT));
@@ -328,7 +328,7 @@ class ClusterMembersIT {
               cluster.nodes().stream()
                   .allMatch(node -> node.storeStatistics().keys() == written.size()));
       cluster.stop(lost);
-      StoreFolders.delete(cluster.data(lost));
+      FileTrees.delete(cluster.data(lost));
       // With its old options, as a member of a new cluster.
       Node again = cluster.start(lost);
       assertTrue(again.awaitReady(TIMEOUT));

@@ -10,13 +10,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.metastore.api.error.ErrorCode;
+import io.metastore.api.file.FileTrees;
 import io.metastore.api.storage.StorageSizes;
 import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.message.MoveLeaderRequest;
 import io.metastore.core.message.PutRequest;
 import io.metastore.raft.apply.Flusher;
 import io.metastore.raft.apply.LogRetention;
-import io.metastore.raft.directory.StoreFolders;
 import io.metastore.testkit.storage.ForwardingEngine;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -120,7 +120,7 @@ class ClusterSnapshotIT {
       DataCopies.copy(data.resolve("store-2"), killed.resolve("store-2"));
       Files.copy(data.resolve("current-store"), killed.resolve("current-store"));
       cluster.stop(away);
-      StoreFolders.delete(data);
+      FileTrees.delete(data);
       Files.move(killed, data);
       // The present leader believes that the member has entries after the snapshot.
       String leads = cluster.leader();
@@ -295,7 +295,7 @@ class ClusterSnapshotIT {
       purge(cluster);
       String lost = cluster.follower();
       cluster.stop(lost);
-      StoreFolders.delete(cluster.data(lost));
+      FileTrees.delete(cluster.data(lost));
       // Not replaced, as it should be, but started as a member of a new cluster.
       Node again = cluster.start(lost);
       assertTrue(again.awaitReady(TIMEOUT));

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.metastore.api.Metastore;
 import io.metastore.api.OpenOptions;
+import io.metastore.api.file.FileTrees;
 import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.embedded.NodeProvider;
 import io.metastore.raft.options.NodeOptions;
@@ -132,7 +133,7 @@ final class DamagedDataTest {
         if (!outcome.equals(expected(file, damage))) {
           wrong.add(damage + " " + path + ": " + outcome);
         }
-        StoreFolders.delete(copy());
+        FileTrees.delete(copy());
       }
     }
     assertEquals(List.of(), wrong);

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.file.FileTrees;
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.message.MemberRemoveRequest;
-import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.options.StartException;
 import java.io.File;
 import java.io.IOException;
@@ -138,7 +138,7 @@ class DamagedStoreIT {
       Path killed = temp.resolve("killed");
       DataCopies.copy(cluster.data(name), killed);
       cluster.stop(name);
-      StoreFolders.delete(cluster.data(name));
+      FileTrees.delete(cluster.data(name));
       Files.move(killed, cluster.data(name));
       Path segment = DataCopies.newestSegment(cluster.data(name));
       // Each term has a segment of its own, and there may have been a second election.

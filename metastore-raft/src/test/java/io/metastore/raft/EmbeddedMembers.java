@@ -9,7 +9,7 @@ import io.metastore.api.OpenOptions;
 import io.metastore.api.OpenOptions.Member;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnavailableException;
-import io.metastore.raft.directory.StoreFolders;
+import io.metastore.api.file.FileTrees;
 import io.metastore.raft.embedded.NodeProvider;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
@@ -83,7 +83,7 @@ final class EmbeddedMembers implements AutoCloseable {
   }
 
   void empty(String name) throws IOException {
-    StoreFolders.delete(folder.resolve(name));
+    FileTrees.delete(folder.resolve(name));
   }
 
   /** Waits for a condition whose calls may fail during an election or a second start. */

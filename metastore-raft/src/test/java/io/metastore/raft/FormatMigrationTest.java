@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.file.FileTrees;
 import io.metastore.api.storage.Cursor;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
@@ -80,7 +81,7 @@ final class FormatMigrationTest {
       FormatMigration.run(options);
       assertEquals(after, files(options), "after " + changes);
       assertEquals(records, records(options), "after " + changes);
-      StoreFolders.delete(data);
+      FileTrees.delete(data);
     }
   }
 
@@ -181,10 +182,10 @@ final class FormatMigrationTest {
   @Test
   void aLostLogOrStoreIsRefused() throws Exception {
     Path withoutLog = MEMORY.unpack("single/stopped", temp.resolve("a"));
-    StoreFolders.delete(member(withoutLog));
+    FileTrees.delete(member(withoutLog));
     assertRefusedUnchanged(MEMORY.alone(1, withoutLog), "are lost");
     Path withoutStore = MEMORY.unpack("single/stopped", temp.resolve("b"));
-    StoreFolders.delete(withoutStore.resolve("store"));
+    FileTrees.delete(withoutStore.resolve("store"));
     assertRefusedUnchanged(MEMORY.alone(1, withoutStore), "store is missing");
   }
 
@@ -204,8 +205,8 @@ final class FormatMigrationTest {
   @Test
   void aFirstStartThatEndedAfterTheIdentityGoesOn() throws Exception {
     Path data = MEMORY.unpack("single/killed", temp.resolve("data"));
-    StoreFolders.delete(member(data));
-    StoreFolders.delete(data.resolve("store"));
+    FileTrees.delete(member(data));
+    FileTrees.delete(data.resolve("store"));
     try (Node node = Nodes.startReady(MEMORY.alone(1, data))) {
       assertEquals(2, Nodes.put(node, "first", "write"));
     }

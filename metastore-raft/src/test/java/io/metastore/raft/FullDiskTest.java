@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.metastore.raft.directory.StoreFolders;
+import io.metastore.api.file.FileTrees;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
 import io.metastore.testkit.ShortJvm;
@@ -95,7 +95,7 @@ final class FullDiskTest {
       } catch (Exception | Error e) {
         throw new AssertionError("after a disk with room for " + writes + " writes", e);
       }
-      StoreFolders.delete(directory);
+      FileTrees.delete(directory);
     }
     System.out.println("full after up to " + (writes - STEP) + " writes");
     System.exit(0);

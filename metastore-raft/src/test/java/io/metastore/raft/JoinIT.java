@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.file.FileTrees;
 import io.metastore.core.message.Member;
 import io.metastore.raft.directory.DataDirectory;
-import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.join.ClusterProbe;
 import io.metastore.raft.join.MemberIdentity;
 import io.metastore.raft.join.RunningCluster;
@@ -116,7 +116,7 @@ class JoinIT {
       long id = cluster.node("n2").consensus().memberId();
       cluster.stop("n1");
       cluster.stop("n2");
-      StoreFolders.delete(cluster.data("n2"));
+      FileTrees.delete(cluster.data("n2"));
       cluster.start("n1");
       cluster.reserve("n3");
       Start stranger = new Start(cluster.joining("n3", Set.of("n1")));

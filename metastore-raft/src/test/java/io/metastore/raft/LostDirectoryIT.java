@@ -9,11 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.file.FileTrees;
 import io.metastore.core.backup.store.StoreSource;
 import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.raft.backup.MemberRestore;
-import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.StartException;
 import java.nio.file.Files;
@@ -45,7 +45,7 @@ class LostDirectoryIT {
 
   private static void empty(TestCluster cluster, String name) throws Exception {
     cluster.stop(name);
-    StoreFolders.delete(cluster.data(name));
+    FileTrees.delete(cluster.data(name));
   }
 
   private void rollBack(TestCluster cluster, String name) throws Exception {

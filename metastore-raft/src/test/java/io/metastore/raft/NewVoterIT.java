@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.file.FileTrees;
 import io.metastore.core.message.MemberPromoteRequest;
 import io.metastore.core.message.MemberRemoveRequest;
-import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.ratis.peer.RatisIds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -105,7 +105,7 @@ class NewVoterIT {
   /** Returns false if the member has removed a file meanwhile. */
   private boolean copyRunning(Path data) {
     try {
-      StoreFolders.delete(unaware());
+      FileTrees.delete(unaware());
       DataCopies.copy(data, unaware());
       return true;
     } catch (IOException | UncheckedIOException e) {
@@ -132,7 +132,7 @@ class NewVoterIT {
         cluster.data(NEW).resolve(record),
         unaware().resolve(record),
         StandardCopyOption.REPLACE_EXISTING);
-    StoreFolders.delete(cluster.data(NEW));
+    FileTrees.delete(cluster.data(NEW));
     DataCopies.copy(unaware(), cluster.data(NEW));
     RaftServer.Division member = division(cluster.join(NEW));
     assertNull(member.getRaftConf().getPeer(member.getId()), "it knows that it votes");

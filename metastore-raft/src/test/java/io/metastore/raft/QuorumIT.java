@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.google.protobuf.ByteString;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.file.FileTrees;
 import io.metastore.core.message.DeleteRangeRequest;
 import io.metastore.core.message.LeaseKeepAliveRequest;
 import io.metastore.core.message.LeaseLeasesRequest;
@@ -25,7 +26,6 @@ import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.RevisionAtRequest;
 import io.metastore.core.message.TxnRequest;
-import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.ratis.Callers;
 import io.metastore.testkit.network.Link;
 import java.net.InetAddress;
@@ -115,7 +115,7 @@ class QuorumIT {
       List.of("n1", "n2").forEach(cluster::stop);
       RaftNode removed = (RaftNode) cluster.join("n3");
       for (String name : List.of("n1", "n2")) {
-        StoreFolders.delete(cluster.data(name));
+        FileTrees.delete(cluster.data(name));
         Files.move(temp.resolve("crashed-" + name), cluster.data(name));
         RaftNode voter = (RaftNode) cluster.start(name);
         voter.ignore(voters);

@@ -6,9 +6,9 @@ import static io.metastore.raft.Nodes.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.file.FileTrees;
 import io.metastore.core.message.MemberRemoveRequest;
 import io.metastore.core.message.MemberRemoveResponse;
-import io.metastore.raft.directory.StoreFolders;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -129,7 +129,7 @@ class RemovedMemberIT {
     get(removal);
     for (String name : List.of(leads, removed)) {
       cluster.stop(name);
-      StoreFolders.delete(cluster.data(name));
+      FileTrees.delete(cluster.data(name));
       DataCopies.copy(copies.resolve(name), cluster.data(name));
     }
   }

@@ -10,8 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.file.FileTrees;
 import io.metastore.core.message.MemberAddRequest;
-import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.options.StartException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,7 +76,7 @@ class SoleMemberIT {
       DataCopies.copy(cluster.data("n1"), temp.resolve("copy"));
       long first = cluster.startForced("n1").consensus().clusterId();
       cluster.stop("n1");
-      StoreFolders.delete(cluster.data("n1"));
+      FileTrees.delete(cluster.data("n1"));
       Files.move(temp.resolve("copy"), cluster.data("n1"));
       assertNotEquals(first, cluster.startForced("n1").consensus().clusterId());
     }

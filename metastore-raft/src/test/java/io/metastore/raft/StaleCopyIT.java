@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.file.FileTrees;
 import io.metastore.core.message.MemberAddRequest;
-import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.RatisMembership;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ class StaleCopyIT {
 
   private void rollBack(TestCluster cluster, String name) throws Exception {
     cluster.stop(name);
-    StoreFolders.delete(cluster.data(name));
+    FileTrees.delete(cluster.data(name));
     DataCopies.copy(temp.resolve("copy-of-" + name), cluster.data(name));
   }
 
@@ -98,7 +98,7 @@ class StaleCopyIT {
       StartException refusal = assertThrows(StartException.class, () -> startFounder(cluster));
       assertTrue(refusal.reason().contains("empty the data directory"), refusal::reason);
 
-      StoreFolders.delete(cluster.data("n1"));
+      FileTrees.delete(cluster.data("n1"));
       assertTrue(cluster.join("n1").awaitReady(TIMEOUT));
       assertEquals(List.of("a", "b"), keys(cluster.node("n1")));
     }
@@ -130,8 +130,8 @@ class StaleCopyIT {
       names.forEach(cluster::stop);
       Node sole = cluster.startForced("n3");
       get(sole.ready());
-      StoreFolders.delete(cluster.data("n1"));
-      StoreFolders.delete(cluster.data("n2"));
+      FileTrees.delete(cluster.data("n1"));
+      FileTrees.delete(cluster.data("n2"));
       add(cluster, sole, "n1", "n2");
       assertEquals(names, keys(cluster.node("n1")));
     }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.metastore.api.file.FileTrees;
 import io.metastore.api.storage.Cursor;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
@@ -296,7 +297,7 @@ final class StoreGuardIT {
     Node wrong = cluster.node(name);
     Path kept = cluster.data(name).resolve(StoreReplacement.WRONG_STORE);
     TestCluster.until("the wrong store is replaced", () -> Files.exists(kept));
-    StoreFolders.delete(kept);
+    FileTrees.delete(kept);
     TestCluster.until("clients are served again", () -> wrong.store().alarms().isEmpty());
     assertTrue(wrong.awaitReady(TIMEOUT));
     put(wrong, "through-it", name);

@@ -2,6 +2,7 @@ package io.metastore.junit;
 
 import io.metastore.api.Metastore;
 import io.metastore.api.OpenOptions;
+import io.metastore.api.file.FileTrees;
 import io.metastore.api.hooks.HookedMember;
 import io.metastore.testkit.network.Link;
 import io.metastore.testkit.network.LinkFault;
@@ -11,9 +12,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Member of a {@link TestStore}. Not thread-safe. */
@@ -162,10 +161,8 @@ public final class TestMember {
 
   /** Deletes a directory with its contents. */
   static void delete(Path directory) {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
+    try {
+      FileTrees.delete(directory);
     } catch (IOException e) {
       throw new IllegalStateException(directory + " cannot be deleted", e);
     }

@@ -4,6 +4,7 @@ import ch.qos.logback.core.ContextBase;
 import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RolloverFailure;
+import io.metastore.api.file.PrivateFiles;
 import io.metastore.app.config.AuditOptions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,8 +12,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,14 +53,12 @@ final class AuditFile implements AuditTarget {
   }
 
   private static boolean isPipe(Path path) throws IOException {
-    return ((Integer) Files.getAttribute(path, "unix:mode") & TYPE_BITS) == TYPE_PIPE;
+    return path.getFileSystem().supportedFileAttributeViews().contains("unix")
+        && ((Integer) Files.getAttribute(path, "unix:mode") & TYPE_BITS) == TYPE_PIPE;
   }
 
   private static FileChannel open(Path path) throws IOException {
-    return FileChannel.open(
-        path,
-        Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND),
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----")));
+    return PrivateFiles.openForGroup(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }
 
   /** Appends all of the lines or, in a regular file, none. */

@@ -1,5 +1,6 @@
 package io.metastore.app.plugin;
 
+import io.metastore.api.file.FileTrees;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageEngineProvider;
@@ -13,10 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Trial run of a storage engine with this Java runtime, this machine's libraries and this disk. It
@@ -53,7 +51,7 @@ public final class EngineCheck {
       // The engine may be foreign code, which may throw any exception.
       return Optional.of(InstalledEngines.reason(e));
     } finally {
-      delete(directory);
+      FileTrees.delete(directory);
     }
   }
 
@@ -62,15 +60,6 @@ public final class EngineCheck {
       Optional<byte[]> value = view.get(Keyspace.CURRENT, KEY);
       if (value.isEmpty() || !Arrays.equals(value.get(), VALUE)) {
         throw new StorageException("what was committed is not read back");
-      }
-    }
-  }
-
-  private static void delete(Path directory) throws IOException {
-    try (Stream<Path> walk = Files.walk(directory)) {
-      List<Path> deepestFirst = walk.sorted(Comparator.reverseOrder()).toList();
-      for (Path path : deepestFirst) {
-        Files.deleteIfExists(path);
       }
     }
   }

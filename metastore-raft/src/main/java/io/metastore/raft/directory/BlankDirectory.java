@@ -1,5 +1,7 @@
 package io.metastore.raft.directory;
 
+import io.metastore.api.file.FileTrees;
+import io.metastore.api.file.LockFile;
 import io.metastore.raft.options.StartException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -46,13 +48,13 @@ public final class BlankDirectory {
    */
   @SuppressWarnings("try") // The lock is only held.
   public static void vacate(Path path) throws StartException {
-    try (DirectoryLock lock = DirectoryLock.take(path)) {
+    try (LockFile lock = MemberFiles.lock(path)) {
       if (!isOfFounder(path)) {
         throw DataDirectory.refused(path, "was used by another process during this start");
       }
       // These two first: without an identity they would count as remnants of a damaged member.
       for (Path store : new StoreFolders(path).all()) {
-        StoreFolders.delete(store);
+        FileTrees.delete(store);
       }
       for (Path record : logFiles(path, "incarnation")) {
         Files.delete(record);

@@ -1,5 +1,6 @@
 package io.metastore.raft.directory;
 
+import io.metastore.api.file.LockFile;
 import io.metastore.raft.options.FileErrors;
 import io.metastore.raft.options.RaftLogOptions;
 import io.metastore.raft.options.StartException;
@@ -80,7 +81,7 @@ public final class DataDirectory implements AutoCloseable {
 
   private final Path path;
   private final Identity identity;
-  private final DirectoryLock lock;
+  private final LockFile lock;
   private final AtomicBoolean closed = new AtomicBoolean();
   // True if this start created the directory.
   private final boolean created;
@@ -93,7 +94,7 @@ public final class DataDirectory implements AutoCloseable {
   private volatile IdentityFile stored;
 
   private DataDirectory(
-      Path path, Identity identity, boolean created, DirectoryLock lock, LogMark logMark) {
+      Path path, Identity identity, boolean created, LockFile lock, LogMark logMark) {
     this.path = path;
     this.identity = identity;
     this.stored = IdentityFile.of(identity);
@@ -171,7 +172,7 @@ public final class DataDirectory implements AutoCloseable {
 
   private static DataDirectory lock(Path path, Identity identity, boolean created)
       throws IOException, StartException {
-    DirectoryLock lock = DirectoryLock.take(path);
+    LockFile lock = MemberFiles.lock(path);
     try {
       return new DataDirectory(path, identity, created, lock, LogMark.open(path.resolve(LOG_MARK)));
     } catch (IOException e) {
@@ -362,7 +363,7 @@ public final class DataDirectory implements AutoCloseable {
       try (lock) {
         logMark.close();
         if (abandoned) {
-          MemberFiles.remove(path, created);
+          MemberFiles.remove(path, created, lock);
         }
       }
     }

@@ -1,5 +1,6 @@
 package io.metastore.raft.directory;
 
+import io.metastore.api.file.FileTrees;
 import io.metastore.raft.options.FileErrors;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.file.LogFiles;
@@ -58,7 +59,7 @@ record LogPlace(Path log, Optional<Path> directory) {
   }
 
   private void link(Path folder) throws IOException, StartException {
-    StoreFolders.delete(folder);
+    FileTrees.delete(folder);
     try {
       Files.createDirectories(folder);
     } catch (IOException e) {
@@ -74,11 +75,11 @@ record LogPlace(Path log, Optional<Path> directory) {
 
   private static void delete(Path log, boolean linked) throws IOException {
     if (!Files.isSymbolicLink(log)) {
-      StoreFolders.delete(log);
+      FileTrees.delete(log);
       return;
     }
     if (linked && Files.exists(log)) {
-      StoreFolders.delete(log.toRealPath());
+      FileTrees.delete(log.toRealPath());
     }
     Files.delete(log);
   }

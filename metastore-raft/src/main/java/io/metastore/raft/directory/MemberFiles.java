@@ -1,5 +1,7 @@
 package io.metastore.raft.directory;
 
+import io.metastore.api.file.FileTrees;
+import io.metastore.api.file.LockFile;
 import io.metastore.backup.etcd.EtcdDirectory;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.file.LogFiles;
@@ -24,6 +26,17 @@ public final class MemberFiles {
       Set.of(DataDirectory.LOG_MARK, "joined", "forced-new-cluster", RestoredDirectory.TEMPORARY);
 
   private MemberFiles() {}
+
+  /**
+   * Locks a directory, which must exist.
+   *
+   * @throws StartException if it is locked already
+   */
+  static LockFile lock(Path directory) throws IOException, StartException {
+    String inUse = "is in use by a running node or restore: stop it or name another directory";
+    return LockFile.take(
+        directory, DataDirectory.LOCK_FILE, holder -> DataDirectory.refused(directory, inUse));
+  }
 
   /** Returns true if a directory, which must exist, has no data of a member or of etcd. */
   public static boolean isVacant(Path directory) throws IOException {
@@ -111,20 +124,20 @@ public final class MemberFiles {
     Files.deleteIfExists(directory.resolve(DataDirectory.IDENTITY_FILE));
     Files.deleteIfExists(directory.resolve(DataDirectory.IDENTITY_UNFINISHED));
     for (Path entry : data(directory)) {
-      StoreFolders.delete(entry);
+      FileTrees.delete(entry);
     }
     LogPlace.delete(directory.resolve(DataDirectory.LOG));
   }
 
   /**
-   * Removes the data, the mark of a restore and the lock file.
+   * Removes the data, the mark of a restore and the lock file. That ends the lock.
    *
    * @param created true to remove the directory too, unless it has other entries
    */
-  static void remove(Path directory, boolean created) throws IOException {
+  static void remove(Path directory, boolean created, LockFile lock) throws IOException {
     removeData(directory);
     Files.deleteIfExists(directory.resolve(RestoredDirectory.MARKER));
-    Files.deleteIfExists(directory.resolve(DataDirectory.LOCK_FILE));
+    lock.delete();
     if (created && StoreFolders.entries(directory).isEmpty()) {
       Files.delete(directory);
     }

@@ -1,5 +1,6 @@
 package io.metastore.raft.directory;
 
+import io.metastore.api.file.FileTrees;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.mvcc.PublishedView;
@@ -65,7 +66,7 @@ public final class NodeStorage {
     try (Stream<Path> logs = Files.list(current.getParent())) {
       for (Path log : logs.toList()) {
         if (!log.equals(current)) {
-          StoreFolders.delete(log);
+          FileTrees.delete(log);
         }
       }
     }

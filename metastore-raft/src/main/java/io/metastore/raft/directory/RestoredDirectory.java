@@ -1,14 +1,15 @@
 package io.metastore.raft.directory;
 
+import io.metastore.api.file.DurableFiles;
+import io.metastore.api.file.FileTrees;
+import io.metastore.api.file.LockFile;
 import io.metastore.core.member.ClusterVersion;
 import io.metastore.raft.options.RaftLogOptions;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.file.SealedFile;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 
 /**
  * Data directory that a restore fills. It belongs to a member when {@link #complete} has written
@@ -23,11 +24,11 @@ public final class RestoredDirectory implements AutoCloseable {
 
   private final Path path;
   private final boolean created;
-  private final DirectoryLock lock;
+  private final LockFile lock;
   private boolean complete;
   private boolean closed;
 
-  private RestoredDirectory(Path path, boolean created, DirectoryLock lock) {
+  private RestoredDirectory(Path path, boolean created, LockFile lock) {
     this.path = path;
     this.created = created;
     this.lock = lock;
@@ -51,13 +52,13 @@ public final class RestoredDirectory implements AutoCloseable {
         requireFree(path);
       }
       Files.createDirectories(path);
-      return begin(path, created, DirectoryLock.take(path));
+      return begin(path, created, MemberFiles.lock(path));
     } catch (IOException e) {
       throw DataDirectory.unusable(path, "cannot be made or written", e);
     }
   }
 
-  private static RestoredDirectory begin(Path path, boolean created, DirectoryLock lock)
+  private static RestoredDirectory begin(Path path, boolean created, LockFile lock)
       throws IOException, StartException {
     try {
       // Another restore may have ended since the first look.
@@ -123,13 +124,10 @@ public final class RestoredDirectory implements AutoCloseable {
    */
   public void complete(DataDirectory.Identity identity) throws IOException {
     if (Files.exists(temporary())) {
-      StoreFolders.delete(temporary());
+      FileTrees.delete(temporary());
     }
     if (created) {
-      try (FileChannel parent =
-          FileChannel.open(path.toAbsolutePath().getParent(), StandardOpenOption.READ)) {
-        parent.force(true);
-      }
+      DurableFiles.syncName(path);
     }
     // A restored cluster has the newest version, which earlier releases must not start on.
     ClusterVersion version = ClusterVersion.NEWEST;
@@ -148,7 +146,7 @@ public final class RestoredDirectory implements AutoCloseable {
     closed = true;
     try (lock) {
       if (!complete) {
-        MemberFiles.remove(path, created);
+        MemberFiles.remove(path, created, lock);
       }
     }
   }

@@ -1,14 +1,13 @@
 package io.metastore.raft.directory;
 
+import io.metastore.api.file.FileTrees;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.file.SealedFile;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -101,7 +100,7 @@ public final class StoreFolders {
   public void removeOthers(Path current) throws IOException {
     for (Path entry : all()) {
       if (!entry.equals(current) && !entry.endsWith(CURRENT_FILE)) {
-        delete(entry);
+        FileTrees.delete(entry);
       }
     }
   }
@@ -134,17 +133,6 @@ public final class StoreFolders {
 
   /** Removes a file, or a folder with its contents, if it exists. */
   public static void delete(Path path) throws IOException {
-    if (!Files.exists(path)) {
-      return;
-    }
-    List<Path> entries;
-    try (Stream<Path> walk = Files.walk(path)) {
-      entries = walk.sorted(Comparator.reverseOrder()).toList();
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
-    }
-    for (Path entry : entries) {
-      Files.deleteIfExists(entry);
-    }
+    FileTrees.delete(path);
   }
 }

@@ -1,8 +1,8 @@
 package io.metastore.raft.embedded;
 
 import io.metastore.api.OpenOptions;
+import io.metastore.api.file.FileTrees;
 import io.metastore.protocol.logging.LogLine;
-import io.metastore.raft.directory.StoreFolders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ record EmbeddedDirectory(Path path, boolean temporary) implements AutoCloseable 
   public void close() {
     if (temporary) {
       try {
-        StoreFolders.delete(path);
+        FileTrees.delete(path);
       } catch (IOException e) {
         LogLine.warn(LOG)
             .addKeyValue("path", path)

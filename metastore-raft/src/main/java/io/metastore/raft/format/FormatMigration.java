@@ -1,5 +1,7 @@
 package io.metastore.raft.format;
 
+import io.metastore.api.file.DurableFiles;
+import io.metastore.api.file.FileTrees;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageView;
@@ -9,17 +11,13 @@ import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.IdentityFile;
 import io.metastore.raft.directory.NodeStorage;
-import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.file.FormerLog;
 import io.metastore.raft.ratis.file.LogFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -134,7 +132,7 @@ public final class FormatMigration {
       disk.changed();
     }
     // Snapshots for other members, which a crash may have left.
-    StoreFolders.delete(directory.path().resolve("images"));
+    FileTrees.delete(directory.path().resolve("images"));
     directory.raiseFormat(IdentityFile.INITIAL_FORMAT, "");
     disk.changed();
     LogLine.info(LOG)
@@ -160,7 +158,7 @@ public final class FormatMigration {
       // The first start ended before it had a log.
       Files.createDirectories(store);
     }
-    StoreFolders.delete(converted);
+    FileTrees.delete(converted);
     requireRoom(directory.log(), log.convertedBytes());
     requireRoom(directory.path(), flushBytes(store));
     StorageEngine engine = open(store);
@@ -214,11 +212,11 @@ public final class FormatMigration {
       log.convertTo(converted, disk::changed);
     } catch (IOException | StartException e) {
       // The earlier release may need the room.
-      StoreFolders.delete(converted);
+      FileTrees.delete(converted);
       throw e;
     }
-    force(member);
-    force(directory.log());
+    DurableFiles.syncDirectory(member);
+    DurableFiles.syncDirectory(directory.log());
     LogLine.info(LOG)
         .addKeyValue("name", options.member().name())
         .addKeyValue("entries", log.entries())
@@ -228,17 +226,11 @@ public final class FormatMigration {
   private void exchangeLogs() throws IOException {
     Path current = FormerLog.files(member);
     if (Files.exists(converted)) {
-      StoreFolders.delete(current);
+      FileTrees.delete(current);
       disk.changed();
-      Files.move(converted, current, StandardCopyOption.ATOMIC_MOVE);
+      DurableFiles.rename(converted, current);
       disk.changed();
     }
-    force(member);
-  }
-
-  private static void force(Path folder) throws IOException {
-    try (FileChannel names = FileChannel.open(folder, StandardOpenOption.READ)) {
-      names.force(true);
-    }
+    DurableFiles.syncDirectory(member);
   }
 }

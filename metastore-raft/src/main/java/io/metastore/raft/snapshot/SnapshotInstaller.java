@@ -2,6 +2,7 @@ package io.metastore.raft.snapshot;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.file.FileTrees;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryShare;
 import io.metastore.api.storage.StorageEngine;
@@ -113,7 +114,7 @@ public final class SnapshotInstaller {
   private Installed install(PeerAddress from) throws IOException, InterruptedException {
     discard();
     Path snapshot = folders.incoming();
-    StoreFolders.delete(snapshot);
+    FileTrees.delete(snapshot);
     Files.createDirectories(snapshot);
     long started = System.nanoTime();
     long bytes = receive(from, snapshot);
@@ -121,13 +122,13 @@ public final class SnapshotInstaller {
     StorageEngine engine;
     try {
       provider.restore(snapshot, store);
-      StoreFolders.delete(snapshot);
+      FileTrees.delete(snapshot);
       engine =
           provider.open(
               new StorageOptions(
                   store, settings, DescriptorShares.ofProcess().engine(), engineBytes));
     } catch (IOException | RuntimeException e) {
-      StoreFolders.delete(store);
+      FileTrees.delete(store);
       throw e;
     }
     try {
@@ -148,7 +149,7 @@ public final class SnapshotInstaller {
       return installed;
     } catch (RuntimeException e) {
       engine.close();
-      StoreFolders.delete(store);
+      FileTrees.delete(store);
       throw e;
     }
   }
@@ -272,7 +273,7 @@ public final class SnapshotInstaller {
   void discard(Installed received) throws IOException {
     if (ready.compareAndSet(received, null)) {
       received.engine().close();
-      StoreFolders.delete(received.directory());
+      FileTrees.delete(received.directory());
     }
   }
 }

@@ -1,5 +1,7 @@
 package io.metastore.raft.snapshot;
 
+import io.metastore.api.file.DurableFiles;
+import io.metastore.api.file.FileTrees;
 import io.metastore.core.apply.StateMachine;
 import io.metastore.core.compact.Compactor;
 import io.metastore.core.mvcc.StoreState;
@@ -7,10 +9,8 @@ import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.apply.Flusher;
 import io.metastore.raft.apply.ReplaceableEngine;
-import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.transport.PeerAddress;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -95,7 +95,7 @@ public final class StoreReplacement {
   }
 
   private void replaceBy(SnapshotInstaller.Installed snapshot) {
-    Disposal disposal = keeps.getAndSet(false) ? StoreReplacement::keep : StoreFolders::delete;
+    Disposal disposal = keeps.getAndSet(false) ? StoreReplacement::keep : FileTrees::delete;
     ReplaceableEngine.Retired before = parts.engine().replace(snapshot.engine());
     parts.stateMachine().reload();
     parts.compactor().storeReplaced(snapshot.state());
@@ -124,8 +124,8 @@ public final class StoreReplacement {
   /** Keeps the files of a wrong store for its operator, in place of those of an earlier one. */
   private static void keep(Path folder) throws IOException {
     Path kept = folder.resolveSibling(WRONG_STORE);
-    StoreFolders.delete(kept);
-    Files.move(folder, kept);
+    FileTrees.delete(kept);
+    DurableFiles.rename(folder, kept);
   }
 
   /** Disposal of the files of a replaced store. */

@@ -3,6 +3,7 @@ package io.metastore.raft.snapshot;
 import com.google.protobuf.UnsafeByteOperations;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.file.FileTrees;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.core.consensus.Backlog;
 import io.metastore.core.message.PeerResponse;
@@ -11,7 +12,7 @@ import io.metastore.core.message.SnapshotPiece;
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.task.ThreadPool;
 import io.metastore.protocol.logging.LogLine;
-import io.metastore.raft.directory.StoreFolders;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -153,7 +154,7 @@ public final class StoreSnapshots implements AutoCloseable {
       for (Path file : walk.filter(Files::isRegularFile).sorted().toList()) {
         files.add(
             SnapshotFile.newBuilder()
-                .setName(snapshot.relativize(file).toString())
+                .setName(snapshot.relativize(file).toString().replace(File.separatorChar, '/'))
                 .setBytes(Files.size(file))
                 .build());
       }
@@ -221,7 +222,7 @@ public final class StoreSnapshots implements AutoCloseable {
   private void remove(long number) throws IOException {
     Snapshot snapshot = snapshots.remove(number);
     if (snapshot != null) {
-      StoreFolders.delete(snapshot.directory());
+      FileTrees.delete(snapshot.directory());
     }
   }
 

@@ -1,6 +1,6 @@
 package io.metastore.raft.explorer;
 
-import io.metastore.raft.directory.StoreFolders;
+import io.metastore.api.file.FileTrees;
 import io.metastore.raft.options.ClusterEntry;
 import io.metastore.raft.options.ClusterOptions;
 import java.io.IOException;
@@ -248,7 +248,7 @@ final class Cluster implements AutoCloseable {
       }
       // Again, for a member that was being added.
       network.close();
-      StoreFolders.delete(folder);
+      FileTrees.delete(folder);
     }
   }
 }

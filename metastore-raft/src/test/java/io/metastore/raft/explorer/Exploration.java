@@ -1,6 +1,6 @@
 package io.metastore.raft.explorer;
 
-import io.metastore.raft.directory.StoreFolders;
+import io.metastore.api.file.FileTrees;
 import io.metastore.testkit.rotation.Rotation;
 import io.metastore.testkit.storage.Seed;
 import java.io.IOException;
@@ -72,7 +72,7 @@ public final class Exploration implements Callable<List<String>> {
     try (Lanes lanes = new Lanes(folder, lanesMax)) {
       reports = explore(lanes);
     } finally {
-      StoreFolders.delete(folder);
+      FileTrees.delete(folder);
     }
     System.out.println("explorer: " + counts);
     if (counts.containsKey("acknowledged writes")

@@ -1,6 +1,6 @@
 package io.metastore.raft.explorer;
 
-import io.metastore.raft.directory.StoreFolders;
+import io.metastore.api.file.FileTrees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -85,7 +85,7 @@ final class Image {
 
   /** Replaces the directory by this image. */
   void write() throws IOException {
-    StoreFolders.delete(root);
+    FileTrees.delete(root);
     for (Map.Entry<Path, Optional<ByteBuffer>> file : files.entrySet()) {
       if (file.getValue().isPresent()) {
         Files.write(file.getKey(), file.getValue().get().array());

@@ -1,5 +1,6 @@
 package io.metastore.store.memory;
 
+import io.metastore.api.file.DurableFiles;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.ScanDirection;
@@ -9,7 +10,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 
 /** Writer of a {@linkplain CheckpointFormat checkpoint file}. Not thread-safe. */
 final class CheckpointWriter {
@@ -38,15 +38,14 @@ final class CheckpointWriter {
         new CheckpointWriter(out).write(contents);
         out.getFD().sync();
       }
-      Files.move(
-          unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      DurableFiles.rename(unfinished, file);
       renamed = true;
     } finally {
       if (!renamed) {
         Files.deleteIfExists(unfinished);
       }
     }
-    LockedDirectory.sync(file.getParent());
+    DurableFiles.syncName(file);
   }
 
   private void write(Contents contents) throws IOException {

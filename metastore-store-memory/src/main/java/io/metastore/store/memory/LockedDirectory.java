@@ -1,21 +1,14 @@
 package io.metastore.store.memory;
 
+import io.metastore.api.file.DurableFiles;
+import io.metastore.api.file.LockFile;
 import io.metastore.api.storage.StorageException;
 import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.channels.ClosedByInterruptException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Directory of an open engine, which holds a lock on a file in it until it closes. Thread-safe. */
 final class LockedDirectory implements AutoCloseable {
@@ -27,19 +20,11 @@ final class LockedDirectory implements AutoCloseable {
   private static final byte[] USED =
       "held while the store is open\n".getBytes(StandardCharsets.US_ASCII);
 
-  // Directories that this process has open. POSIX drops a process's locks on a file when the
-  // process closes any of its descriptors for that file, so a second open in this process must be
-  // refused before it touches the lock file.
-  private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
-
   private final Path directory;
-  private final Path held;
-  // Not a channel: an interrupt of a writing thread would close it and drop the lock.
-  private final RandomAccessFile lockFile;
+  private final LockFile lockFile;
 
-  private LockedDirectory(Path directory, Path held, RandomAccessFile lockFile) {
+  private LockedDirectory(Path directory, LockFile lockFile) {
     this.directory = directory;
-    this.held = held;
     this.lockFile = lockFile;
   }
 
@@ -64,8 +49,7 @@ final class LockedDirectory implements AutoCloseable {
     Path stored = storedFile(directory);
     if (!stored.equals(checkpointFile())) {
       Files.deleteIfExists(temporaryFile(stored));
-      Files.move(stored, checkpointFile(), StandardCopyOption.ATOMIC_MOVE);
-      sync(directory);
+      DurableFiles.replace(stored, checkpointFile());
     }
   }
 
@@ -94,41 +78,12 @@ final class LockedDirectory implements AutoCloseable {
               + CheckpointReader.DAMAGE_ADVICE.substring(1));
     }
     try {
-      Path real = directory.toRealPath();
-      if (!HELD.add(real)) {
-        throw inUse(directory, "this process");
-      }
-      RandomAccessFile lockFile = null;
-      try {
-        lockFile = lock(directory);
-        return new LockedDirectory(directory, real, lockFile);
-      } finally {
-        if (lockFile == null) {
-          HELD.remove(real);
-        }
-      }
+      return new LockedDirectory(
+          directory, LockFile.take(directory, LOCK, holder -> inUse(directory, holder)));
     } catch (IOException e) {
       throw new StorageException(
           "cannot lock " + directory.resolve(LOCK) + " (" + e + "); make it writable", e);
     }
-  }
-
-  private static RandomAccessFile lock(Path directory) throws IOException {
-    RandomAccessFile file = new RandomAccessFile(directory.resolve(LOCK).toFile(), "rw");
-    FileLock lock = null;
-    try {
-      lock = file.getChannel().tryLock();
-    } catch (OverlappingFileLockException e) {
-      throw inUse(directory, "this process");
-    } finally {
-      if (lock == null) {
-        file.close();
-      }
-    }
-    if (lock == null) {
-      throw inUse(directory, "another process");
-    }
-    return file;
   }
 
   private static StorageException inUse(Path directory, String by) {
@@ -138,10 +93,7 @@ final class LockedDirectory implements AutoCloseable {
 
   /** Records in the lock file that a checkpoint file was written, so that its loss is noticed. */
   void markUsed() throws IOException {
-    if (lockFile.length() == 0) {
-      lockFile.write(USED);
-      lockFile.getFD().sync();
-    }
+    lockFile.writeIfEmpty(USED);
   }
 
   /** Returns true when the directory holds at most what an interrupted creation leaves behind. */
@@ -184,27 +136,6 @@ final class LockedDirectory implements AutoCloseable {
     }
   }
 
-  /** Flushes a directory, so that its new and renamed files survive a crash of the machine. */
-  static void sync(@Nullable Path directory) throws IOException {
-    Path synced = directory == null ? Path.of("") : directory;
-    // A directory has only a channel, which an interrupt closes: then another one is opened.
-    boolean interrupted = Thread.interrupted();
-    try {
-      while (true) {
-        try (FileChannel channel = FileChannel.open(synced, StandardOpenOption.READ)) {
-          channel.force(true);
-          return;
-        } catch (ClosedByInterruptException e) {
-          interrupted |= Thread.interrupted();
-        }
-      }
-    } finally {
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
-    }
-  }
-
   Path path() {
     return directory;
   }
@@ -219,8 +150,6 @@ final class LockedDirectory implements AutoCloseable {
       lockFile.close();
     } catch (IOException e) {
       throw new StorageException("cannot unlock " + directory.resolve(LOCK) + " (" + e + ")", e);
-    } finally {
-      HELD.remove(held);
     }
   }
 }

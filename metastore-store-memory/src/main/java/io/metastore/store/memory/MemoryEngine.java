@@ -1,5 +1,6 @@
 package io.metastore.store.memory;
 
+import io.metastore.api.file.DurableFiles;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageSizes;
@@ -119,7 +120,7 @@ final class MemoryEngine implements StorageEngine {
       boolean done = false;
       try {
         CheckpointWriter.write(written, LockedDirectory.checkpointFile(target));
-        LockedDirectory.sync(target.toAbsolutePath().getParent());
+        DurableFiles.syncName(target);
         done = true;
       } finally {
         if (!done) {

@@ -1,5 +1,6 @@
 package io.metastore.store.rocksdb;
 
+import io.metastore.api.file.DurableFiles;
 import io.metastore.api.storage.StorageException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -40,8 +41,8 @@ final class CheckpointFiles {
         text.append(line(file)).append('\n');
       }
     }
-    StoreMarkers.write(directory.resolve(LIST), seal(text.toString()));
-    StoreMarkers.sync(directory);
+    DurableFiles.write(directory.resolve(LIST), seal(text.toString()));
+    DurableFiles.syncDirectory(directory);
   }
 
   /**

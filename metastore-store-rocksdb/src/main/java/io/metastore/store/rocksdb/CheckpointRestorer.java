@@ -1,5 +1,6 @@
 package io.metastore.store.rocksdb;
 
+import io.metastore.api.file.DurableFiles;
 import io.metastore.api.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,13 +14,14 @@ final class CheckpointRestorer {
 
   static void restore(Path checkpoint, Path directory) {
     boolean created = !Files.exists(directory);
-    boolean done = false;
+    // False until the directory is known to hold nobody's files, and again after the restore.
+    boolean clears = false;
     try {
       if (!created && !StoreMarkers.isEmpty(directory)) {
-        done = true;
         throw new StorageException(
             "cannot restore into " + directory + ": it is not empty; empty it");
       }
+      clears = true;
       List<String> files = CheckpointFiles.verify(checkpoint);
       Files.createDirectories(directory);
       for (String name : files) {
@@ -29,13 +31,13 @@ final class CheckpointRestorer {
       // Marked as a store last: the directory of an interrupted restore does not open.
       StoreMarkers.beginCreation(directory);
       StoreMarkers.endCreation(directory);
-      StoreMarkers.sync(directory.toAbsolutePath().getParent());
-      done = true;
+      DurableFiles.syncName(directory);
+      clears = false;
     } catch (IOException e) {
       throw new StorageException(
           "cannot write " + directory + " (" + e + "); free space or make it writable", e);
     } finally {
-      if (!done) {
+      if (clears) {
         StoreMarkers.clear(directory, created);
       }
     }
@@ -53,7 +55,7 @@ final class CheckpointRestorer {
       }
     }
     Files.copy(from, to);
-    StoreMarkers.sync(to);
+    DurableFiles.syncContent(to);
   }
 
   private static void verifyData(Path checkpoint, Path directory) {

@@ -1,12 +1,12 @@
 package io.metastore.store.rocksdb;
 
+import io.metastore.api.file.DurableFiles;
 import io.metastore.api.storage.StorageException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.List;
 
@@ -30,10 +30,8 @@ final class ManifestChecksum {
 
   /** Writes the checksum of the current manifest, and flushes the manifest to the disk. */
   static void write(Path directory) throws IOException {
-    StoreMarkers.write(directory.resolve(NEW_FILE), describe(directory));
-    Files.move(
-        directory.resolve(NEW_FILE), directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
-    StoreMarkers.sync(directory);
+    DurableFiles.write(directory.resolve(NEW_FILE), describe(directory));
+    DurableFiles.replace(directory.resolve(NEW_FILE), directory.resolve(FILE));
   }
 
   private static byte[] describe(Path directory) throws IOException {
@@ -41,7 +39,7 @@ final class ManifestChecksum {
       try {
         Path manifest = directory.resolve(current(directory));
         long length = Files.size(manifest);
-        StoreMarkers.sync(manifest);
+        DurableFiles.syncContent(manifest);
         return seal(manifest.getFileName() + " " + length + " " + Checksums.of(manifest, length));
       } catch (NoSuchFileException e) {
         if (attempt == ATTEMPTS) {

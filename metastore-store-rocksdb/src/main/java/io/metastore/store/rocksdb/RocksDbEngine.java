@@ -1,5 +1,6 @@
 package io.metastore.store.rocksdb;
 
+import io.metastore.api.file.DurableFiles;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageSizes;
@@ -171,7 +172,7 @@ final class RocksDbEngine implements StorageEngine {
       checkpoint.createCheckpoint(absolute.toString());
       created = true;
       CheckpointFiles.write(target);
-      StoreMarkers.sync(parent);
+      DurableFiles.syncName(absolute);
       done = true;
     } catch (RocksDBException e) {
       throw new StorageException(

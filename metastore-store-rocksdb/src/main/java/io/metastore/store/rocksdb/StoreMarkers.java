@@ -1,21 +1,17 @@
 package io.metastore.store.rocksdb;
 
+import io.metastore.api.file.DurableFiles;
+import io.metastore.api.file.FileTrees;
 import io.metastore.api.storage.StorageException;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Marker files that tell whether a directory holds a store of this engine. {@code ENGINE} marks a
@@ -88,15 +84,13 @@ final class StoreMarkers {
 
   /** Marks the directory as a store in creation; called before anything else is written. */
   static void beginCreation(Path directory) throws IOException {
-    write(directory.resolve(NEW_MARKER), CONTENT);
-    sync(directory);
+    DurableFiles.write(directory.resolve(NEW_MARKER), CONTENT);
+    DurableFiles.syncDirectory(directory);
   }
 
   /** Marks the store as complete. */
   static void endCreation(Path directory) throws IOException {
-    Files.move(
-        directory.resolve(NEW_MARKER), directory.resolve(MARKER), StandardCopyOption.ATOMIC_MOVE);
-    sync(directory);
+    DurableFiles.replace(directory.resolve(NEW_MARKER), directory.resolve(MARKER));
   }
 
   static boolean isEmpty(Path directory) throws IOException {
@@ -105,38 +99,13 @@ final class StoreMarkers {
     }
   }
 
-  /** Writes a file whose content survives a crash of the machine; its name needs {@link #sync}. */
-  static void write(Path file, byte[] content) throws IOException {
-    Uninterrupted.run(
-        () ->
-            Files.write(
-                file,
-                content,
-                StandardOpenOption.CREATE,
-                StandardOpenOption.TRUNCATE_EXISTING,
-                StandardOpenOption.WRITE,
-                StandardOpenOption.SYNC));
-  }
-
-  /** Flushes a file's content, or a directory's file names, to survive a crash of the machine. */
-  static void sync(@Nullable Path path) throws IOException {
-    Path synced = path == null ? Path.of("") : path;
-    Uninterrupted.run(
-        () -> {
-          try (FileChannel channel = FileChannel.open(synced, StandardOpenOption.READ)) {
-            channel.force(true);
-          }
-        });
-  }
-
   /** Deletes the content of a directory as far as possible, and if asked also the directory. */
   static void clear(Path directory, boolean directoryToo) {
-    try (Stream<Path> walk = Files.walk(directory)) {
-      List<Path> deepestFirst = walk.sorted(Comparator.reverseOrder()).toList();
-      for (Path path : deepestFirst) {
-        if (directoryToo || !path.equals(directory)) {
-          Files.deleteIfExists(path);
-        }
+    try {
+      if (directoryToo) {
+        FileTrees.delete(directory);
+      } else {
+        FileTrees.deleteContents(directory);
       }
     } catch (IOException e) {
       // Dropped: the caller reports the failure that led to this cleanup.

@@ -1,5 +1,7 @@
 package io.metastore.backup.archive;
 
+import io.metastore.api.file.DurableFiles;
+import io.metastore.api.file.PrivateFiles;
 import io.metastore.backup.DiskRoom;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
@@ -9,11 +11,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,10 +24,6 @@ final class PartFile implements Closeable {
   static final String SUFFIX = ".part";
 
   private static final Logger LOG = LoggerFactory.getLogger(PartFile.class);
-
-  /** Permissions of all files, because snapshots and the log contain the hashes of passwords. */
-  private static final FileAttribute<?> OWNER_ONLY =
-      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
   private final Path folder;
   private final Path temporary;
@@ -44,14 +38,13 @@ final class PartFile implements Closeable {
   PartFile(Path folder, String name) throws IOException {
     this.folder = folder;
     this.temporary = folder.resolve(name + SUFFIX);
+    // Snapshots and the log contain the hashes of passwords.
     channel =
-        FileChannel.open(
+        PrivateFiles.open(
             temporary,
-            Set.of(
-                StandardOpenOption.CREATE,
-                StandardOpenOption.TRUNCATE_EXISTING,
-                StandardOpenOption.WRITE),
-            OWNER_ONLY);
+            StandardOpenOption.CREATE,
+            StandardOpenOption.TRUNCATE_EXISTING,
+            StandardOpenOption.WRITE);
     // The archive may be on the disk of a member, which stops if the disk is full.
     OutputStream guarded = new DiskRoom(folder).guard(Channels.newOutputStream(channel));
     out = new BufferedOutputStream(guarded);
@@ -66,13 +59,9 @@ final class PartFile implements Closeable {
     out.flush();
     channel.force(true);
     channel.close();
-    Files.move(
-        temporary,
-        folder.resolve(name),
-        StandardCopyOption.ATOMIC_MOVE,
-        StandardCopyOption.REPLACE_EXISTING);
-    try (FileChannel names = FileChannel.open(folder, StandardOpenOption.READ)) {
-      names.force(true);
+    DurableFiles.rename(temporary, folder.resolve(name));
+    try {
+      DurableFiles.syncDirectory(folder);
     } catch (IOException e) {
       // Mounted buckets and some network file systems cannot do this. The manifest, which follows,
       // says what is complete, and every reader checks the files.

@@ -1,5 +1,6 @@
 package io.metastore.core.tls;
 
+import io.metastore.api.file.PrivateFiles;
 import io.metastore.core.tls.CertificateRequest.Usage;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -8,7 +9,6 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -157,9 +157,7 @@ public record CertifiedKey(X509Certificate certificate, PrivateKey key) {
    */
   public void write(KeyFiles files) throws IOException {
     Files.deleteIfExists(files.key());
-    Files.createFile(
-        files.key(),
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    PrivateFiles.open(files.key(), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE).close();
     Files.writeString(
         files.key(), pem("PRIVATE KEY", key.getEncoded()), StandardOpenOption.TRUNCATE_EXISTING);
     Files.writeString(files.certificate(), pem("CERTIFICATE", encoded()));

@@ -1,5 +1,7 @@
 package io.metastore.protocol.file;
 
+import io.metastore.api.file.DurableFiles;
+import io.metastore.api.file.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -7,7 +9,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 
@@ -41,7 +42,8 @@ public final class NewFile implements Closeable {
     Path absolute = target.toAbsolutePath();
     // The random part keeps two commands with the same target apart.
     Path temporary =
-        Files.createTempFile(absolute.getParent(), absolute.getFileName() + ".", ENDING);
+        PrivateFiles.createTemporary(
+            Objects.requireNonNull(absolute.getParent()), absolute.getFileName() + ".", ENDING);
     temporary.toFile().deleteOnExit();
     return new NewFile(target, replaces, temporary);
   }
@@ -71,17 +73,9 @@ public final class NewFile implements Closeable {
 
   /** Gives the file its name, durably. */
   public void complete() throws IOException {
-    force(temporary, StandardOpenOption.WRITE);
+    DurableFiles.syncContent(temporary);
     requireFree(target, replaces);
-    Files.move(
-        temporary, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    force(folder(), StandardOpenOption.READ);
-  }
-
-  private static void force(Path path, StandardOpenOption option) throws IOException {
-    try (FileChannel channel = FileChannel.open(path, option)) {
-      channel.force(true);
-    }
+    DurableFiles.replace(temporary, target);
   }
 
   /** Removes the file unless it is complete. */

@@ -1,5 +1,6 @@
 package io.metastore.tools.context;
 
+import io.metastore.api.file.PrivateFiles;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.SafeText;
 import io.metastore.tools.terminal.StandardStreams;
@@ -12,7 +13,6 @@ import java.io.Reader;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -70,8 +70,7 @@ public final class ContextFile {
     if (Files.exists(file.path)) {
       file.parse(home);
       if (file.contexts.values().stream().anyMatch(ClusterAccess::hasPassword)
-          && !PosixFilePermissions.toString(Files.getPosixFilePermissions(file.path))
-              .endsWith("------")) {
+          && PrivateFiles.isShared(file.path)) {
         streams
             .err()
             .println(
@@ -130,9 +129,7 @@ public final class ContextFile {
     Map<String, Object> settings = new LinkedHashMap<>();
     contexts.forEach((name, context) -> settings.put(name, new TreeMap<>(context.settings())));
     all.put("contexts", settings);
-    Files.createDirectories(
-        Objects.requireNonNull(path.toAbsolutePath().getParent()),
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    PrivateFiles.createDirectories(Objects.requireNonNull(path.toAbsolutePath().getParent()));
     WholeFile.write(path, text -> text.write(YamlOutput.of(all)));
   }
 

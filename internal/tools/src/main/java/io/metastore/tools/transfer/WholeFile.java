@@ -2,6 +2,8 @@ package io.metastore.tools.transfer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.metastore.api.file.DurableFiles;
+import io.metastore.api.file.PrivateFiles;
 import io.metastore.tools.terminal.CommandFailure;
 import java.io.IOException;
 import java.io.Writer;
@@ -9,7 +11,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /** Writer of a file that only its owner can read, and that gets its name when it is complete. */
@@ -33,8 +34,7 @@ public final class WholeFile {
     if (!Files.isDirectory(folder)) {
       throw CommandFailure.usage(folder + ": there is no such folder");
     }
-    // A temporary file has the mode 0600.
-    Path part = Files.createTempFile(folder, ".metastore", ".part");
+    Path part = PrivateFiles.createTemporary(folder, ".metastore", ".part");
     part.toFile().deleteOnExit();
     try {
       try (FileChannel channel = FileChannel.open(part, StandardOpenOption.WRITE);
@@ -43,7 +43,7 @@ public final class WholeFile {
         text.flush();
         channel.force(true);
       }
-      Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);
+      DurableFiles.rename(part, target);
     } finally {
       Files.deleteIfExists(part);
     }

@@ -1,13 +1,12 @@
 package io.metastore.raft.ratis.file;
 
+import io.metastore.api.file.DurableFiles;
 import io.metastore.core.apply.EntryGroup;
 import io.metastore.raft.options.StartException;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -103,9 +102,7 @@ public final class FormerLog {
         written.run();
       }
     }
-    try (FileChannel names = FileChannel.open(target, StandardOpenOption.READ)) {
-      names.force(true);
-    }
+    DurableFiles.syncDirectory(target);
   }
 
   private byte[] termAndVote() throws IOException, StartException {

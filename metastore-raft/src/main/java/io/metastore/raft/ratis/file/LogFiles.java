@@ -1,5 +1,6 @@
 package io.metastore.raft.ratis.file;
 
+import io.metastore.api.file.DurableFiles;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.options.StartException;
 import java.io.ByteArrayInputStream;
@@ -205,9 +206,7 @@ public final class LogFiles {
         file.copyTo(member.resolve(CURRENT), content);
       }
     }
-    try (FileChannel names = FileChannel.open(member.resolve(CURRENT), StandardOpenOption.READ)) {
-      names.force(true);
-    }
+    DurableFiles.syncDirectory(member.resolve(CURRENT));
   }
 
   /** Returns the segments, in their order. */
@@ -290,7 +289,8 @@ public final class LogFiles {
         channel.force(true);
       }
       if (!file.isOpen() && content.next() <= file.last()) {
-        Files.move(file.path(), folder.resolve("log_" + file.first() + "-" + (content.next() - 1)));
+        DurableFiles.rename(
+            file.path(), folder.resolve("log_" + file.first() + "-" + (content.next() - 1)));
       }
     }
   }

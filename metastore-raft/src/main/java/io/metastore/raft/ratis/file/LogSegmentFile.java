@@ -1,5 +1,6 @@
 package io.metastore.raft.ratis.file;
 
+import io.metastore.api.file.DurableFiles;
 import io.metastore.raft.options.StartException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -94,9 +95,7 @@ record LogSegmentFile(Path path, long first, long last) {
           ByteBuffer.allocate(CHECKSUM_BYTES).putInt((int) checksum.getValue()).array());
     }
     Files.write(path, file.toByteArray(), StandardOpenOption.CREATE_NEW);
-    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
-      channel.force(true);
-    }
+    DurableFiles.syncContent(path);
   }
 
   /**

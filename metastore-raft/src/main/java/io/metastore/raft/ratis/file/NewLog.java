@@ -1,9 +1,8 @@
 package io.metastore.raft.ratis.file;
 
+import io.metastore.api.file.DurableFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -48,10 +47,7 @@ public final class NewLog {
       storage.initialize();
       storage.getMetadataFile().persist(metadata);
     }
-    for (Path changed : List.of(member, member.toAbsolutePath().getParent())) {
-      try (FileChannel channel = FileChannel.open(changed, StandardOpenOption.READ)) {
-        channel.force(true);
-      }
-    }
+    DurableFiles.syncDirectory(member);
+    DurableFiles.syncName(member);
   }
 }

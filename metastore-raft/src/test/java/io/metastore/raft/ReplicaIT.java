@@ -216,7 +216,6 @@ final class ReplicaIT {
       empty(cluster, "n1");
       Files.move(copy, cluster.data("n1"));
       Node voter = ready(cluster.start("n1"));
-      until("it follows", () -> replica.consensus().term() == voter.consensus().term());
 
       // The last read index is the end of the replica's log.
       while (voter.consensus().committedIndex() < end) {
@@ -226,6 +225,7 @@ final class ReplicaIT {
           assertEquals(List.of("new"), Nodes.keys(replica));
         }
       }
+      OtherHistoryIT.assertStops(replica);
       remove(voter, id(replica));
       assertEquals(List.of("new"), Nodes.keys(cluster.startReplica("next")));
     }

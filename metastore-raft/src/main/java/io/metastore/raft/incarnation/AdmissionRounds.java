@@ -96,6 +96,15 @@ public final class AdmissionRounds {
     return handshake.forks();
   }
 
+  /**
+   * Runs the {@link HistoryCheck}, until interrupted.
+   *
+   * @throws StartException if the cluster has another history; the member must stop
+   */
+  public void checkHistory() throws InterruptedException, IOException, StartException {
+    new HistoryCheck(identity, handshake, network).run();
+  }
+
   private void heard(LogStanding other) {
     learn(other);
     wake.release();
@@ -180,22 +189,28 @@ public final class AdmissionRounds {
     long number = incarnation.state().getIncarnation();
     LogStanding standing = log.standing();
     learn(standing);
+    Set<String> asked = Set.copyOf(addresses);
     Map<Long, Introduction> answers = new ConcurrentHashMap<>();
     try (TaskScope scope = TaskScope.open(identity.name() + "/admission")) {
-      for (String address : addresses) {
+      for (String address : asked) {
         scope.fork(address, () -> outcomes.put(address, ask(address, patience, answers)));
       }
       scope.join();
     } catch (ExecutionException e) {
       throw new IllegalStateException("the other members were not asked", e.getCause());
     }
-    if (contacted || !answers.values().stream().allMatch(a -> a.getLog().getBlank())) {
+    if (contacted
+        || !AdmissionRules.ofVoters(standing, answers).values().stream()
+            .allMatch(a -> a.getLog().getBlank())) {
       incarnation.recordClusterInUse();
     }
     Introduction own =
         Introduction.newBuilder().setState(incarnation.state()).setLog(standing).build();
 
     Optional<AdmissionRules.Admitted> terms = rules.decide(own, answers);
+    if (terms.isPresent() && terms.get().term() == 0 && !asked.containsAll(addresses)) {
+      return; // a replica may have named voters that show the cluster to be in use
+    }
     if (terms.isPresent()) {
       log.follow(terms.get().term());
       incarnation.admit(number, terms.get());

@@ -104,8 +104,15 @@ record AdmissionRules(long self, Set<Long> founders, boolean unanimous) {
     return new Admitted(0, LastEntry.getDefaultInstance(), incarnations);
   }
 
+  /** Returns a copy of the answers, without those of replicas and learners. */
+  static Map<Long, Introduction> ofVoters(LogStanding own, Map<Long, Introduction> answers) {
+    Map<Long, Introduction> voters = new HashMap<>(answers);
+    voters.entrySet().removeIf(a -> !States.mayBeVoter(a.getKey(), a.getValue().getLog(), own));
+    return voters;
+  }
+
   private Optional<Admitted> found(Introduction own, Map<Long, Introduction> answers) {
-    Map<Long, Introduction> all = new HashMap<>(answers);
+    Map<Long, Introduction> all = ofVoters(own.getLog(), answers);
     all.put(self, own);
     if (!founders.contains(self)
         || !all.values().stream()
@@ -164,7 +171,7 @@ record AdmissionRules(long self, Set<Long> founders, boolean unanimous) {
    */
   private static LogStanding newest(Introduction own, Map<Long, Introduction> answers) {
     return answers.entrySet().stream()
-        .filter(answer -> isNamed(answer.getKey(), answer.getValue().getLog()))
+        .filter(answer -> States.isNamed(answer.getKey(), answer.getValue().getLog()))
         .map(Map.Entry::getValue)
         .filter(answer -> answer.getState().getAdmitted())
         .map(Introduction::getLog)
@@ -218,11 +225,7 @@ record AdmissionRules(long self, Set<Long> founders, boolean unanimous) {
    */
   private static boolean mayVote(long member, LogStanding log, LogStanding newest) {
     // Of an earlier release, a follower names no voters, and a leader omits itself if it leaves.
-    return log.getVotersCount() == 0 || log.getLeads() || isNamed(member, newest);
-  }
-
-  private static boolean isNamed(long voter, LogStanding log) {
-    return log.getVotersList().contains(voter) || log.getPreviousVotersList().contains(voter);
+    return log.getVotersCount() == 0 || log.getLeads() || States.isNamed(member, newest);
   }
 
   private static boolean isMajority(long members, int voters) {

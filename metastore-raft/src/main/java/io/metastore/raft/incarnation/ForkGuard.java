@@ -120,6 +120,15 @@ public final class ForkGuard {
     return leadOneTerm(own, other) && !own.getVotersList().contains(member) && isUnremoved(member);
   }
 
+  /**
+   * Returns true if a voter with another history may show that this member is a copy from before
+   * the cluster grew. Otherwise the majority decides between them; see {@link HistoryCheck}.
+   */
+  boolean mayBeOutgrown(LogStanding own, LogStanding other) {
+    return isOnlyVoter(own)
+        || (other.getLeads() && !own.getVotersList().containsAll(other.getVotersList()));
+  }
+
   /** Records that a peer's introduction has been judged. */
   void introduced() {
     introduced = true;

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.metastore.core.message.IncarnationState;
 import io.metastore.core.message.KnownRun;
 import io.metastore.core.message.LastEntry;
+import io.metastore.core.message.Leadership;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.file.SealedFile;
 import java.io.IOException;
@@ -137,6 +138,15 @@ public final class Incarnation {
 
   IncarnationState state() {
     return state;
+  }
+
+  /** Returns the leaderships that the last run has recorded. */
+  List<Leadership> storedLeaderships() {
+    return stored.getLeadershipsList();
+  }
+
+  void recordLeaderships(List<Leadership> latest) throws IOException {
+    change(now -> now.toBuilder().clearLeaderships().addAllLeaderships(latest).build());
   }
 
   /** Records that the cluster is in use. The member that showed it may be down a moment later. */

@@ -1,6 +1,7 @@
 package io.metastore.raft.incarnation;
 
 import io.metastore.core.message.ConfirmedEntries;
+import io.metastore.core.message.LastEntry;
 import io.metastore.core.message.LogStanding;
 import io.metastore.raft.transport.SerialConnection;
 import java.io.IOException;
@@ -17,6 +18,14 @@ public interface LocalLog {
    * store has the log up to there. Only then are all removals known.
    */
   OptionalLong settledConfiguration() throws IOException;
+
+  /**
+   * Returns the entry before the first one of a term in which this member leads. Its term is 0 if
+   * the log has no such entry.
+   *
+   * @return empty if the term has ended, or has no entry yet
+   */
+  Optional<LastEntry> entryBeforeLeadership(long term) throws IOException;
 
   /** Returns what a member has confirmed to this one as its leader; empty if there is nothing. */
   Optional<ConfirmedEntries> confirmedBy(long member);

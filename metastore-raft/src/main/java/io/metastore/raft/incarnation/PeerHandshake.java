@@ -9,6 +9,7 @@ import io.metastore.core.message.KnownRun;
 import io.metastore.core.message.LogStanding;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
+import io.metastore.core.message.VersionSupport;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.transport.Handshake;
@@ -24,13 +25,17 @@ import org.slf4j.LoggerFactory;
  * their log, and both draw the same conclusions:
  *
  * <ul>
- *   <li>Members of different foundings refuse each other.
+ *   <li>Members of different foundings, or with different {@linkplain History histories}, refuse
+ *       each other.
  *   <li>A member that does not support the cluster version stops.
  *   <li>A member that does not know one of its own runs, or lacks entries that it has confirmed,
  *       has an older copy of its directory. It begins a new incarnation.
  *   <li>So does a member whose cluster has grown without it; see {@link ForkGuard}.
  *   <li>Otherwise each records the run of the other.
  * </ul>
+ *
+ * <p>Only the word of a voter has an effect on this member. A replica or learner may be left over
+ * from before a restore. If it contradicts this member, the two only refuse each other.
  *
  * <p>Thread-safe. A method blocks while it writes the record.
  */
@@ -44,6 +49,7 @@ public final class PeerHandshake implements Handshake {
   private final PeerVersions versions;
   private final Consumer<LogStanding> heard;
   private final ForkGuard forks;
+  private final Leaderships leaderships;
 
   /**
    * Creates the handshake of a member.
@@ -63,6 +69,7 @@ public final class PeerHandshake implements Handshake {
     this.removals = removals;
     this.versions = versions;
     this.heard = heard;
+    this.leaderships = new Leaderships(incarnation, log);
     this.forks =
         new ForkGuard(
             self, incarnation, log, removals, () -> heard.accept(LogStanding.getDefaultInstance()));
@@ -72,15 +79,23 @@ public final class PeerHandshake implements Handshake {
     return forks;
   }
 
+  /** Returns the leaderships, which the handshake compares. */
+  public Leaderships leaderships() {
+    return leaderships;
+  }
+
   private Introduction own(long member) throws IOException {
     if (incarnation.isForked()) {
       // Its log must not become the floor of a member that rejoins.
       throw new IOException("this member stops");
     }
+    IncarnationState state = incarnation.state();
+    History history = leaderships.own();
     Introduction.Builder own =
         Introduction.newBuilder()
-            .setState(incarnation.state())
-            .setLog(log.standing())
+            .setState(state.toBuilder().clearLeaderships())
+            .setLog(history.log())
+            .addAllLeaderships(history.leaderships())
             .setRemoved(removals.isRemoved(member));
     log.confirmedBy(member).ifPresent(own::setConfirmed);
     return own.build();
@@ -98,12 +113,15 @@ public final class PeerHandshake implements Handshake {
   /** Returns the answer to a member that has connected to this one. */
   public byte[] answer(long member, PeerRequest question) throws IOException {
     Introduction theirs = question.getIntroduction();
-    // A member of another founding gets an answer too, from which it learns that.
+    // A member of another founding or history gets an answer too, from which it learns that.
     if (!States.areFoundedApart(incarnation.state(), theirs.getState())) {
-      versions.requireSupported(question.getSupport());
-      receive(member, theirs);
+      boolean unused = accept(member, theirs, question.getSupport());
       if (!incarnation.isAdmitted()) {
         heard.accept(theirs.getLog());
+        if (theirs.getState().getAdmitted() && !mayBeVoter(member, theirs)) {
+          // Its further requests would keep this member from founding a cluster.
+          throw new IOException("this member is not admitted yet");
+        }
       }
     }
     return PeerResponse.newBuilder()
@@ -127,7 +145,8 @@ public final class PeerHandshake implements Handshake {
    * Receives the answer of a member.
    *
    * @return empty if it is of a release without introductions
-   * @throws ProtocolException if it belongs to another founding, or the versions do not fit
+   * @throws ProtocolException if it belongs to another founding or history, or the versions do not
+   *     fit
    */
   Optional<Introduction> read(long member, byte[] answer) throws IOException {
     PeerResponse response = PeerResponse.parseFrom(answer);
@@ -146,16 +165,60 @@ public final class PeerHandshake implements Handshake {
               + " has the same cluster id, but its cluster was founded or restored at another time;"
               + " empty the data directories of the cluster that you do not want");
     }
-    versions.requireSupported(response.getSupport());
     versions.requireSupportedBy("member " + MemberIds.hex(member), response.getSupport());
-    receive(member, theirs);
+    if (!accept(member, theirs, response.getSupport())) {
+      if (!incarnation.isAdmitted()) {
+        heard.accept(LogStanding.getDefaultInstance());
+      }
+      throw new OtherHistoryException(member, theirs.getLog().getLeads());
+    }
     return Optional.of(theirs);
   }
 
-  private void receive(long member, Introduction theirs) throws IOException {
-    if (member == self || removals.isRemoved(member)) {
-      return;
+  /** Returns false if an introduction is that of a replica or learner. */
+  public boolean mayBeVoter(long member, Introduction theirs) throws IOException {
+    return States.mayBeVoter(member, theirs.getLog(), log.standing());
+  }
+
+  /** Draws the conclusions from an introduction. Returns false if the member must be refused. */
+  private boolean accept(long member, Introduction theirs, VersionSupport support)
+      throws IOException {
+    LogStanding own = log.standing();
+    boolean voter = States.mayBeVoter(member, theirs.getLog(), own);
+    boolean same =
+        !isDisputed(member, theirs, own) && leaderships.accept(member, History.of(theirs));
+    if (same) {
+      versions.requireSupported(support, voter);
     }
+    if (member == self || removals.isRemoved(member)) {
+      return same;
+    }
+    if (voter && (same || forks.mayBeOutgrown(own, theirs.getLog()))) {
+      believe(member, theirs);
+    }
+    forks.introduced();
+    if (same) {
+      IncarnationState state = theirs.getState();
+      incarnation.recordRunOf(
+          member, voter ? state : state.toBuilder().clearFounders().build(), removals::isRemoved);
+    }
+    return same;
+  }
+
+  /**
+   * Returns true if one of the two members has no vote, and knows the other to be an older copy.
+   * They must not stay connected, because a learner may later ask that copy for its vote.
+   */
+  private boolean isDisputed(long member, Introduction theirs, LogStanding own) {
+    IncarnationState state = incarnation.state();
+    return (!States.mayBeVoter(member, theirs.getLog(), own)
+            && States.hasMissed(self, state, theirs.getState()))
+        || (!States.mayBeVoter(self, own, theirs.getLog())
+            && States.hasMissed(member, theirs.getState(), state));
+  }
+
+  /** Acts on what a voter knows about this member. */
+  private void believe(long member, Introduction theirs) throws IOException {
     if (theirs.getRemoved()) {
       removals.removed();
     }
@@ -169,11 +232,9 @@ public final class PeerHandshake implements Handshake {
     } else if (forks.isOutgrown(member, theirs)) {
       renounce(own, above, member, theirs, "it does not know a voter of the cluster");
     }
-    forks.introduced();
     if (!theirs.getLog().getBlank()) {
       incarnation.recordClusterInUse();
     }
-    incarnation.recordRunOf(member, theirs.getState(), removals::isRemoved);
   }
 
   private boolean lacks(IncarnationState own, ConfirmedEntries confirmed) throws IOException {

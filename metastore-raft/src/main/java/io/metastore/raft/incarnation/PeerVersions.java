@@ -21,11 +21,17 @@ public record PeerVersions(Supplier<VersionRecord> current, Consumer<String> out
     return ClusterVersion.support(current.get());
   }
 
-  /** Stops this member if it does not support the version that another one has. */
-  void requireSupported(VersionSupport theirs) throws ProtocolException {
+  /**
+   * Refuses another member whose version this one does not support.
+   *
+   * @param voter true if the other member speaks for the cluster, so that this one must stop
+   */
+  void requireSupported(VersionSupport theirs, boolean voter) throws ProtocolException {
     if (theirs.getCurrent().getNumber() > ClusterVersion.NEWEST.number()) {
       String misfit = ClusterVersion.misfit(theirs.getCurrent()).orElseThrow();
-      outdated.accept(misfit);
+      if (voter) {
+        outdated.accept(misfit);
+      }
       throw new ProtocolException(misfit);
     }
   }

@@ -3,6 +3,7 @@ package io.metastore.raft.incarnation;
 import io.metastore.core.message.IncarnationState;
 import io.metastore.core.message.KnownRun;
 import io.metastore.core.message.LastEntry;
+import io.metastore.core.message.LogStanding;
 import io.metastore.core.message.MemberIncarnation;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,6 +31,26 @@ final class States {
   /** Returns true if a directory does not know a run of its own member: it is an older copy. */
   static boolean hasMissed(IncarnationState state, KnownRun run) {
     return run.getRun() >= state.getRunsSince() && !state.getRunsList().contains(run.getRun());
+  }
+
+  /** Returns true if a witness has met a run of a member that the member's directory lacks. */
+  static boolean hasMissed(long member, IncarnationState state, IncarnationState witness) {
+    return known(witness, member).filter(run -> hasMissed(state, run)).isPresent();
+  }
+
+  /**
+   * Returns false for a replica or learner: a member that has a vote neither by its own log nor by
+   * that of another member. Either log may be behind. Two logs without voters exclude nobody.
+   */
+  static boolean mayBeVoter(long member, LogStanding its, LogStanding other) {
+    return its.getLeads()
+        || isNamed(member, its)
+        || isNamed(member, other)
+        || its.getVotersCount() + other.getVotersCount() == 0;
+  }
+
+  static boolean isNamed(long voter, LogStanding log) {
+    return log.getVotersList().contains(voter) || log.getPreviousVotersList().contains(voter);
   }
 
   /**

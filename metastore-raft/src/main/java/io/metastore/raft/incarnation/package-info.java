@@ -9,15 +9,18 @@
  *   Incarnation      this member's durable record: its runs, its admission, whom it has met
  *   PeerHandshake    the first exchange on each connection; finds old copies and other foundings
  *   ForkGuard        keeps an old copy of an only voter from leading a second history
+ *   History          the origin of a log; tells logs apart that have equal terms and indexes
+ *   Leaderships      this member's part of that; refuses a leader with another history
+ *   HistoryCheck     the task that stops this member if most voters have another history
  *   PeerVersions     the cluster versions in that exchange
  *   AdmissionRounds  the task that asks the other members until this one is admitted
  *   AdmissionRules   the decision, from their answers
  *   Ballot           keeps a candidate from counting the vote of a replaced incarnation
  * </pre>
  *
- * <p>The threads of connections call this package, and one task runs the admission. It sees the log
- * through {@link io.metastore.raft.incarnation.LocalLog}, and may use {@code directory}, {@code
- * options}, {@code ratis.file} and {@code transport}.
+ * <p>The threads of connections call this package, beside its two tasks. It sees the log through
+ * {@link io.metastore.raft.incarnation.LocalLog}, and may use {@code directory}, {@code options},
+ * {@code ratis.file} and {@code transport}.
  */
 @NullMarked
 package io.metastore.raft.incarnation;

@@ -42,7 +42,13 @@ final class LeaderLinks {
 
   /** Asks for the read index. Every failure is a {@link RetryableException}. */
   CompletableFuture<ReadIndex> readIndex(RaftPeerId leader, Confirmation own) {
-    return askLeader(leader, RequestKind.READ_INDEX, own.encoded()).thenApply(ReadIndex::parse);
+    return askLeader(leader, RequestKind.READ_INDEX, own.encoded())
+        .thenCompose(
+            answer ->
+                ratis.peers().leaderships().follows(RatisIds.member(leader))
+                    ? CompletableFuture.completedFuture(ReadIndex.parse(answer))
+                    : CompletableFuture.failedFuture(
+                        new RetryableException("the leader may have another history", null)));
   }
 
   /** Returns true if an entry to an address had no answer at some time since a moment. */

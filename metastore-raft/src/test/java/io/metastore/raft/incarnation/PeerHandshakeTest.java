@@ -94,6 +94,11 @@ class PeerHandshakeTest {
     }
 
     @Override
+    public Optional<LastEntry> entryBeforeLeadership(long term) {
+      return Optional.of(LastEntry.getDefaultInstance());
+    }
+
+    @Override
     public Optional<ConfirmedEntries> confirmedBy(long member) {
       return confirmed;
     }
@@ -112,7 +117,9 @@ class PeerHandshakeTest {
     }
 
     @Override
-    public void removed() {}
+    public void removed() {
+      removed.add(id);
+    }
   }
 
   private Path file(long id) {
@@ -224,6 +231,58 @@ class PeerHandshakeTest {
   }
 
   @Test
+  void aMemberWithoutAVoteThatKnowsALostRunIsRefusedUntilItVotes() throws Exception {
+    var unused = new Run(1);
+    byte[] copy = Files.readAllBytes(file(1));
+    Run learner = new Run(4).with(10, 1L, 2L, 3L);
+    learner.connect(new Run(1));
+    Files.write(file(1), copy);
+    Run voter = new Run(1).with(10, 1L, 2L, 3L);
+
+    assertThrows(OtherHistoryException.class, () -> learner.connect(voter));
+    assertThrows(OtherHistoryException.class, () -> voter.connect(learner));
+    assertTrue(voter.incarnation.isAdmitted());
+    learner.with(11, 4L).connect(voter);
+    assertFalse(voter.incarnation.isAdmitted());
+  }
+
+  @Test
+  void aReplicaStopsNoVoterByARemovalOrAVersion() throws Exception {
+    Run voter = new Run(1).with(10, 1L);
+    PeerRequest.Builder question =
+        PeerRequest.parseFrom(new Run(4).with(10, 2L).handshake.question(1)).toBuilder();
+    question.getIntroductionBuilder().setRemoved(true);
+    var unused = voter.handshake.answer(4, question.build());
+    question.getSupportBuilder().getCurrentBuilder().setNumber(99).setRelease("9.9");
+    assertThrows(ProtocolException.class, () -> voter.handshake.answer(4, question.build()));
+    assertEquals(List.of(), voter.removed);
+    assertEquals(List.of(), voter.outdated);
+  }
+
+  @Test
+  void aLeaderThatUsesATermAgainIsRefusedAlsoAfterARestart() throws Exception {
+    Run replica = new Run(4).with(10, 1L, 2L, 3L);
+    replica.connect(new Run(1).with(10, 1L, 2L, 3L).leading());
+    replica.handshake.leaderships().save();
+
+    Run restarted = new Run(4).with(10, 1L, 2L, 3L);
+    Run other = new Run(2).with(10, 1L, 2L, 3L).leading();
+    assertThrows(OtherHistoryException.class, () -> restarted.connect(other));
+    byte[] announcement = other.handshake.leaderships().announcement();
+    Leaderships known = restarted.handshake.leaderships();
+    assertThrows(OtherHistoryException.class, () -> known.checkLeader(2, 3, announcement));
+  }
+
+  @Test
+  void aLeaderThatHasRestartedIsNotFollowedUntilItCalls() throws Exception {
+    Run replica = new Run(4).with(10, 1L);
+    replica.handshake.leaderships().heard(1);
+    assertTrue(replica.handshake.leaderships().follows(1));
+    replica.connect(new Run(1).with(10, 1L));
+    assertFalse(replica.handshake.leaderships().follows(1));
+  }
+
+  @Test
   void aDamagedRecordIsRefused() throws Exception {
     var unused = new Run(1);
     Files.write(file(1), new byte[] {1, 2, 3});
@@ -292,6 +351,7 @@ class PeerHandshakeTest {
     Run sole = new Run(1).with(30, 1L);
     sole.removed.add(2L);
     Run removed = new Run(2).with(20, 1L, 2L).leading();
+    removed.log.setTerm(2).getLastBuilder().setTerm(2);
     assertThrows(IOException.class, () -> removed.connect(sole), "the store is not current");
     removed.connect(sole.leading());
     sole.handshake.forks().checkLeader(2, 3);

@@ -18,6 +18,34 @@ public final class LastEntries {
         : LastEntry.newBuilder().setTerm(entry.getTerm()).setIndex(entry.getIndex()).build();
   }
 
+  /** Returns the last entry that a member knows to be committed. */
+  public static LastEntry committed(RaftServer.Division division) {
+    RaftLog log = division.getRaftLog();
+    long index = log.getLastCommittedIndex();
+    TermIndex inLog = index > log.getSnapshotIndex() ? log.getTermIndex(index) : null;
+    return from(inLog == null ? division.getStateMachine().getLastAppliedTermIndex() : inLog);
+  }
+
+  /** Returns the last entry before a term that the log has; one of term 0 if it was purged. */
+  public static LastEntry before(RaftServer.Division division, long term) {
+    RaftLog log = division.getRaftLog();
+    long earlier = log.getStartIndex() - 1;
+    long inTerm = log.getNextIndex() - 1;
+    while (inTerm - earlier > 1) {
+      long middle = (earlier + inTerm) / 2;
+      if (from(log.getTermIndex(middle)).getTerm() < term) {
+        earlier = middle;
+      } else {
+        inTerm = middle;
+      }
+    }
+    SnapshotInfo store = division.getStateMachine().getLatestSnapshot();
+    if (store != null && store.getIndex() == earlier && store.getTerm() < term) {
+      return from(store.getTermIndex());
+    }
+    return from(earlier < 0 ? null : log.getTermIndex(earlier));
+  }
+
   /** Returns the last entry of a log, or of the snapshot that has replaced the log. */
   public static LastEntry of(RaftServer.Division division) {
     RaftLog log = division.getRaftLog();

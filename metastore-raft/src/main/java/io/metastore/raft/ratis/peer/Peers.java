@@ -1,6 +1,7 @@
 package io.metastore.raft.ratis.peer;
 
 import io.metastore.core.task.TaskScope;
+import io.metastore.raft.incarnation.Leaderships;
 import io.metastore.raft.transport.Lane;
 import io.metastore.raft.transport.PeerAddress;
 import io.metastore.raft.transport.PeerListener;
@@ -21,6 +22,9 @@ public interface Peers {
   RaftServer.Division division() throws IOException;
 
   PeerSettings settings();
+
+  /** Returns the leaderships that this member knows. */
+  Leaderships leaderships();
 
   /** Returns the scope of the heartbeats that this member sends. */
   TaskScope heartbeats();

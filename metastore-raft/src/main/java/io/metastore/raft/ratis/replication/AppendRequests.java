@@ -1,5 +1,6 @@
 package io.metastore.raft.ratis.replication;
 
+import io.metastore.raft.incarnation.Leaderships;
 import io.metastore.raft.log.StageQueue;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -20,12 +21,14 @@ import org.jspecify.annotations.Nullable;
 final class AppendRequests {
   private final EntrySender sender;
   private final SendLimit limit;
+  private final Leaderships leaderships;
   private final long term;
   private final RaftRpcRequestProto header;
 
-  AppendRequests(EntrySender sender, SendLimit limit, long term) {
+  AppendRequests(EntrySender sender, SendLimit limit, Leaderships leaderships, long term) {
     this.sender = sender;
     this.limit = limit;
+    this.leaderships = leaderships;
     this.term = term;
     RaftServer.Division division = sender.getServer();
     this.header =
@@ -92,12 +95,20 @@ final class AppendRequests {
     if (previous != null) {
       request.setPreviousLog(previous.toProto());
     }
-    return inTerm(request.build());
+    return inTerm(announced(request.build()));
   }
 
   /** Returns a heartbeat of Ratis, with the commit indexes of all members. */
   AppendEntriesRequestProto heartbeat() throws IOException {
-    return inTerm(sender.newAppendEntriesRequest(sender.nextCall(), true));
+    return inTerm(announced(sender.newAppendEntriesRequest(sender.nextCall(), true)));
+  }
+
+  /** Adds the leader's history, unless the follower has accepted it with a heartbeat. */
+  private AppendEntriesRequestProto announced(AppendEntriesRequestProto request)
+      throws IOException {
+    return sender.heartbeats().isAccepted()
+        ? request
+        : request.toBuilder().mergeFrom(leaderships.announcement()).build();
   }
 
   /** Refuses a request that was made after the term: it may have parts of another leader's log. */

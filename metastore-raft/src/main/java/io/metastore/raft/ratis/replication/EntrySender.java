@@ -89,7 +89,8 @@ public final class EntrySender extends LogAppenderBase {
     this.role =
         new FollowerRole(getRaftLog(), division.getRaftConf().getPeer(follower.getId()) != null);
     this.term = division.getInfo().getCurrentTerm();
-    this.requests = new AppendRequests(this, new SendLimit(this, senders), term);
+    this.requests =
+        new AppendRequests(this, new SendLimit(this, senders), peers.leaderships(), term);
     this.heartbeats = new Heartbeats(this, requests, peers, connectivity);
     this.notices = new SnapshotNotices(this, peers, term, ANSWER_MAX);
     this.progress = new FollowerProgress(follower, peers.settings().member().incarnation(), term);

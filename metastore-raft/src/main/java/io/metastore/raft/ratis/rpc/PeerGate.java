@@ -70,7 +70,10 @@ final class PeerGate {
       return;
     }
     requireOtherMember(from);
-    admission.contacted(false);
+    if (!question.hasIntroduction()
+        || admission.handshake().mayBeVoter(from.member(), question.getIntroduction())) {
+      admission.contacted(false);
+    }
     if (question.hasJoin()) {
       requireSender(from, question.getJoin());
     } else if (!question.hasIntroduction()) {

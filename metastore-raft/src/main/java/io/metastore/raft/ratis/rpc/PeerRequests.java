@@ -1,5 +1,6 @@
 package io.metastore.raft.ratis.rpc;
 
+import io.metastore.core.message.LeaderHistory;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.raft.incarnation.AdmissionRounds;
 import io.metastore.raft.incarnation.Incarnation;
@@ -194,12 +195,7 @@ public final class PeerRequests {
     CompletableFuture<AppendEntriesReplyProto> reply;
     try {
       RaftServer.Division division = peers.division();
-      if (settings.member().identity().replica() && term >= division.getInfo().getCurrentTerm()) {
-        leaderHeardNanos = System.nanoTime();
-      }
-      if (division.getInfo().isLeader()) {
-        admission.forks().checkLeader(from.member(), term);
-      }
+      checkLeader(division, from.member(), request);
       reply =
           lock.runAppend(division, term, () -> appends.append(division, request))
               .thenCompose(done -> awaitRoom(division, request, body.length, done))
@@ -213,6 +209,25 @@ public final class PeerRequests {
             settings.metrics().peerReceiveFailed(from.member());
           }
         });
+  }
+
+  /** Refuses a leader with another history, and records that any other was heard. */
+  private void checkLeader(
+      RaftServer.Division division, long leader, AppendEntriesRequestProto request)
+      throws IOException {
+    long term = request.getLeaderTerm();
+    if (division.getInfo().isLeader()) {
+      admission.forks().checkLeader(leader, term);
+    }
+    if (request.getUnknownFields().hasField(LeaderHistory.LEADERSHIPS_FIELD_NUMBER)) {
+      peers.leaderships().checkLeader(leader, term, request.getUnknownFields().toByteArray());
+    }
+    if (term >= division.getInfo().getCurrentTerm()) {
+      peers.leaderships().heard(leader);
+      if (settings.member().identity().replica()) {
+        leaderHeardNanos = System.nanoTime();
+      }
+    }
   }
 
   private CompletableFuture<AppendEntriesReplyProto> awaitRoom(

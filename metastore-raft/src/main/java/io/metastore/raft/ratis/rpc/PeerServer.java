@@ -2,6 +2,7 @@ package io.metastore.raft.ratis.rpc;
 
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.incarnation.AdmissionRounds;
+import io.metastore.raft.incarnation.Leaderships;
 import io.metastore.raft.ratis.election.ConnectivityMonitor;
 import io.metastore.raft.ratis.election.ElectionRequests;
 import io.metastore.raft.ratis.election.ElectionTurns;
@@ -158,6 +159,11 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
     return settings;
   }
 
+  @Override
+  public Leaderships leaderships() {
+    return admission.handshake().leaderships();
+  }
+
   public Receivers receivers() {
     return receivers;
   }
@@ -277,6 +283,7 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
       // A platform thread, because it waits for the monitor of Ratis' server.
       tasks.forkPlatform("failover", () -> failover.run(port));
       tasks.fork("connections", () -> connectLoop(port));
+      tasks.fork("history", admission::checkHistory);
       tasks.fork("leader-contact", () -> connectivity.run(division()));
     }
     // A platform thread, because it waits for the monitor of Ratis' server.

@@ -58,11 +58,13 @@ final class RatisLocalLog implements LocalLog {
     boolean leads = division.getInfo().isLeader();
     LastEntry last = LastEntries.of(division);
     RaftConfiguration now = division.getRaftConf();
+    LastEntry committed = LastEntries.committed(division);
     long term = division.getInfo().getCurrentTerm();
     LogStanding.Builder standing =
         LogStanding.newBuilder()
             .setTerm(term)
             .setLast(last)
+            .setCommitted(committed)
             .setLeads(leads && term == before)
             .setBlank(isBlank(division, term, last));
     now.getCurrentPeers().forEach(peer -> standing.addVoters(RatisIds.member(peer.getId())));
@@ -99,6 +101,17 @@ final class RatisLocalLog implements LocalLog {
                 == Future.State.SUCCESS
         ? OptionalLong.of(now.getLogEntryIndex())
         : OptionalLong.empty();
+  }
+
+  @Override
+  public Optional<LastEntry> entryBeforeLeadership(long term) throws IOException {
+    RaftServer.Division division = peers.division();
+    if (LastEntries.of(division).getTerm() != term) {
+      return Optional.empty();
+    }
+    LastEntry previous = LastEntries.before(division, term);
+    // The leader of a later term may have replaced entries meanwhile.
+    return division.getInfo().getCurrentTerm() == term ? Optional.of(previous) : Optional.empty();
   }
 
   @Override

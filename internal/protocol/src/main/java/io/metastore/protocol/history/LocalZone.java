@@ -1,6 +1,7 @@
 package io.metastore.protocol.history;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.ZoneId;
@@ -8,6 +9,7 @@ import java.time.ZoneOffset;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -40,6 +42,7 @@ public final class LocalZone {
     String folder = environment.getOrDefault("TZDIR", "");
     return (name.startsWith("/") || !folder.isEmpty() ? ofFile(folder, name) : named(name))
         .or(() -> fixed(name))
+        .or(() -> name.startsWith("/") ? ofCopy(name) : Optional.empty())
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
@@ -61,6 +64,21 @@ public final class LocalZone {
     try {
       return named(
           Path.of(folder).resolve(name).toRealPath().toString().replaceFirst(".*/zoneinfo/", ""));
+    } catch (IOException | InvalidPathException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the zone of a copy of a file of the database, as containers have in /etc/localtime. */
+  private static Optional<ZoneId> ofCopy(String file) {
+    try {
+      for (String id : new TreeSet<>(ZoneId.getAvailableZoneIds())) {
+        Path original = Path.of("/usr/share/zoneinfo", id);
+        if (Files.exists(original) && Files.mismatch(original, Path.of(file)) < 0) {
+          return named(id);
+        }
+      }
+      return Optional.empty();
     } catch (IOException | InvalidPathException e) {
       return Optional.empty();
     }

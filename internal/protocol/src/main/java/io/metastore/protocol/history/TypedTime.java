@@ -13,6 +13,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.temporal.ChronoField;
 import java.time.zone.ZoneOffsetTransition;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -26,13 +27,12 @@ import java.util.regex.Pattern;
  *
  * <pre>
  *   now
- *   amount ... ago                            1h30m ago
- *   date [clock] [zone | offset]              2026-12-22 14:05 +01:00
- *   [today | yesterday] clock [zone]          yesterday 14:05
+ *   amount ... ago                  1h30m ago
+ *   day [clock] [zone | offset]     2026-12-22 14:05 +01:00
+ *   clock [zone | offset]           14:05
  * </pre>
  *
- * <p>An offset needs a date, because {@code yesterday -7} and {@code 09:00-10:00} mean something
- * else.
+ * <p>A day is a date, {@code today} or {@code yesterday}. The two words count in the typed zone.
  *
  * @param time in the zone that was typed or assumed; in UTC for an age
  * @param zoneAssumed true if the text has no zone, and would be another time in another zone
@@ -54,18 +54,18 @@ public record TypedTime(ZonedDateTime time, boolean zoneAssumed) {
   /** The date and the clock, both optional, and the rest. */
   private static final Pattern ABSOLUTE =
       Pattern.compile(
-          "(?is)(?:(?<year>\\d{4})(?<mark>[-/.])(?<month>\\d\\d?+)\\k<mark>(?<day>\\d\\d?+)(?!\\d)"
-              + "|(?<word>today|yesterday)\\b)?"
-              + "(?:(?:^|(?<=-\\d\\d?)T|(?<!^),? )(?<hour>\\d\\d?):(?<minute>\\d\\d)"
+          "(?is)(?:(?<year>\\d{4})[-/.](?<month>\\d\\d?+)[-/.](?<day>\\d\\d?+)(?!\\d)"
+              + "|(?<word>today|yesterday))?"
+              + "(?:(?:^|(?<!^)(?:T|,? ))(?<hour>\\d\\d?):(?<minute>\\d\\d)"
               + "(?::(?<second>\\d\\d)(?:[.,](?<fraction>\\d{1,9}))?)?(?: ?(?<half>[ap])m\\b)?)?"
               + "(?<rest>.*)");
 
   /** In the output of Go and of Java, the name of a zone follows the offset. */
   private static final Pattern OFFSET =
       Pattern.compile(
-          "(?i) ?(?:(?:UTC|GMT)(?=[-+])|(?=[-+]\\d\\d))(?<sign>[-+])"
-              + "(?<hours>\\d\\d?+)(?::?(?<minutes>00|30|45))?"
-              + "(?: (?<abbreviation>[a-z]+)|\\[(?<name>[-+\\w/]+)])?");
+          "(?i) ?(?<base>UTC|GMT)?(?<sign>[-+])"
+              + "(?<hours>\\d\\d?+)(?::?(?<minutes>00|30|45)(?::?00)?)?"
+              + "(?: (?<abbreviation>[a-z]+)|\\[(?<name>[-+:\\w/]+)])?");
 
   private static final Pattern ZONE = Pattern.compile("(?i) ?([a-z][-+\\w/]*)");
   private static final ZoneOffset WESTMOST = ZoneOffset.ofHours(-12);
@@ -84,7 +84,7 @@ public record TypedTime(ZonedDateTime time, boolean zoneAssumed) {
   }
 
   /**
-   * Parses a time. A date alone is the start of that day, and a time alone is of today.
+   * Parses a time. A day alone is the start of that day, and a time alone is of today.
    *
    * @param reader returns the zone to assume; called only if the time depends on that zone
    * @throws IllegalArgumentException if the text is no time, or could be two; the message has the
@@ -116,19 +116,19 @@ public record TypedTime(ZonedDateTime time, boolean zoneAssumed) {
   private static Duration age(String text) {
     Duration age = Duration.ZERO;
     Matcher amount = AMOUNT.matcher(text);
-    int larger = Integer.MAX_VALUE;
+    boolean afterM = false;
     for (int at = 0; at < text.length(); at = amount.end()) {
       if (!amount.region(at, text.length()).lookingAt()) {
         throw notUnderstood(
             text.substring(at), "write an age in s, m, h, d or w, such as '1h30m ago'");
       }
       int unit = UNIT_SECONDS.getOrDefault(Character.toLowerCase(amount.group(2).charAt(0)), 0);
-      if (unit >= larger) {
+      if (afterM && unit >= Duration.ofDays(1).toSeconds()) {
         // The m of 1m2d may mean months.
         throw notUnderstood(
             text.substring(at), "write an age from its largest unit to its smallest");
       }
-      larger = unit;
+      afterM |= amount.group(2).equals("m");
       String number = Objects.requireNonNullElse(amount.group(1), "1");
       age = age.plus(Duration.parse("PT" + number + "S").multipliedBy(unit));
     }
@@ -145,40 +145,44 @@ public record TypedTime(ZonedDateTime time, boolean zoneAssumed) {
       throw notUnderstood(text, EXAMPLES);
     }
     String rest = parts.group("rest");
-    boolean hasDate = parts.group("year") != null;
-    boolean hasClock = parts.group("hour") != null;
-    if (!hasDate && !hasClock) {
-      // Some programs mean midnight by the word alone, and others the present time of day.
-      throw rest.isEmpty()
-          ? new IllegalArgumentException("add a time of day, as in 'yesterday 00:00'")
-          : notUnderstood(rest, EXAMPLES);
-    }
     Matcher offset = OFFSET.matcher(rest);
-    // After a date alone, -14:05 may be a clock, and +10 a number of days.
-    if (hasDate && offset.matches() && (hasClock || rest.matches("\\+\\d\\d:\\d\\d"))) {
-      ZonedDateTime time = at(date(parts), parts, offset(offset));
+    if (offset.matches()) {
+      if (hasAnotherMeaning(offset, parts)) {
+        throw notUnderstood(rest, "it may not be an offset from UTC; " + EXAMPLES);
+      }
+      ZoneOffset zone = offset(offset);
+      ZonedDateTime time = at(date(parts, now, zone), parts, zone);
       requireSameZone(time, offset);
       return new TypedTime(time, false);
     }
     Optional<ZoneId> typed = zone(rest);
     ZoneId zone = typed.orElseGet(reader);
-    LocalDate date = hasDate ? date(parts) : today(now, zone, reader.get());
-    int daysBack = "yesterday".equalsIgnoreCase(parts.group("word")) ? 1 : 0;
-    return new TypedTime(at(date.minusDays(daysBack), parts, zone), typed.isEmpty());
+    return new TypedTime(at(date(parts, now, zone), parts, zone), typed.isEmpty());
   }
 
-  private static LocalDate date(Matcher parts) {
-    return LocalDate.of(number(parts, "year"), number(parts, "month"), number(parts, "day"));
-  }
-
-  private static LocalDate today(Instant now, ZoneId zone, ZoneId reader) {
-    LocalDate today = LocalDate.ofInstant(now, zone);
-    if (!today.equals(LocalDate.ofInstant(now, reader))) {
-      throw new IllegalArgumentException(
-          "the day is ambiguous, because %s and %s are on different days now; begin with a date"
-              .formatted(zone.equals(ZoneOffset.UTC) ? "UTC" : zone, reader));
+  /**
+   * Returns true if what looks like an offset may be a number of days ({@code yesterday -7}), a
+   * time of day ({@code yesterday-10:00}), or the end of a period ({@code 09:00-10:00}).
+   */
+  private static boolean hasAnotherMeaning(Matcher offset, Matcher parts) {
+    if (offset.group("base") != null) {
+      return false;
     }
-    return today;
+    if (parts.group("hour") == null) {
+      return offset.group("minutes") == null || offset.group().startsWith("-");
+    }
+    int endSeconds = 3600 * number(offset, "hours") + 60 * number(offset, "minutes");
+    return parts.group("year") == null
+        && offset.group().matches("-\\d\\d?(:.*)?")
+        && endSeconds > timeOfDay(parts).toSecondOfDay();
+  }
+
+  private static LocalDate date(Matcher parts, Instant now, ZoneId zone) {
+    if (parts.group("year") != null) {
+      return LocalDate.of(number(parts, "year"), number(parts, "month"), number(parts, "day"));
+    }
+    int daysBack = "yesterday".equalsIgnoreCase(parts.group("word")) ? 1 : 0;
+    return LocalDate.ofInstant(now, zone).minusDays(daysBack);
   }
 
   private static ZonedDateTime at(LocalDate date, Matcher parts, ZoneId zone) {
@@ -227,12 +231,11 @@ public record TypedTime(ZonedDateTime time, boolean zoneAssumed) {
     if (word == null) {
       return;
     }
-    DateTimeFormatter naming =
-        DateTimeFormatter.ofPattern(abbreviation == null ? "VV" : "zzz", Locale.US);
-    if (ZoneId.getAvailableZoneIds().stream()
-        .map(id -> time.withZoneSameInstant(ZoneId.of(id)))
-        .filter(there -> there.getOffset().equals(time.getOffset()))
-        .noneMatch(there -> naming.format(there).equalsIgnoreCase(word))) {
+    boolean same =
+        abbreviation == null
+            ? ZoneId.of(word).getRules().getOffset(time.toInstant()).equals(time.getOffset())
+            : mayAbbreviateZoneOf(time, word);
+    if (!same) {
       throw notUnderstood(
           word,
           "it is not a zone with the offset "
@@ -245,17 +248,25 @@ public record TypedTime(ZonedDateTime time, boolean zoneAssumed) {
     }
   }
 
+  private static boolean mayAbbreviateZoneOf(ZonedDateTime time, String word) {
+    DateTimeFormatter naming = DateTimeFormatter.ofPattern("zzz", Locale.US);
+    List<ZoneOffset> offsets =
+        ZoneId.getAvailableZoneIds().stream()
+            .map(id -> time.withZoneSameInstant(ZoneId.of(id)))
+            .filter(there -> naming.format(there).equalsIgnoreCase(word))
+            .map(ZonedDateTime::getOffset)
+            .toList();
+    // Java does not know every abbreviation, for example the German MEZ.
+    return offsets.isEmpty() ? word.matches("[A-Z]{2,4}[TZ]") : offsets.contains(time.getOffset());
+  }
+
   private static Optional<ZoneId> zone(String rest) {
     if (rest.isEmpty()) {
       return Optional.empty();
     }
     Matcher zone = ZONE.matcher(rest);
-    if (!zone.matches() || OFFSET.matcher(rest).matches()) {
-      throw notUnderstood(
-          rest,
-          OFFSET.matcher(rest).matches()
-              ? "an offset needs a date and a time of day; " + EXAMPLES
-              : EXAMPLES);
+    if (!zone.matches()) {
+      throw notUnderstood(rest, EXAMPLES);
     }
     String name = zone.group(1);
     if (name.matches("(?i)Z|UTC|GMT")) {

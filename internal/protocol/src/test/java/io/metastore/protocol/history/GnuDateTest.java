@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -85,6 +86,18 @@ final class GnuDateTest {
     }
   }
 
+  /** Makes the start of a day explicit, because date would take the present time of day. */
+  private static String withMidnight(String text) {
+    return text.replaceFirst("^(today|yesterday)(?!,? \\d)", "$1 00:00");
+  }
+
+  /** Returns false if the typed zone is on another day than TZ. Only date takes the day of TZ. */
+  private static boolean agreeOnToday(String text, Instant now, String zone) {
+    ZoneId typed = TypedTime.parse(text, now, () -> ZoneId.of(zone)).time().getZone();
+    return text.matches("\\d{4}.*|now")
+        || LocalDate.ofInstant(now, typed).equals(LocalDate.ofInstant(now, ZoneId.of(zone)));
+  }
+
   private static String pick(Random random, String choices) {
     String[] all = choices.split("\\|", -1);
     return all[random.nextInt(all.length)];
@@ -105,9 +118,12 @@ final class GnuDateTest {
     if (zone.equals("UTC")) {
       Stream.of(AGES.split("\\|", -1)).forEach(age -> distinct.add(age + " ago"));
     }
+    // For date, a T is a military zone unless it follows a date with hyphens.
+    distinct.removeIf(text -> text.matches("(.*/\\d+|today|yesterday)T.*"));
     List<String> texts = List.copyOf(distinct);
     Instant before = Instant.now();
-    List<Optional<Instant>> theirs = date(zone, texts);
+    List<Optional<Instant>> theirs =
+        date(zone, texts.stream().map(GnuDateTest::withMidnight).toList());
     Instant after = Instant.now();
     int compared = 0;
     List<String> misread = new ArrayList<>();
@@ -115,7 +131,11 @@ final class GnuDateTest {
       Instant earliest = ours(texts.get(i), before, zone).orElse(null);
       Instant latest = ours(texts.get(i), after, zone).orElse(null);
       Instant time = theirs.get(i).orElse(null);
-      if (earliest != null && latest != null && time != null) {
+      if (earliest != null
+          && latest != null
+          && time != null
+          && agreeOnToday(texts.get(i), before, zone)
+          && agreeOnToday(texts.get(i), after, zone)) {
         compared++;
         if (time.isBefore(earliest) || time.isAfter(latest.plusMillis(1))) {
           misread.add(texts.get(i) + " is " + time + ", not " + earliest);
@@ -165,5 +185,11 @@ final class GnuDateTest {
     Path link = folder.resolve("localtime");
     Files.createSymbolicLink(link, Path.of("/usr/share/zoneinfo/Asia/Tokyo"));
     assertEquals(ZoneId.of("Asia/Tokyo"), LocalZone.of(Map.of("TZ", ":" + link)));
+  }
+
+  @Test
+  void aCopyOfAZoneIsRecognised() throws IOException {
+    Path copy = Files.copy(Path.of("/usr/share/zoneinfo/Asia/Tokyo"), folder.resolve("localtime"));
+    assertEquals(ZoneId.of("Asia/Tokyo"), LocalZone.of(Map.of("TZ", ":" + copy)));
   }
 }

@@ -51,6 +51,25 @@ final class TypedTimeTest {
       2026-12-22T14:05+01:00[Europe/Paris] | 22T13:05:00   | false
       13:05 UTC                            | 22T13:05:00   | false
       1 day, 5 mins ago                    | 21T13:55:00   | false
+      today                                | 21T23:00:00   | true
+      yesterday                            | 20T23:00:00   | true
+      yesterday UTC                        | 21T00:00:00   | false
+      yesterday +02:00                     | 20T22:00:00   | false
+      yesterday 14:05+01:00                | 21T13:05:00   | false
+      today 14:05 -10                      | 23T00:05:00   | false
+      14:05-05:00                          | 22T19:05:00   | false
+      09:00 -10:00                         | 22T19:00:00   | false
+      14:05 Pacific/Auckland               | 23T01:05:00   | false
+      2026-12-22 -05:00                    | 22T05:00:00   | false
+      2026-12-22 UTC+2                     | 21T22:00:00   | false
+      2026-12-22 14:05 -1                  | 22T15:05:00   | false
+      2026-12-22 14:05+01:00:00            | 22T13:05:00   | false
+      2026-12-22 14:05 +0100 MEZ           | 22T13:05:00   | false
+      2026-12-22T14:05+01:00[GMT+01:00]    | 22T13:05:00   | false
+      2026/12/22T14:05                     | 22T13:05:00   | true
+      2026-12/22                           | 21T23:00:00   | true
+      30m 1h ago                           | 22T12:30:00   | false
+      5 min 1 day ago                      | 21T13:55:00   | false
       """)
   void timesAreReadAsPeopleTypeThem(String text, String utc, boolean zoneAssumed) {
     TypedTime time = parse(text);
@@ -78,18 +97,16 @@ final class TypedTimeTest {
       UTC                    | write a time
       yesterday -7 days      | -7 days' is not understood
       yesterday-7            | -7' is not understood
-      yesterday              | add a time of day
-      today 14:05 -10        | an offset needs a date
-      09:00-10:00            | an offset needs a date
-      2026-12-22 +10         | an offset needs a date
+      yesterday-10:00        | may not be an offset
+      09:00-10:00            | may not be an offset
+      2026-12-22 +10         | may not be an offset
+      today 14:05 -7 DAYS    | DAYS' is not understood
       2026-12-22 -10 days    | -10 days' is not understood
-      2026-12-22 14:05 -1    | -1' is not understood
       2026-12-22 14:05 +10 h | h' is not understood
       2026-12-22 14:05-15:00 | between -12:00 and +14:00
       2026-12-22 14:05+01 EST | EST' is not understood
       2026-12-22 14:05+01[Asia/Tokyo] | not a zone with the offset +01:00
-      14:05 Pacific/Auckland | different days
-      2026/12/22T14:05       | T14:05' is not understood
+      14:05+01[GMT+02:00]    | not a zone with the offset +01:00
       T14:05                 | T14:05' is not understood
       1m2d ago               | largest unit
       ''                     | write a time

@@ -22,6 +22,7 @@ public final class ReleaseRecorder {
       throw new IllegalArgumentException("release " + release + " is recorded already");
     }
     ApiStubs.writeAll(release.api());
+    Files.write(release.folder().resolve(TypeShapes.FILE), TypeShapes.lines(root));
     zipExamples(root.resolve("examples"), release.examples());
     Files.write(release.offers(), offers(root));
   }

@@ -120,7 +120,7 @@ final class PeerService {
       case SNAPSHOT_BEGIN ->
           store.isDistrusted()
               ? CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.CORRUPT))
-              : snapshots.begin(request.getFromReplica());
+              : snapshots.begin(request);
       case SNAPSHOT_PIECE -> snapshots.piece(request.getSnapshotPiece());
       case SNAPSHOT_END -> snapshots.end(request.getSnapshotEnd());
       case DIGESTS ->

@@ -43,6 +43,7 @@ import java.util.function.BooleanSupplier;
 final class StoreUpkeep {
   private final NodeOptions options;
   private final StoreFolders folders;
+  private final boolean replica;
   private final MemoryBudget memory;
   private final ReplaceableEngine engine;
   private final PublishedStore views;
@@ -63,6 +64,7 @@ final class StoreUpkeep {
       LargeReplies replies) {
     this.options = options;
     this.folders = directory.folders();
+    this.replica = directory.identity().replica();
     this.memory = memory;
     this.engine = engine;
     this.views = views;
@@ -77,12 +79,16 @@ final class StoreUpkeep {
             directory.path(),
             memory.pool(MemoryShare.SNAPSHOT_SORT),
             options.metrics());
-    peerSnapshots = new StoreSnapshots(engine, folders.snapshots(), StoreSnapshots.IDLE_MAX);
+    peerSnapshots =
+        new StoreSnapshots(
+            engine,
+            options.engine().provider().name(),
+            folders.snapshots(),
+            StoreSnapshots.IDLE_MAX);
     BooleanSupplier viewsHeld = () -> replies.holdsViews() || clientSnapshots.backlog().bytes() > 0;
     contents = new ContentSize(views::acquire, viewsHeld, System::nanoTime);
     // A replica has no quota, because its alarm would stop the puts of the whole cluster.
-    long quotaBytes =
-        directory.identity().replica() ? Quota.UNLIMITED : options.maintenance().quotaBytes();
+    long quotaBytes = replica ? Quota.UNLIMITED : options.maintenance().quotaBytes();
     quota = new Quota(quotaBytes, () -> engine.sizes().totalBytes(), System::nanoTime, contents);
   }
 
@@ -115,7 +121,7 @@ final class StoreUpkeep {
             peers, folders, kind.provider(), kind.settings(), memory, options.metrics());
     closing.add("snapshot", installer::discard);
     var followers = new StoreReplacement.Parts(engine, stateMachine, compactor, flusher);
-    return new StoreReplacement(installer, folders.current(), followers, scope);
+    return new StoreReplacement(installer, folders.current(), followers, scope, replica);
   }
 
   /** Forks the tasks. The log must be running. */

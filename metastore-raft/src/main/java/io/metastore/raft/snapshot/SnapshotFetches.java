@@ -3,8 +3,11 @@ package io.metastore.raft.snapshot;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
+import io.metastore.raft.options.FileErrors;
+import io.metastore.raft.options.StartException;
 import io.metastore.raft.transport.PeerAddress;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -15,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Fetches of snapshots that the log requests. They run one at a time, and the log may drop the
- * newest.
+ * newest. A fetch that cannot succeed fails the scope, and so stops the member.
  *
  * <p>Thread-safe; no method blocks.
  */
@@ -29,13 +32,17 @@ final class SnapshotFetches {
   }
 
   private final TaskScope scope;
+  private final boolean replica;
   // Held during a fetch, because all use the same folder.
   private final ReentrantLock fetching = new ReentrantLock();
+  // Guarded by fetching.
+  private final FetchBackoff backoff = new FetchBackoff();
   private final AtomicReference<@Nullable Fetch> newest = new AtomicReference<>();
 
   /** Creates fetches that run as tasks of a scope. */
-  SnapshotFetches(TaskScope scope) {
+  SnapshotFetches(TaskScope scope, boolean replica) {
     this.scope = scope;
+    this.replica = replica;
   }
 
   /**
@@ -55,7 +62,8 @@ final class SnapshotFetches {
     return fetch.snapshot.thenApply(SnapshotInstaller.Installed::state);
   }
 
-  private void run(Fetch fetch, SnapshotInstaller installer, PeerAddress from) throws IOException {
+  private void run(Fetch fetch, SnapshotInstaller installer, PeerAddress from)
+      throws IOException, StartException {
     fetch.thread = Thread.currentThread();
     try {
       fetching.lockInterruptibly();
@@ -71,27 +79,40 @@ final class SnapshotFetches {
     }
   }
 
-  private static void fetch(Fetch fetch, SnapshotInstaller installer, PeerAddress from)
-      throws InterruptedException, IOException {
+  private void fetch(Fetch fetch, SnapshotInstaller installer, PeerAddress from)
+      throws InterruptedException, IOException, StartException {
     if (fetch.snapshot.isDone()) {
       return;
     }
+    backoff.await();
     try {
       SnapshotInstaller.Installed installed = installer.fetch(from);
+      backoff.succeeded();
       if (!fetch.snapshot.complete(installed)) {
         installer.discard(installed);
       }
     } catch (IOException | RuntimeException e) {
       if (fetch.snapshot.completeExceptionally(e)) {
-        LogLine.warn(LOG)
-            .addKeyValue("from", from)
-            .setCause(e)
-            .log("snapshot not received, the leader will offer it again");
+        failed(from, e);
       }
-    } catch (Error e) {
+    } catch (StartException | Error e) {
       fetch.snapshot.completeExceptionally(e);
       throw e;
     }
+  }
+
+  private void failed(PeerAddress from, Exception failure) throws IOException {
+    Duration pause = backoff.failed(failure);
+    // Any other member waits for room, because the cluster may need its vote.
+    if (replica && FetchBackoff.isFullDisk(failure)) {
+      throw new IOException("this replica needs a larger disk for the leader's snapshot", failure);
+    }
+    LogLine.warn(LOG)
+        .addKeyValue("from", from)
+        .addKeyValue("because", FileErrors.describeRootCause(failure))
+        .addKeyValue("pause-ms", pause.toMillis())
+        .log("snapshot not received, the leader will offer it again");
+    LOG.debug("snapshot not received", failure);
   }
 
   /** Drops the newest snapshot: cancels its fetch, or discards it if it is complete. */

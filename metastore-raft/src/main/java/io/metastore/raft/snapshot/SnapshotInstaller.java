@@ -21,6 +21,7 @@ import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.options.DescriptorShares;
+import io.metastore.raft.options.StartException;
 import io.metastore.raft.peer.PeerClient;
 import io.metastore.raft.transport.PeerAddress;
 import java.io.IOException;
@@ -101,17 +102,21 @@ public final class SnapshotInstaller {
    * Fetches a snapshot and opens a store with its contents.
    *
    * @throws IOException if the member does not send it, or a file is damaged on the way
+   * @throws StartException if the member has another engine
    */
-  Installed fetch(PeerAddress from) throws IOException, InterruptedException {
+  Installed fetch(PeerAddress from) throws IOException, InterruptedException, StartException {
     metrics.snapshotInstalling(true);
     try {
       return install(from);
     } finally {
       metrics.snapshotInstalling(false);
+      // A part of a snapshot must not keep the disk full until the next attempt.
+      StoreFolders.delete(folders.incoming());
     }
   }
 
-  private Installed install(PeerAddress from) throws IOException, InterruptedException {
+  private Installed install(PeerAddress from)
+      throws IOException, InterruptedException, StartException {
     discard();
     Path snapshot = folders.incoming();
     FileTrees.delete(snapshot);
@@ -160,7 +165,9 @@ public final class SnapshotInstaller {
       try {
         return ask(
             from,
-            PeerRequest.newBuilder().setSnapshotBegin(PeerNothing.getDefaultInstance()),
+            PeerRequest.newBuilder()
+                .setSnapshotBegin(PeerNothing.getDefaultInstance())
+                .setEngine(provider.name()),
             BEGIN_MAX);
       } catch (IOException e) {
         if (!(e.getCause() instanceof ExecutionException failed
@@ -173,19 +180,43 @@ public final class SnapshotInstaller {
     }
   }
 
-  private long receive(PeerAddress from, Path into) throws IOException, InterruptedException {
+  private long receive(PeerAddress from, Path into)
+      throws IOException, InterruptedException, StartException {
     PeerResponse begun = begin(from);
+    if (!begun.getOtherEngine().isEmpty()) {
+      throw new StartException(
+          "storage",
+          provider.name(),
+          "this member needs a snapshot of the leader's store, which only the leader's engine can"
+              + " read; empty the data directory, and start with --storage="
+              + begun.getOtherEngine());
+    }
     try {
-      long bytes = 0;
+      long bytes = begun.getFilesList().stream().mapToLong(SnapshotFile::getBytes).sum();
+      requireRoom(into, bytes);
       for (SnapshotFile file : begun.getFilesList()) {
         receive(from, begun.getNumber(), file, into);
-        bytes += file.getBytes();
       }
       return bytes;
     } finally {
       // Not awaited, because the leader removes an idle snapshot anyway.
       CompletableFuture<PeerResponse> unused =
           peers.ask(from, PeerRequest.newBuilder().setSnapshotEnd(begun.getNumber()), PIECE_MAX);
+    }
+  }
+
+  private static void requireRoom(Path folder, long bytes) throws IOException {
+    long freeBytes = folder.toFile().getUsableSpace();
+    // A file system that does not tell its size reports 0.
+    if (freeBytes < bytes && folder.toFile().getTotalSpace() > 0) {
+      throw new IOException(
+          "no space left in "
+              + folder
+              + ": the snapshot has "
+              + Math.ceilDiv(bytes, 1 << 20)
+              + " MiB, and "
+              + (freeBytes >> 20)
+              + " MiB are free");
     }
   }
 

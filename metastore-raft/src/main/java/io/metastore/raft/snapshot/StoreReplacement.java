@@ -48,13 +48,15 @@ public final class StoreReplacement {
    *
    * @param folder folder of the present store
    * @param scope scope of the tasks that fetch a snapshot and remove a store
+   * @param replica true if this member stops when its disk has no room for a snapshot
    */
-  public StoreReplacement(SnapshotInstaller installer, Path folder, Parts parts, TaskScope scope) {
+  public StoreReplacement(
+      SnapshotInstaller installer, Path folder, Parts parts, TaskScope scope, boolean replica) {
     this.installer = installer;
     this.folder = folder;
     this.parts = parts;
     this.scope = scope;
-    this.fetches = new SnapshotFetches(scope);
+    this.fetches = new SnapshotFetches(scope, replica);
   }
 
   /** Fetches a snapshot from the member at an address. Returns the state in it. */

@@ -6,6 +6,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.file.FileTrees;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.core.consensus.Backlog;
+import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.SnapshotFile;
 import io.metastore.core.message.SnapshotPiece;
@@ -67,6 +68,7 @@ public final class StoreSnapshots implements AutoCloseable {
   private record Snapshot(Path directory, AtomicLong usedNanos, boolean ofReplica) {}
 
   private final StorageEngine engine;
+  private final String engineName;
   private final Path directory;
   private final Duration idleMax;
   // Checkpoints and reads are native calls and file access: they would pin virtual threads.
@@ -80,7 +82,8 @@ public final class StoreSnapshots implements AutoCloseable {
    * @param directory directory of the snapshots; created if it does not exist
    * @param idleMax time without requests after which a snapshot is removed
    */
-  public StoreSnapshots(StorageEngine engine, Path directory, Duration idleMax) {
+  public StoreSnapshots(StorageEngine engine, String engineName, Path directory, Duration idleMax) {
+    this.engineName = engineName;
     this.engine = engine;
     this.directory = directory;
     this.idleMax = idleMax;
@@ -110,8 +113,15 @@ public final class StoreSnapshots implements AutoCloseable {
         (long) SNAPSHOTS_MAX * PIECE_BYTES_MAX);
   }
 
+  /** Answers a request for a snapshot. Makes none that the sender's engine could not read. */
+  public CompletableFuture<PeerResponse.Builder> begin(PeerRequest request) {
+    return request.getEngine().isEmpty() || request.getEngine().equals(engineName)
+        ? begin(request.getFromReplica())
+        : CompletableFuture.completedFuture(PeerResponse.newBuilder().setOtherEngine(engineName));
+  }
+
   /** Makes a snapshot. The response has its number and the list of its files. */
-  public CompletableFuture<PeerResponse.Builder> begin(boolean forReplica) {
+  CompletableFuture<PeerResponse.Builder> begin(boolean forReplica) {
     return run(
         () -> {
           removeIdle();

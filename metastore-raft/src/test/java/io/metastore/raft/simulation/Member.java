@@ -156,7 +156,7 @@ final class Member {
         PeerServices.of(
             new LeaseRenewer(consensus, expirer[0], LeasePeers.NONE, timer, NodeMetrics.NONE),
             membership,
-            new StoreSnapshots(disk, Path.of("."), StoreSnapshots.IDLE_MAX),
+            new StoreSnapshots(disk, "memory", Path.of("."), StoreSnapshots.IDLE_MAX),
             stateMachine);
     store =
         newStore(

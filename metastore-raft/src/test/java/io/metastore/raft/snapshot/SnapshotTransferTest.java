@@ -18,6 +18,7 @@ import io.metastore.api.storage.WriteBatch;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
+import io.metastore.core.message.SnapshotFile;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.Damage;
 import io.metastore.raft.Figures;
@@ -81,7 +82,8 @@ final class SnapshotTransferTest {
     WriteBatch batch = new WriteBatch();
     batch.put(Keyspace.META, KEY, new byte[VALUE_BYTES]);
     source.commit(batch);
-    snapshots = new StoreSnapshots(source, temp.resolve("snapshots"), StoreSnapshots.IDLE_MAX);
+    snapshots =
+        new StoreSnapshots(source, engine, temp.resolve("snapshots"), StoreSnapshots.IDLE_MAX);
     folders = new StoreFolders(Files.createDirectories(temp.resolve("member")));
     Path unused = Files.createDirectories(folders.current());
   }
@@ -122,7 +124,7 @@ final class SnapshotTransferTest {
 
   private CompletableFuture<PeerResponse.Builder> answer(PeerRequest.Builder question) {
     return switch (question.getCallCase()) {
-      case SNAPSHOT_BEGIN -> snapshots.begin(false);
+      case SNAPSHOT_BEGIN -> snapshots.begin(question.build());
       case SNAPSHOT_PIECE -> snapshots.piece(question.getSnapshotPiece());
       case SNAPSHOT_END -> snapshots.end(question.getSnapshotEnd());
       default -> throw new IllegalStateException(question.toString());
@@ -245,7 +247,7 @@ final class SnapshotTransferTest {
   @Test
   void aRestoreThatFailsLeavesNothingAndNobodyWaiting() throws Exception {
     restoreFails.set(true);
-    SnapshotFetches fetches = new SnapshotFetches(scope);
+    SnapshotFetches fetches = new SnapshotFetches(scope, false);
     CompletableFuture<?> fetched = fetches.start(installer(), LEADER);
     TestThreads.await("it has failed", fetched::isCompletedExceptionally);
     assertTrue(scope.failure().isEmpty(), "the leader asks again");
@@ -255,7 +257,7 @@ final class SnapshotTransferTest {
 
   @Test
   void aSnapshotThatIsDroppedIsClosedBeforeAndAfterItHasCome() throws Exception {
-    SnapshotFetches fetches = new SnapshotFetches(scope);
+    SnapshotFetches fetches = new SnapshotFetches(scope, false);
     SnapshotInstaller installer = installer();
     CompletableFuture<?> late = fetches.start(installer, LEADER);
     TestThreads.await("it has come", late::isDone);
@@ -285,6 +287,39 @@ final class SnapshotTransferTest {
     assertFalse(next.isCompletedExceptionally());
     installer.discard();
     assertNothingCounts();
+  }
+
+  @Test
+  void aMemberWithAnotherEngineStopsBeforeTheLeaderMakesASnapshot() throws Exception {
+    var unused = new SnapshotFetches(scope, false).start(installer("rocksdb"), LEADER);
+    TestThreads.await("the member stops", () -> scope.failure().isPresent());
+    assertTrue(scope.failure().toString().contains("start with --storage=memory"));
+    assertFalse(Files.exists(temp.resolve("snapshots")));
+  }
+
+  @Test
+  void aSnapshotThatDoesNotFitIsNotFetchedAndStopsOnlyAReplica() throws Exception {
+    var huge = SnapshotFile.newBuilder().setName("huge").setBytes(1L << 62).build();
+    wire = answer -> answer.toBuilder().addFiles(huge).build();
+    var ofVoter = new SnapshotFetches(scope, false).start(installer(), LEADER);
+    var refusal = assertThrows(ExecutionException.class, ofVoter::get);
+    assertTrue(refusal.toString().contains("MiB are free"), refusal::toString);
+    scope.join();
+
+    var unused = new SnapshotFetches(scope, true).start(installer(), LEADER);
+    TestThreads.await("the replica stops", () -> scope.failure().isPresent());
+    assertTrue(scope.failure().toString().contains("needs a larger disk"));
+  }
+
+  @Test
+  void thePauseAfterAFailedFetchGrows() {
+    restoreFails.set(true);
+    SnapshotFetches fetches = new SnapshotFetches(scope, true);
+    long began = System.nanoTime();
+    for (int i = 0; i < 3; i++) {
+      assertThrows(ExecutionException.class, fetches.start(installer(), LEADER)::get);
+    }
+    assertTrue(System.nanoTime() - began >= Duration.ofMillis(250 + 500).toNanos());
   }
 
   @Test
@@ -320,7 +355,7 @@ final class SnapshotTransferTest {
   @Test
   void aSnapshotThatNobodyAsksForAnyMoreIsRemoved() throws Exception {
     try (StoreSnapshots idle =
-        new StoreSnapshots(source, temp.resolve("idle"), Duration.ofMillis(50))) {
+        new StoreSnapshots(source, "memory", temp.resolve("idle"), Duration.ofMillis(50))) {
       PeerResponse begun = idle.begin(false).get().build();
       assertTrue(begun.getFilesCount() > 0);
       idle.start(scope);

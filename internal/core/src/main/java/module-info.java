@@ -47,6 +47,7 @@ module io.metastore.core {
       io.metastore.app,
       io.metastore.raft;
   exports io.metastore.core.txn to
-      io.metastore.app;
+      io.metastore.app,
+      io.metastore.raft;
   exports io.metastore.core.watch;
 }

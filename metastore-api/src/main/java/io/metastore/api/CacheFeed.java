@@ -92,7 +92,39 @@ final class CacheFeed {
 
   /** Reads all keys for the first time, with the store's own timeout. */
   void begin() {
-    list(store);
+    if (store.isLocalCopy()) {
+      // This waits until a starting replica has either caught up or found no leader.
+      store.watch(WatchOptions.of(keys)).close();
+    }
+    if (isCopyWithoutLeader()) {
+      listCopy();
+      return;
+    }
+    try {
+      list(store);
+    } catch (UnavailableException e) {
+      if (!isCopyWithoutLeader()) {
+        throw e;
+      }
+      listCopy();
+    }
+  }
+
+  private boolean isCopyWithoutLeader() {
+    return store.isLocalCopy() && store.status().raft().leaderId() == 0;
+  }
+
+  /** Begins with the keys of the local copy. The cache is out of touch until it can list again. */
+  private void listCopy() {
+    Range local = Range.of(keys).serializable();
+    long revision = store.range(local.countOnly()).revision();
+    NavigableMap<Bytes, KeyValue> list = new TreeMap<>();
+    store.stream(local.at(revision)).forEach(entry -> list.put(entry.key(), entry));
+    listeners.publish(() -> contents.replace(revision, list, false));
+    mustList = true;
+    failure = MetastoreException.of(ErrorCode.NO_LEADER);
+    confirmedNanos = System.nanoTime() - stalenessNanos;
+    reportContact();
   }
 
   /** Follows the store until the cache or the store is closed. */

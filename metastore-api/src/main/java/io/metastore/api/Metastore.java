@@ -199,6 +199,11 @@ public interface Metastore extends AutoCloseable {
   /** Returns the URLs at which other programs reach this store; empty if only this JVM can. */
   List<URI> endpoints();
 
+  /** Returns true if this store is a replica in this JVM. Its caches open without a leader. */
+  default boolean isLocalCopy() {
+    return false;
+  }
+
   /**
    * Returns the failure that stopped the store, for example a {@link
    * io.metastore.api.storage.StorageException} for a failing disk. Empty while the store works, and
@@ -359,9 +364,8 @@ public interface Metastore extends AutoCloseable {
   /** Changes a text by compare-and-set; see {@link #update(Bytes, Function)}. */
   default KeyValue update(String key, Function<Optional<String>, String> change) {
     Arguments.present(change, "change");
-    return update(
-        Bytes.of(Arguments.present(key, "key")),
-        old -> Bytes.of(UpdateLoop.result(change.apply(old.map(Bytes::utf8)))));
+    Bytes bytes = Bytes.of(Arguments.present(key, "key"));
+    return update(bytes, old -> Bytes.of(UpdateLoop.result(change.apply(old.map(Bytes::utf8)))));
   }
 
   /**

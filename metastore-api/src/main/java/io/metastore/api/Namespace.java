@@ -134,6 +134,11 @@ final class Namespace implements Metastore {
   }
 
   @Override
+  public boolean isLocalCopy() {
+    return store.isLocalCopy();
+  }
+
+  @Override
   public List<URI> endpoints() {
     return store.endpoints();
   }

@@ -21,7 +21,8 @@ import java.util.concurrent.TimeUnit;
  * or not at all. Its revision decreases only if the store was restored or replaced. It lists the
  * keys, watches them, and lists them again if a compaction has removed changes that it has not
  * seen, and after a restore. During an outage it keeps its last state and is not {@linkplain
- * #isInTouch() in touch}.
+ * #isInTouch() in touch}. On a {@linkplain Metastore#isLocalCopy() local copy} it also opens during
+ * an outage.
  *
  * <p>All entries are held in memory. The cache has one thread, which ends when the cache or the
  * store is closed. Reads return the last state afterwards. Thread-safe.

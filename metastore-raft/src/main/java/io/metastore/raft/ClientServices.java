@@ -79,7 +79,8 @@ final class ClientServices {
         new ReplicatedStore(
             new ReplicatedStore.Parts(
                 views, consensus, watches, leases, readers.scans, maintenance, settings),
-            readers.replies);
+            readers.replies,
+            replication::isStalled);
     auth = new AuthFacade(views, consensus, store, tokens);
   }
 

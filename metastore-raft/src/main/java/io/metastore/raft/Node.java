@@ -92,10 +92,27 @@ public interface Node extends AutoCloseable {
 
   /**
    * Returns true if this member is a replica whose lag has exceeded half the request timeout, and
-   * which has not caught up since. Writes and linearizable reads then fail with {@code NO_LEADER}.
+   * which has not caught up since. If it also hears no leader, writes and linearizable reads fail
+   * with {@code NO_LEADER}.
    */
   default boolean isFarBehind() {
     return false;
+  }
+
+  /**
+   * Returns true if this member knows a leader, but cannot reach it or catch up with it within half
+   * the request timeout.
+   */
+  default boolean isStalled() {
+    return false;
+  }
+
+  /**
+   * Returns true if this member knows that it is a learner until an operator promotes it. It is
+   * false for a replica, and for a new voter that has no vote yet.
+   */
+  default boolean staysLearner() {
+    return !isReplica() && consensus().learner();
   }
 
   /**

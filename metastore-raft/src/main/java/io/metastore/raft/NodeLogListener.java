@@ -67,6 +67,10 @@ final class NodeLogListener implements LogListener {
   public void committed(long index) {
     try {
       directory.logMark().committed(index);
+      if (directory.identity().replica()) {
+        // After a crash its readers find what they have seen. No commit waits for a replica.
+        directory.logMark().flush();
+      }
     } catch (StorageException e) {
       failed.accept(e);
     }

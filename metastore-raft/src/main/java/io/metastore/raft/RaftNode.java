@@ -261,6 +261,16 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
   }
 
   @Override
+  public boolean isStalled() {
+    return replication.isStalled();
+  }
+
+  @Override
+  public boolean staysLearner() {
+    return replication.staysLearner();
+  }
+
+  @Override
   public Map<Long, Boolean> followers() {
     return replication.ratis().followers().active(options.tuning().leaderMissedWithin());
   }

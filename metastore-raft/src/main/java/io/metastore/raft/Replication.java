@@ -23,6 +23,7 @@ import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.disk.MemberDisks;
 import io.metastore.raft.lifecycle.CatchUpGate;
 import io.metastore.raft.lifecycle.LeaderHandover;
+import io.metastore.raft.lifecycle.LocalStore;
 import io.metastore.raft.lifecycle.ReplicaLag;
 import io.metastore.raft.lifecycle.Startup;
 import io.metastore.raft.log.ProposeStage;
@@ -32,6 +33,7 @@ import io.metastore.raft.maintenance.LogDemand;
 import io.metastore.raft.membership.ClusterLog;
 import io.metastore.raft.membership.Membership;
 import io.metastore.raft.options.ArchiveOptions;
+import io.metastore.raft.options.ClusterEntry;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.PeerUrls;
 import io.metastore.raft.options.StartException;
@@ -73,6 +75,9 @@ final class Replication {
   /** Limits the time by which a token can outlive its TTL on a member that lags. */
   private static final int BARRIERS_PER_TOKEN_TTL = 60;
 
+  /** Limits the time until a member notices that it cannot serve. */
+  private static final Duration BARRIER_INTERVAL_MAX = Duration.ofSeconds(5);
+
   private final NodeOptions options;
   private final DataDirectory directory;
   private final MemberDisks disks;
@@ -90,6 +95,7 @@ final class Replication {
   private final ReplicaLag replicaLag;
   private final CatchUpGate catchUp;
   private final Startup startup;
+  private final LocalStore localStore;
   private final Membership membership;
   private final @Nullable Archiver archiver;
 
@@ -127,15 +133,18 @@ final class Replication {
         new ReadBarrier(
             log, timer, Readers.WAITING_MAX, tuning.requestTimeout(), options.metrics());
     boolean replica = directory.identity().replica();
-    replicaLag = new ReplicaLag(replica, tuning, System::nanoTime);
+    replicaLag = new ReplicaLag(replica, tuning, () -> log.status().hasLeader(), System::nanoTime);
     consensus = replicaLag.guard(new Consensus(proposer, barrier, log::status, clock));
     ownBarrier = new ReadBarrier(log, timer, 1, tuning.peerTimeout(), NodeMetrics.NONE);
-    Duration share = tuning.tokenTtl().dividedBy(BARRIERS_PER_TOKEN_TTL);
+    Duration share =
+        Collections.min(
+            List.of(tuning.tokenTtl().dividedBy(BARRIERS_PER_TOKEN_TTL), BARRIER_INTERVAL_MAX));
     Duration election = tuning.electionTimeout();
     Duration interval = replica ? election : Collections.max(List.of(share, election));
     catchUp =
         new CatchUpGate(
             ownBarrier, views, () -> log.status().hasLeader(), timer, interval, replicaLag);
+    localStore = new LocalStore(directory, tuning, catchUp, views, log);
     var entries = new RatisLogReader(ratis);
     startup = new Startup(options, directory.path(), catchUp, views, log, entries, ratis::isIntact);
     ClusterLog cluster = new RatisMembership(ratis);
@@ -192,6 +201,7 @@ final class Replication {
     scope.fork("deposed-leaders", log::abandonDeposedLoop);
     scope.fork("catch-up-gate", catchUp::run);
     scope.fork("startup", startup::run);
+    scope.fork("recovery", () -> localStore.recover(ratis));
     scope.fork("cluster-clock", () -> clock.run(peers, this::timekeepers, log::status));
     membership.start(scope);
     replicaLag.start(scope, options.member().name(), barrier);
@@ -258,6 +268,31 @@ final class Replication {
     return false;
   }
 
+  /** See {@link Node#isStalled}. */
+  boolean isStalled() {
+    TuningOptions tuning = options.tuning();
+    Duration limit =
+        Collections.max(List.of(tuning.requestTimeout().dividedBy(2), tuning.leaderMissedWithin()));
+    return catchUp.isStalledFor(limit) || (replicaLag.isFarBehind() && log.status().hasLeader());
+  }
+
+  /** See {@link Node#staysLearner}. */
+  boolean staysLearner() {
+    if (directory.identity().replica()
+        || !log.status().learner()
+        || options.cluster().entry().may(ClusterEntry.Right.PROMOTE_ITSELF)
+        || !catchUp.isCurrent()) {
+      return false;
+    }
+    try (PublishedView view = views.acquire()) {
+      return MemberTable.find(view.view(), directory.identity().memberId())
+          .filter(Member::getIsLearner)
+          .isPresent();
+    } catch (MetastoreException closed) {
+      return false; // the call fails in the same way when it reaches the store
+    }
+  }
+
   /** See {@link Node#ready}. */
   CompletableFuture<Void> ready() {
     return startup.ready();
@@ -307,6 +342,10 @@ final class Replication {
 
   ReplicaLag replicaLag() {
     return replicaLag;
+  }
+
+  LocalStore localStore() {
+    return localStore;
   }
 
   CatchUpGate catchUp() {

@@ -53,7 +53,8 @@ final class DataCopies {
     TestThreads.await("the log's mark is at " + index, () -> mark(directory) >= index);
   }
 
-  private static long mark(Path directory) {
+  /** Returns the index in the mark of a node's log. */
+  static long mark(Path directory) {
     try {
       return LogMark.open(directory.resolve("log-mark")).index();
     } catch (IOException e) {

@@ -5,13 +5,15 @@ import io.metastore.api.storage.StorageSizes;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.core.quota.Alarms;
+import io.metastore.protocol.StatusTexts;
 
 /** Builder of the response to {@code Status}. Stateless. */
 final class MemberStatus {
   private MemberStatus() {}
 
   /** Returns what a member knows about itself, without asking other members. */
-  static StatusResponse of(ReplicatedStore.Parts parts, ReadPath reads, String storageVersion) {
+  static StatusResponse of(
+      ReplicatedStore.Parts parts, ReadPath reads, String storageVersion, boolean stalled) {
     ConsensusStatus status = parts.consensus().status();
     StorageSizes stored = parts.maintenance().sizes().get();
     String version = parts.settings().serverVersion();
@@ -32,6 +34,8 @@ final class MemberStatus {
             .setDowngradeInfo(reads.downgrade());
     if (!status.hasLeader()) {
       response.addErrors(ErrorCode.NO_LEADER.text());
+    } else if (stalled) {
+      response.addErrors(StatusTexts.STALLED);
     }
     reads.alarms().forEach(alarm -> response.addErrors(Alarms.text(alarm)));
     return response.build();

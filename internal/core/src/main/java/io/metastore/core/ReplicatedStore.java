@@ -61,6 +61,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -75,6 +76,7 @@ public final class ReplicatedStore implements MetadataStore {
   private final WritePath writes;
   private final ReadPath reads;
   private final LargeReplies replies;
+  private final BooleanSupplier stalled;
   private final KeyFacade keys;
   private final LeaseFacade leases;
 
@@ -92,10 +94,16 @@ public final class ReplicatedStore implements MetadataStore {
    * @param replies the caller keeps ownership
    */
   public ReplicatedStore(Parts parts, LargeReplies replies) {
-    this(parts, replies, Identity.TRUSTED);
+    this(parts, replies, () -> false);
   }
 
-  private ReplicatedStore(Parts parts, LargeReplies replies, Identity identity) {
+  /** Creates the façade of a member that can tell when it does not keep up with its leader. */
+  public ReplicatedStore(Parts parts, LargeReplies replies, BooleanSupplier stalled) {
+    this(parts, replies, stalled, Identity.TRUSTED);
+  }
+
+  private ReplicatedStore(
+      Parts parts, LargeReplies replies, BooleanSupplier stalled, Identity identity) {
     Caller caller = new Caller(identity, parts.views());
     this.parts = parts;
     this.identity = identity;
@@ -109,6 +117,7 @@ public final class ReplicatedStore implements MetadataStore {
             caller,
             parts.settings().replyBytesMax());
     this.replies = replies;
+    this.stalled = stalled;
     this.keys = new KeyFacade(reads, writes, replies, parts.settings());
     this.leases =
         new LeaseFacade(
@@ -189,7 +198,7 @@ public final class ReplicatedStore implements MetadataStore {
 
   @Override
   public ReplicatedStore as(Identity identity) {
-    return new ReplicatedStore(parts, replies, identity);
+    return new ReplicatedStore(parts, replies, stalled, identity);
   }
 
   /** Returns the path into the log, for the façades beside this one. */
@@ -373,6 +382,6 @@ public final class ReplicatedStore implements MetadataStore {
 
   @Override
   public StatusResponse status() {
-    return MemberStatus.of(parts, reads, storageVersion());
+    return MemberStatus.of(parts, reads, storageVersion(), stalled.getAsBoolean());
   }
 }

@@ -122,6 +122,11 @@ public final class LogMark implements AutoCloseable {
   /** Writes the last index. */
   @Override
   public void close() {
+    flush();
+  }
+
+  /** Writes the last index now, so that it survives the end of the process. */
+  public void flush() {
     if (committed > written) {
       write(false);
     }

@@ -34,6 +34,7 @@ import io.metastore.core.message.StatusResponse;
 import io.metastore.core.task.Failures;
 import io.metastore.protocol.typed.AdminPort;
 import io.metastore.raft.Node;
+import io.metastore.raft.ProgramGate;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
@@ -43,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Administration through a node in this JVM, with all rights. Thread-safe. */
@@ -50,57 +52,59 @@ record NodeAdminPort(Supplier<Node> node) implements AdminPort {
   @Override
   public CompletableFuture<MemberListResponse> members(
       MemberListRequest request, Duration timeout) {
-    return node.get().cluster().memberList(request, timeout);
+    return request.getLinearizable()
+        ? withLeader(timeout, left -> node.get().cluster().memberList(request, left))
+        : node.get().cluster().memberList(request, timeout);
   }
 
   @Override
   public CompletableFuture<MemberAddResponse> add(MemberAddRequest request, Duration timeout) {
-    return node.get().cluster().memberAdd(request, timeout);
+    return withLeader(timeout, left -> node.get().cluster().memberAdd(request, left));
   }
 
   @Override
   public CompletableFuture<?> promote(MemberPromoteRequest request, Duration timeout) {
-    return node.get().cluster().memberPromote(request, timeout);
+    return withLeader(timeout, left -> node.get().cluster().memberPromote(request, left));
   }
 
   @Override
   public CompletableFuture<?> update(MemberUpdateRequest request, Duration timeout) {
-    return node.get().cluster().memberUpdate(request, timeout);
+    return withLeader(timeout, left -> node.get().cluster().memberUpdate(request, left));
   }
 
   @Override
   public CompletableFuture<?> remove(MemberRemoveRequest request, Duration timeout) {
-    return node.get().cluster().memberRemove(request, timeout);
+    return withLeader(timeout, left -> node.get().cluster().memberRemove(request, left));
   }
 
   @Override
   public CompletableFuture<AlarmResponse> alarm(AlarmRequest request, Duration timeout) {
-    return node.get().store().alarm(request, timeout);
+    return withLeader(timeout, left -> node.get().store().alarm(request, left));
   }
 
   @Override
   public CompletableFuture<AuthUserGetResponse> user(AuthUserGetRequest request, Duration timeout) {
-    return node.get().auth().userGet(Identity.TRUSTED, request);
+    return withLeader(timeout, left -> node.get().auth().userGet(Identity.TRUSTED, request));
   }
 
   @Override
   public CompletableFuture<AuthRoleGetResponse> role(AuthRoleGetRequest request, Duration timeout) {
-    return node.get().auth().roleGet(Identity.TRUSTED, request);
+    return withLeader(timeout, left -> node.get().auth().roleGet(Identity.TRUSTED, request));
   }
 
   @Override
   public CompletableFuture<AuthStatusResponse> authStatus(Duration timeout) {
-    return node.get().auth().status();
+    return withLeader(timeout, left -> node.get().auth().status());
   }
 
   @Override
   public CompletableFuture<AuthUserListResponse> users(Duration timeout) {
-    return node.get().auth().userList(Identity.TRUSTED);
+    return withLeader(timeout, left -> node.get().auth().userList(Identity.TRUSTED));
   }
 
   @Override
   public CompletableFuture<AuthRoleListResponse> roles(Duration timeout) {
-    return node.get().auth().roleList(Identity.TRUSTED);
+    return withLeader(timeout, left -> node.get().auth().roleList(Identity.TRUSTED));
   }
 
   @Override
@@ -117,7 +121,9 @@ record NodeAdminPort(Supplier<Node> node) implements AdminPort {
           .clearPassword()
           .setHashedPassword(hash(command.getUserChangePassword().getPassword()));
     }
-    return node.get().auth().change(Identity.TRUSTED, hashed.build(), Message.class, timeout);
+    return withLeader(
+        timeout,
+        left -> node.get().auth().change(Identity.TRUSTED, hashed.build(), Message.class, left));
   }
 
   /** Only a port for clients checks passwords, so its provider hashes them. */
@@ -151,6 +157,11 @@ record NodeAdminPort(Supplier<Node> node) implements AdminPort {
     return isSelf(leader)
         ? node.get().cluster().moveLeader(request, timeout)
         : ask(leader, PeerRequest.newBuilder().setMoveLeader(request.getTargetID()), timeout);
+  }
+
+  private <T> CompletableFuture<T> withLeader(
+      Duration timeout, Function<Duration, CompletableFuture<T>> call) {
+    return ProgramGate.of(node.get()).pass(/* local= */ false, timeout, call);
   }
 
   private boolean isSelf(Member member) {

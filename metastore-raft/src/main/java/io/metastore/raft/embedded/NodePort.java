@@ -1,6 +1,7 @@
 package io.metastore.raft.embedded;
 
 import io.metastore.api.error.ErrorCode;
+import io.metastore.core.KeyStream;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.CompactionResponse;
@@ -22,6 +23,7 @@ import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
+import io.metastore.core.message.RangeStreamResponse;
 import io.metastore.core.message.RevisionAtRequest;
 import io.metastore.core.message.RevisionAtResponse;
 import io.metastore.core.message.StatusResponse;
@@ -29,6 +31,7 @@ import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
+import io.metastore.core.txn.Txns;
 import io.metastore.core.watch.WatchReceiver;
 import io.metastore.core.watch.WatchStream;
 import io.metastore.protocol.typed.AdminPort;
@@ -37,9 +40,13 @@ import io.metastore.protocol.typed.StorePort;
 import io.metastore.protocol.typed.WatchFeed;
 import io.metastore.protocol.typed.WatchSink;
 import io.metastore.raft.Node;
+import io.metastore.raft.ProgramGate;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Access to a node in this JVM.
@@ -52,77 +59,108 @@ record NodePort(Supplier<Node> node, AdminPort admin) implements StorePort {
     return node.get().store();
   }
 
+  private ProgramGate gate() {
+    return ProgramGate.of(node.get());
+  }
+
+  private <T> CompletableFuture<T> withLeader(
+      Duration timeout, Function<Duration, CompletableFuture<T>> call) {
+    return gate().pass(/* local= */ false, timeout, call);
+  }
+
+  @Override
+  public boolean isLocalCopy() {
+    return node.get().isReplica();
+  }
+
   @Override
   public CompletableFuture<RangeResponse> range(RangeRequest request, Duration timeout) {
-    return store().range(request, timeout);
+    return gate().pass(request.getSerializable(), timeout, left -> store().range(request, left));
   }
 
   @Override
   public RangePieces rangeStream(RangeRequest request, Duration timeout) {
-    return store().rangeStream(request)::next;
+    return new RangePieces() {
+      // Null until the first piece is requested. One thread at a time reads a range.
+      private volatile @Nullable KeyStream begun;
+
+      @Override
+      public CompletableFuture<RangeStreamResponse> next() {
+        KeyStream keys = begun;
+        return keys != null
+            ? keys.next()
+            : gate().pass(request.getSerializable(), timeout, left -> first());
+      }
+
+      private CompletableFuture<RangeStreamResponse> first() {
+        KeyStream keys = store().rangeStream(request);
+        begun = keys;
+        return keys.next();
+      }
+    };
   }
 
   @Override
   public CompletableFuture<PutResponse> put(PutRequest request, Duration timeout) {
-    return store().put(request, timeout);
+    return withLeader(timeout, left -> store().put(request, left));
   }
 
   @Override
   public CompletableFuture<DeleteRangeResponse> deleteRange(
       DeleteRangeRequest request, Duration timeout) {
-    return store().deleteRange(request, timeout);
+    return withLeader(timeout, left -> store().deleteRange(request, left));
   }
 
   @Override
   public CompletableFuture<TxnResponse> txn(TxnRequest request, Duration timeout) {
-    return store().txn(request, timeout);
+    return gate().pass(Txns.isSerializable(request), timeout, left -> store().txn(request, left));
   }
 
   @Override
   public CompletableFuture<OriginsResponse> origins(OriginsRequest request, Duration timeout) {
-    return store().origins(request, timeout);
+    return withLeader(timeout, left -> store().origins(request, left));
   }
 
   @Override
   public CompletableFuture<RevisionAtResponse> revisionAt(
       RevisionAtRequest request, Duration timeout) {
-    return store().revisionAt(request, timeout);
+    return withLeader(timeout, left -> store().revisionAt(request, left));
   }
 
   @Override
   public CompletableFuture<CompactionResponse> compact(
       CompactionRequest request, Duration timeout) {
-    return store().compact(request, timeout);
+    return withLeader(timeout, left -> store().compact(request, left));
   }
 
   @Override
   public CompletableFuture<LeaseGrantResponse> leaseGrant(
       LeaseGrantRequest request, Duration timeout) {
-    return store().leaseGrant(request, timeout);
+    return withLeader(timeout, left -> store().leaseGrant(request, left));
   }
 
   @Override
   public CompletableFuture<LeaseRevokeResponse> leaseRevoke(
       LeaseRevokeRequest request, Duration timeout) {
-    return store().leaseRevoke(request, timeout);
+    return withLeader(timeout, left -> store().leaseRevoke(request, left));
   }
 
   @Override
   public CompletableFuture<LeaseKeepAliveResponse> leaseKeepAlive(
       LeaseKeepAliveRequest request, Duration timeout) {
-    return store().leaseKeepAlive(request, timeout);
+    return withLeader(timeout, left -> store().leaseKeepAlive(request, left));
   }
 
   @Override
   public CompletableFuture<LeaseTimeToLiveResponse> leaseTimeToLive(
       LeaseTimeToLiveRequest request, Duration timeout) {
-    return store().leaseTimeToLive(request, timeout);
+    return withLeader(timeout, left -> store().leaseTimeToLive(request, left));
   }
 
   @Override
   public CompletableFuture<LeaseLeasesResponse> leaseLeases(
       LeaseLeasesRequest request, Duration timeout) {
-    return store().leaseLeases(request, timeout);
+    return withLeader(timeout, left -> store().leaseLeases(request, left));
   }
 
   @Override
@@ -132,14 +170,35 @@ record NodePort(Supplier<Node> node, AdminPort admin) implements StorePort {
 
   @Override
   public WatchFeed watch(WatchSink sink) {
-    return new Feed(store().watch(new Receiver(sink)));
+    Node present = node.get();
+    ProgramGate gate = ProgramGate.of(present);
+    return new Feed(present.store().watch(new Receiver(sink)), gate);
   }
 
   /** Stream of the node with one watch. */
-  private record Feed(WatchStream stream) implements WatchFeed {
+  private static final class Feed implements WatchFeed {
+    private final WatchStream stream;
+    private final ProgramGate gate;
+    // Set by the request that creates the watch, which comes before all other calls.
+    private volatile CompletableFuture<Void> mayBegin = CompletableFuture.allOf();
+
+    Feed(WatchStream stream, ProgramGate gate) {
+      this.stream = stream;
+      this.gate = gate;
+    }
+
     @Override
     public void request(WatchRequest request) {
-      stream.request(request);
+      if (request.hasCreateRequest() && request.getCreateRequest().getStartRevision() == 0) {
+        mayBegin = gate.whenAtPresent();
+      }
+      // The wait fails only if the watch or the node closes, which ends the stream.
+      var unused = mayBegin.thenRun(() -> stream.request(request));
+    }
+
+    @Override
+    public Optional<String> obstacle() {
+      return mayBegin.isDone() ? Optional.empty() : Optional.of(gate.obstacle());
     }
 
     @Override
@@ -149,6 +208,7 @@ record NodePort(Supplier<Node> node, AdminPort admin) implements StorePort {
 
     @Override
     public void close() {
+      mayBegin.cancel(false);
       stream.close();
     }
   }

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,7 @@ public final class CatchUpGate implements AutoCloseable {
   public static final int WAITING_MAX = 1 << 14;
 
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(20);
+  private static final Duration LOOK_INTERVAL = Duration.ofMillis(100);
   private static final CompletableFuture<Void> CURRENT = CompletableFuture.completedFuture(null);
 
   private final Consensus.Barrier barrier;
@@ -56,6 +58,8 @@ public final class CatchUpGate implements AutoCloseable {
   private volatile @Nullable Long confirmedAtNanos;
   private volatile boolean confirmed;
   private volatile boolean acceptedWithoutLeader;
+  // Since when barriers have waited although a leader is known; null after one has passed.
+  private volatile @Nullable Long stalledAtNanos;
 
   /**
    * Creates the gate of a member that starts.
@@ -96,7 +100,10 @@ public final class CatchUpGate implements AutoCloseable {
       return false;
     }
     try {
-      barrier.await().get();
+      CompletableFuture<Void> passing = barrier.await();
+      do {
+        observeStall();
+      } while (!passesSoon(passing));
     } catch (ExecutionException e) {
       // There is no leader, or the member has not caught up yet. The caller tries again.
       return false;
@@ -105,8 +112,25 @@ public final class CatchUpGate implements AutoCloseable {
     return confirmed;
   }
 
+  private void observeStall() {
+    if (stalledAtNanos == null || !leaderKnown.getAsBoolean()) {
+      stalledAtNanos = System.nanoTime();
+    }
+  }
+
+  private static boolean passesSoon(CompletableFuture<Void> passing)
+      throws ExecutionException, InterruptedException {
+    try {
+      passing.get(LOOK_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+      return true;
+    } catch (TimeoutException notYet) {
+      return false;
+    }
+  }
+
   /** Records that a read barrier has passed that began at this time. */
   public void passed(long beganNanos) {
+    stalledAtNanos = null;
     replicaLag.passed(beganNanos);
     lock.lock();
     try {
@@ -152,12 +176,26 @@ public final class CatchUpGate implements AutoCloseable {
     return confirmed;
   }
 
-  /** Returns true for a replica that refuses linearizable reads and writes. */
+  /** Returns true if the member has caught up at some time since its start. */
+  boolean wasConfirmed() {
+    return confirmedAtNanos != null;
+  }
+
+  /** Returns true if the member has known a leader for this long, yet no barrier has passed. */
+  public boolean isStalledFor(Duration time) {
+    Long since = stalledAtNanos;
+    return since != null
+        && System.nanoTime() - since > time.toNanos()
+        && leaderKnown.getAsBoolean();
+  }
+
+  /** Returns true for a replica that is not ready because of its lag. */
   boolean isFarBehind() {
     return replicaLag.isFarBehind();
   }
 
-  private boolean isCurrent() {
+  /** Returns true if clients may be authorised against the store. */
+  public boolean isCurrent() {
     return confirmed || (acceptedWithoutLeader && !leaderKnown.getAsBoolean());
   }
 
@@ -181,7 +219,7 @@ public final class CatchUpGate implements AutoCloseable {
     if (isCurrent()) {
       return CURRENT;
     }
-    if (isFarBehind()) {
+    if (replicaLag.isCutOff()) {
       return refused(ErrorCode.NO_LEADER);
     }
     CompletableFuture<Void> caller = new CompletableFuture<>();

@@ -10,13 +10,14 @@ import io.metastore.raft.options.TuningOptions;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Measures how far a replica is behind the cluster, and refuses the reads and writes that would
- * wait in vain. Their clients can then try another member at once. Thread-safe.
+ * Measures how far a replica is behind the cluster. A replica that is far behind and hears no
+ * leader is <i>cut off</i>: it refuses the reads and writes that would wait in vain. Thread-safe.
  *
  * <p>The replica passes a read barrier in each election timeout. It then has everything that was
  * committed when that barrier began. The lag is the time since then, minus two election timeouts,
@@ -39,6 +40,7 @@ public final class ReplicaLag {
   private final boolean replica;
   private final long intervalNanos;
   private final long lagMaxNanos;
+  private final BooleanSupplier leaderKnown;
   private final LongSupplier nanoTime;
   private final AtomicReference<Passed> last;
   // Only the task uses this: true if its last log line said that the replica is far behind.
@@ -49,7 +51,9 @@ public final class ReplicaLag {
    *
    * @param replica false for a voter or learner, which has no lag and refuses nothing
    */
-  public ReplicaLag(boolean replica, TuningOptions tuning, LongSupplier nanoTime) {
+  public ReplicaLag(
+      boolean replica, TuningOptions tuning, BooleanSupplier leaderKnown, LongSupplier nanoTime) {
+    this.leaderKnown = leaderKnown;
     this.replica = replica;
     this.intervalNanos = tuning.electionTimeout().toNanos();
     this.lagMaxNanos = tuning.requestTimeout().toNanos() / 2;
@@ -77,6 +81,11 @@ public final class ReplicaLag {
   }
 
   /** Returns true while the replica refuses linearizable reads and writes. */
+  public boolean isCutOff() {
+    return isFarBehind() && !leaderKnown.getAsBoolean();
+  }
+
+  /** Returns true while the replica is not ready because of its lag. */
   public boolean isFarBehind() {
     return replica && isFarBehind(last.get());
   }
@@ -85,7 +94,7 @@ public final class ReplicaLag {
     return passed.farBehind() || lagNanos(passed) > lagMaxNanos;
   }
 
-  /** Wraps a consensus, so that its writes and reads fail while the replica is far behind. */
+  /** Wraps a consensus, so that its writes and reads fail while the replica is cut off. */
   public Consensus guard(Consensus ports) {
     if (!replica) {
       return ports;
@@ -99,7 +108,7 @@ public final class ReplicaLag {
 
           @Override
           public CompletableFuture<Void> await(Duration timeout) {
-            return isFarBehind() ? refused() : ports.readBarrier().await(timeout);
+            return isCutOff() ? refused() : ports.readBarrier().await(timeout);
           }
 
           @Override
@@ -108,7 +117,7 @@ public final class ReplicaLag {
           }
         };
     return new Consensus(
-        (proposal, timeout) -> isFarBehind() ? refused() : ports.log().propose(proposal, timeout),
+        (proposal, timeout) -> isCutOff() ? refused() : ports.log().propose(proposal, timeout),
         barrier,
         ports.statusSource(),
         ports.clock());
@@ -127,14 +136,14 @@ public final class ReplicaLag {
 
   private void look(String name, ReadBarrier reads) {
     boolean farBehind = isFarBehind();
-    if (farBehind) {
+    if (isCutOff()) {
       reads.failAll(ErrorCode.NO_LEADER);
     }
     if (farBehind && !logged) {
       LogLine.warn(LOG)
           .addKeyValue("name", name)
           .addKeyValue("lag-ms", lag().toMillis())
-          .log("replica is cut off or far behind, refusing writes and linearizable reads");
+          .log("replica is cut off or far behind, and not ready");
     } else if (!farBehind && logged) {
       LogLine.info(LOG).addKeyValue("name", name).log("replica has caught up");
     }

@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Test;
 /** The lag with the default timeouts, on a clock that the test moves. */
 final class ReplicaLagTest {
   private long nanos;
-  private final ReplicaLag replica = new ReplicaLag(true, TuningOptions.DEFAULTS, () -> nanos);
+  private boolean leaderKnown = true;
+  private final ReplicaLag replica =
+      new ReplicaLag(true, TuningOptions.DEFAULTS, () -> leaderKnown, () -> nanos);
 
   private void elapse(long millis) {
     nanos += Duration.ofMillis(millis).toNanos();
@@ -66,8 +68,18 @@ final class ReplicaLagTest {
   }
 
   @Test
+  void aReplicaIsCutOffOnlyIfItIsFarBehindAndHearsNoLeader() {
+    elapse(60_000);
+    assertFalse(replica.isCutOff());
+    leaderKnown = false;
+    assertTrue(replica.isCutOff());
+    passBarrierIn(1);
+    assertFalse(replica.isCutOff());
+  }
+
+  @Test
   void otherMembersHaveNoLag() {
-    ReplicaLag voter = new ReplicaLag(false, TuningOptions.DEFAULTS, () -> nanos);
+    ReplicaLag voter = new ReplicaLag(false, TuningOptions.DEFAULTS, () -> false, () -> nanos);
     elapse(60_000);
     assertEquals(Duration.ZERO, voter.lag());
     assertFalse(voter.isFarBehind());

@@ -89,6 +89,11 @@ public interface StorePort {
    */
   WatchFeed watch(WatchSink receiver);
 
+  /** Returns true for a replica in this JVM. */
+  default boolean isLocalCopy() {
+    return false;
+  }
+
   /** Returns the port for the administration. The default refuses. */
   default AdminPort admin() {
     throw MetastoreException.of(ErrorCode.NOT_CAPABLE);

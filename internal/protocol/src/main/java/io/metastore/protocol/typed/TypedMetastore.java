@@ -200,6 +200,12 @@ public final class TypedMetastore implements Metastore {
     long asked = System.nanoTime();
     LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(ttl.toSeconds()).build();
     LeaseGrantResponse granted = Responses.awaitWrite(port.leaseGrant(request, timeout), timeout);
+    long answered = System.nanoTime();
+    // The grant may have waited for a member that starts. Its TTL then counts from a renewal.
+    if (Duration.ofNanos(answered - asked).multipliedBy(2).toSeconds() >= granted.getTTL()
+        && renewLease(granted.getID()).isPresent()) {
+      asked = answered;
+    }
     TypedLease lease =
         new TypedLease(this, port, granted.getID(), Duration.ofSeconds(granted.getTTL()), asked);
     lease.keepAlive(renewals.started());
@@ -298,6 +304,11 @@ public final class TypedMetastore implements Metastore {
   @Override
   public AsyncMetastore async() {
     return async;
+  }
+
+  @Override
+  public boolean isLocalCopy() {
+    return port.isLocalCopy();
   }
 
   @Override

@@ -4,15 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.core.message.LeaseGrantResponse;
 import io.metastore.core.message.LeaseKeepAliveResponse;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -53,6 +57,31 @@ final class TypedLeaseTest {
       assertTrue(lease.isAlive());
       scope.cancel();
       lease.awaitEnd();
+    }
+  }
+
+  @Test
+  void aLeaseWhoseGrantHasWaitedIsRenewedBeforeItsUse() {
+    List<String> calls = new CopyOnWriteArrayList<>();
+    Thread caller = Thread.currentThread();
+    InvocationHandler slowGrant =
+        (proxy, method, arguments) -> {
+          if (Thread.currentThread().equals(caller)) {
+            calls.add(method.getName());
+          }
+          return method.getName().equals("leaseGrant")
+              ? new CompletableFuture<>()
+                  .completeOnTimeout(
+                      LeaseGrantResponse.newBuilder().setTTL(1).build(), 600, TimeUnit.MILLISECONDS)
+              : CompletableFuture.completedFuture(
+                  LeaseKeepAliveResponse.newBuilder().setTTL(1).build());
+        };
+    Class<?>[] types = {StorePort.class};
+    var slow = (StorePort) Proxy.newProxyInstance(types[0].getClassLoader(), types, slowGrant);
+    try (var store =
+        new TypedMetastore(slow, TTL, List.of(), new CompletableFuture<>(), () -> {})) {
+      var unused = store.lease(Duration.ofSeconds(1));
+      assertTrue(calls.contains("leaseKeepAlive"), calls::toString);
     }
   }
 

@@ -1,0 +1,138 @@
+package io.metastore.raft;
+
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
+import io.metastore.api.error.UnavailableException;
+import io.metastore.core.task.Failures;
+import io.metastore.raft.lifecycle.LocalStore;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/**
+ * Holds back the calls of the program that embeds a member, until the member can answer them.
+ * Unlike a client, the program has no other member to try. A call that times out here has had no
+ * effect.
+ *
+ * <p>For MetaStore's own use. Thread-safe; no method blocks.
+ */
+public final class ProgramGate {
+  private static final Duration LOOK_INTERVAL = Duration.ofMillis(20);
+  private static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
+
+  private final RaftNode node;
+  private final LocalStore store;
+
+  private ProgramGate(RaftNode node) {
+    this.node = node;
+    this.store = node.replication.localStore();
+  }
+
+  /** Returns the gate of a member that {@link Node#start} has returned. */
+  public static ProgramGate of(Node node) {
+    return new ProgramGate((RaftNode) node);
+  }
+
+  /**
+   * Runs a call when the member can answer it.
+   *
+   * @param local true for a serializable read, false for a call that needs the leader
+   * @param call gets the rest of the timeout
+   */
+  public <T> CompletableFuture<T> pass(
+      boolean local, Duration timeout, Function<Duration, CompletableFuture<T>> call) {
+    return new Call<>(local ? store::isReadable : this::followsLeader, timeout, call).start();
+  }
+
+  private boolean followsLeader() {
+    return store.hasCaughtUp() && !node.replication.replicaLag().isCutOff();
+  }
+
+  /** Waits until a watch from now on may begin. Cancelling the future ends the wait. */
+  public CompletableFuture<Void> whenAtPresent() {
+    return new Call<>(store::isAtPresent, UNLIMITED, left -> CompletableFuture.allOf()).start();
+  }
+
+  /** Returns the reason why calls wait, for people. */
+  public String obstacle() {
+    return node.consensus().hasLeader()
+        ? "this member has not caught up with its leader"
+        : "this member hears no leader";
+  }
+
+  private final class Call<T> {
+    private final BooleanSupplier possible;
+    private final Duration timeout;
+    private final Function<Duration, CompletableFuture<T>> action;
+    private final long beganNanos = System.nanoTime();
+    private final CompletableFuture<T> result = new CompletableFuture<>();
+
+    Call(
+        BooleanSupplier possible,
+        Duration timeout,
+        Function<Duration, CompletableFuture<T>> action) {
+      this.possible = possible;
+      this.timeout = timeout;
+      this.action = action;
+    }
+
+    CompletableFuture<T> start() {
+      attempt(timeout);
+      return result;
+    }
+
+    private void attempt(Duration left) {
+      // A corrupt store refuses the call by itself.
+      if (node.views.isDistrusted() || possible.getAsBoolean()) {
+        var unused =
+            action
+                .apply(left)
+                .thenAccept(result::complete)
+                .exceptionally(
+                    failure -> {
+                      failed(Failures.cause(failure));
+                      return null;
+                    });
+      } else {
+        attemptLater();
+      }
+    }
+
+    private void failed(Throwable cause) {
+      if (cause instanceof MetastoreException refused
+          && refused.code() == ErrorCode.NO_LEADER
+          && node.isReplica()) {
+        attemptLater(); // it was cut off during the call, which has had no effect
+      } else {
+        result.completeExceptionally(cause);
+      }
+    }
+
+    private void attemptLater() {
+      var unused =
+          node.timer
+              .delay(LOOK_INTERVAL)
+              .thenRun(this::attemptAgain)
+              .exceptionally(
+                  failure -> {
+                    result.completeExceptionally(Failures.cause(failure));
+                    return null;
+                  });
+    }
+
+    private void attemptAgain() {
+      Duration left = timeout.minusNanos(System.nanoTime() - beganNanos);
+      if (node.lifecycle.isClosing()) {
+        result.completeExceptionally(MetastoreException.of(ErrorCode.STOPPED));
+      } else if (!left.isPositive()) {
+        ErrorCode code =
+            node.replication.replicaLag().isCutOff() ? ErrorCode.NO_LEADER : ErrorCode.TIMEOUT;
+        result.completeExceptionally(
+            new UnavailableException(code, code.text() + ": " + obstacle()));
+      } else if (!result.isDone()) {
+        attempt(left);
+      }
+    }
+  }
+}

@@ -156,6 +156,10 @@ public final class NodeGauges {
         "etcd_server_proposals_applied_total",
         "The total number of consensus proposals applied.",
         () -> node.consensus().appliedIndex());
+    gauge(
+        "metastore_server_stalled",
+        "1 while this member knows a leader, but cannot reach it or is far behind it.",
+        () -> node.isStalled() ? 1 : 0);
     gauge("metastore_raft_term", "Current Raft term.", () -> node.consensus().term());
   }
 
@@ -170,7 +174,7 @@ public final class NodeGauges {
         () -> node.replicaLag().toMillis() / 1000.0);
     gauge(
         "metastore_replica_behind",
-        "1 while this replica refuses writes and linearizable reads because of its lag.",
+        "1 while this replica is not ready because of its lag.",
         () -> node.isFarBehind() ? 1 : 0);
   }
 

@@ -6,6 +6,7 @@ import io.metastore.core.message.ClusterReport;
 import io.metastore.core.message.ClusterReport.Entry;
 import io.metastore.core.message.MemberReport;
 import io.metastore.core.message.StatusResponse;
+import io.metastore.protocol.StatusTexts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -186,6 +187,13 @@ final class ClusterFindings {
               true,
               "Member " + name + " knows no leader",
               "Check the network between it and " + name(leader) + "."));
+    }
+    if (status.getErrorsList().contains(StatusTexts.STALLED)) {
+      found.add(
+          new Finding(
+              !status.getIsLearner(),
+              "Member " + name + " cannot reach its leader or is far behind it",
+              "Its writes time out. Check its network to the leader's peer URL, or let it catch up."));
     }
     if (lag(entry) > LAG_ENTRIES_MAX) {
       found.add(

@@ -9,6 +9,7 @@ import io.metastore.core.message.ClusterReport.Entry;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberReport;
 import io.metastore.core.message.StatusResponse;
+import io.metastore.protocol.StatusTexts;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -84,6 +85,16 @@ final class ClusterFindingsTest {
         summaries(
             cluster(member(1, 1, 1, 6000), troubled)
                 .addAlarms(AlarmMember.newBuilder().setMemberID(2).setAlarm(AlarmType.NOSPACE))));
+  }
+
+  @Test
+  void aFollowerThatCannotServeIsCritical() {
+    Entry.Builder stalled = member(2, 1, 1, 10);
+    stalled.getReportBuilder().getStatusBuilder().addErrors(StatusTexts.STALLED);
+    ClusterReport.Builder cluster = cluster(member(1, 1, 1, 10), stalled);
+    assertEquals(
+        List.of("Member n2 cannot reach its leader or is far behind it"), summaries(cluster));
+    assertEquals("critical", new ClusterFindings(cluster.build()).health(stalled.build()));
   }
 
   private static Entry.Builder replica(Entry.Builder entry) {

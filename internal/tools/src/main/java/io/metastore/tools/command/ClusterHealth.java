@@ -8,6 +8,7 @@ import io.metastore.api.StatusReport;
 import io.metastore.api.StatusReport.Answered;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
+import io.metastore.protocol.StatusTexts;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.terminal.CommandOutput;
 import io.metastore.tools.terminal.OutputRow;
@@ -157,6 +158,11 @@ final class ClusterHealth {
       problems.put(
           "The alarm CORRUPT is raised: replace the member that `metastore alarm list` names.",
           Level.CRITICAL);
+    } else if (error.equals(StatusTexts.STALLED)) {
+      problems.put(
+          name
+              + " serves no writes: check its network to the leader's peer URL, or let it catch up.",
+          Level.DEGRADED);
     } else {
       problems.put(name + " reports: " + error, Level.DEGRADED);
     }

@@ -8,6 +8,7 @@ import io.metastore.api.Status;
 import io.metastore.api.StatusReport;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.protocol.StatusTexts;
 import io.metastore.tools.command.ClusterHealth.Level;
 import java.net.URI;
 import java.time.Duration;
@@ -44,6 +45,7 @@ final class ClusterHealthTest {
   @Test
   void aClusterThatServesButNeedsAttentionIsDegraded() {
     assertVerdict(Level.HEALTHY, "]", answer(4000, 1, "3.7.1"));
+    assertVerdict(Level.DEGRADED, "\"n2 serves no writes", reporting(StatusTexts.STALLED));
     assertVerdict(Level.DEGRADED, "\"n2 is 5001 entries behind", answer(3999, 1, "3.7.1"));
     assertVerdict(Level.DEGRADED, "\"n2 uses 801 B of its quota", answer(9000, 801, "3.7.1"));
     assertVerdict(Level.DEGRADED, "\"The members have different", answer(9000, 1, "3.6.0"));

@@ -15,11 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Fake node over a {@link FakeStore}, without consensus and storage. */
 public final class FakeNode implements Node, MemoryBudget.Owner {
+  private final Queue<Duration> waits = new ConcurrentLinkedQueue<>();
   private final MemoryBudget memory = MemoryBudget.ofHeap();
   private final FakeStore store = new FakeStore();
   private final FakeAuthStore auth = new FakeAuthStore();
@@ -88,7 +91,13 @@ public final class FakeNode implements Node, MemoryBudget.Owner {
 
   @Override
   public CompletableFuture<Void> whenCurrent(Duration timeout) {
+    waits.add(timeout);
     return current.copy();
+  }
+
+  /** Returns the timeouts of all waits for a current store. */
+  public List<Duration> waits() {
+    return List.copyOf(waits);
   }
 
   @Override

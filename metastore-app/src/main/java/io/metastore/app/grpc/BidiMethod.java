@@ -219,7 +219,7 @@ final class BidiMethod<Q extends MessageLite, R extends MessageLite>
 
     @Override
     public void end(ErrorCode reason) {
-      end(Statuses.of(reason));
+      end(method.streamEnd(reason, headers));
     }
 
     private void forget() {

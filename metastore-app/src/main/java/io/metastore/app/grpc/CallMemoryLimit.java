@@ -72,7 +72,8 @@ final class CallMemoryLimit implements ServerInterceptor {
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     Runnable free = reserve(call, CALL_BYTES + RequestHeaders.bytes(headers));
     if (free == null) {
-      call.close(Statuses.of(ErrorCode.REQUEST_TOO_MANY_REQUESTS), new Metadata());
+      String method = call.getMethodDescriptor().getFullMethodName();
+      call.close(ClientRetries.status(method, ErrorCode.REQUEST_TOO_MANY_REQUESTS), new Metadata());
       return new ServerCall.Listener<>() {};
     }
     // gRPC calls exactly one of these two methods, when the call has ended.

@@ -40,7 +40,7 @@ final class Callers {
   private final Tokens tokens;
   private final MetadataStore store;
   private final MetadataStore anonymousStore;
-  private final EtcdServices.Currency currency;
+  private final Currency currency;
   private final boolean authenticating;
   private final AuditLog audit;
 
@@ -52,7 +52,7 @@ final class Callers {
    * @param currency says when clients may be authorised against the store
    * @param audit log of what the callers do
    */
-  Callers(Logins logins, MetadataStore store, EtcdServices.Currency currency, AuditLog audit) {
+  Callers(Logins logins, MetadataStore store, Currency currency, AuditLog audit) {
     this(
         logins.auth(), logins.tokens(), store, store.as(Identity.ANONYMOUS), currency, true, audit);
   }
@@ -62,7 +62,7 @@ final class Callers {
       Tokens tokens,
       MetadataStore store,
       MetadataStore anonymousStore,
-      EtcdServices.Currency currency,
+      Currency currency,
       boolean authenticating,
       AuditLog audit) {
     this.audit = audit;
@@ -81,13 +81,17 @@ final class Callers {
 
   /** Returns callers that do not wait for a current store, for a method that reveals none of it. */
   Callers admittedAtOnce() {
-    return new Callers(
-        auth, tokens, store, anonymousStore, EtcdServices.Currency.ALWAYS, authenticating, audit);
+    return new Callers(auth, tokens, store, anonymousStore, Currency.ALWAYS, authenticating, audit);
   }
 
   /** Waits until a request may be authorised. The future is usually complete already. */
   CompletableFuture<Void> admit(Duration timeout) {
     return currency.await(timeout);
+  }
+
+  /** See {@link Currency#lags}. */
+  boolean storeLags() {
+    return currency.lags();
   }
 
   boolean isUser(String name) {

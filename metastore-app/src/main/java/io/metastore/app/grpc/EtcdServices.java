@@ -35,7 +35,6 @@ import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.SnapshotResponse;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.protocol.EtcdHash;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -81,16 +80,6 @@ public final class EtcdServices implements AutoCloseable {
       Currency currency,
       OverviewSource reports,
       AuditLog audit) {}
-
-  /** Wait for stores that are new enough to authorise clients. */
-  @FunctionalInterface
-  public interface Currency {
-    /** Wait that is over at once. */
-    Currency ALWAYS = timeout -> CompletableFuture.allOf();
-
-    /** Starts to wait; must not block. Cancelling the future ends the wait. */
-    CompletableFuture<Void> await(Duration timeout);
-  }
 
   /**
    * Creates the services of a node.

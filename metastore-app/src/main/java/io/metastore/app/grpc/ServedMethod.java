@@ -7,6 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.api.memory.Reservation;
 import io.metastore.app.audit.AuditLog;
 import io.metastore.app.grpc.stub.KVGrpc;
@@ -65,7 +66,7 @@ record ServedMethod(
   @Nullable ErrorCode start(Metadata headers) {
     String apiVersion = RequestHeaders.apiVersion(headers);
     counters.started(apiVersion);
-    if (learner.getAsBoolean() && !OF_LEARNERS.contains(name)) {
+    if (isRefusedByLearner()) {
       return ErrorCode.NOT_SUPPORTED_FOR_LEARNER;
     }
     if (RequestHeaders.INVALID.equals(apiVersion)) {
@@ -74,6 +75,21 @@ record ServedMethod(
     return RequestHeaders.demandsLeader(headers) && !leaderKnown.getAsBoolean()
         ? ErrorCode.NO_LEADER
         : null;
+  }
+
+  private boolean isRefusedByLearner() {
+    return learner.getAsBoolean() && !OF_LEARNERS.contains(name);
+  }
+
+  /**
+   * Returns the status that ends a stream. Clients give up a stream at {@code no leader}, so only a
+   * client that demands a leader gets that error, and only from a member that hears none.
+   */
+  Status streamEnd(ErrorCode reason, Metadata headers) {
+    boolean resumable =
+        reason == ErrorCode.NO_LEADER
+            && (!RequestHeaders.demandsLeader(headers) || callers.storeLags());
+    return ClientRetries.status(name, resumable ? ErrorCode.TIMEOUT_WAIT_APPLIED_INDEX : reason);
   }
 
   /** Counts a request and checks it. Returns the status to refuse it with, or null. */
@@ -100,6 +116,19 @@ record ServedMethod(
 
   /** Returns the time for the response to a request, which the client may have limited. */
   Duration timeout(@Nullable Deadline deadline) {
+    Duration time = timeLeft(deadline);
+    return name.equals(KVGrpc.getRangeMethod().getFullMethodName()) ? shortIfLagging(time) : time;
+  }
+
+  private Duration shortIfLagging(Duration time) {
+    return callers.storeLags()
+            && ClientRetries.repeats(name)
+            && time.compareTo(ClientRetries.WAIT_MAX) > 0
+        ? ClientRetries.WAIT_MAX
+        : time;
+  }
+
+  private Duration timeLeft(@Nullable Deadline deadline) {
     if (deadline == null) {
       return requestTimeout;
     }
@@ -109,7 +138,20 @@ record ServedMethod(
 
   /** Waits until a request may be authorised; see {@link Callers#admit}. */
   CompletableFuture<Void> admit(@Nullable Deadline deadline) {
-    return callers.admit(timeout(deadline));
+    CompletableFuture<Void> current = callers.admit(shortIfLagging(timeLeft(deadline)));
+    if (current.isDone()) {
+      return current;
+    }
+    // Only a current store shows whether a member without a vote is a learner or a new voter.
+    CompletableFuture<Void> admitted =
+        current.thenRun(
+            () -> {
+              if (isRefusedByLearner()) {
+                throw MetastoreException.of(ErrorCode.NOT_SUPPORTED_FOR_LEARNER);
+              }
+            });
+    var unused = admitted.whenComplete((done, failure) -> current.cancel(false));
+    return admitted;
   }
 
   /** Returns the observer of a request; null without an audit log. */

@@ -69,7 +69,7 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
   public ServerCall.Listener<WatchRequest> startCall(
       ServerCall<WatchRequest, WatchResponse> call, Metadata headers) {
     ErrorCode refusal = method.start(headers);
-    Receiver receiver = new Receiver(call);
+    Receiver receiver = new Receiver(call, headers);
     if (refusal != null) {
       receiver.end(refusal);
       return new ServerCall.Listener<>() {};
@@ -213,6 +213,7 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
   /** Client's end of a watch stream. The store uses it from one thread at a time. */
   private final class Receiver implements WatchReceiver {
     private final ServerCall<WatchRequest, WatchResponse> call;
+    private final Metadata headers;
     // The event loop may end the call while the store sends.
     private final ReentrantLock lock = new ReentrantLock();
     // Guarded by lock, like the field below.
@@ -221,8 +222,9 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
     // Takes precedence over the reason with which the stream ends.
     private volatile @Nullable Status refusal;
 
-    Receiver(ServerCall<WatchRequest, WatchResponse> call) {
+    Receiver(ServerCall<WatchRequest, WatchResponse> call, Metadata headers) {
       this.call = call;
+      this.headers = headers;
     }
 
     @Override
@@ -271,7 +273,12 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
       lock.lock();
       try {
         if (!ended && !call.isCancelled()) {
-          method.close(call, refused == null ? Statuses.of(reason) : refused);
+          // A corrupt store may have sent wrong events, so its client must not just resume.
+          Status status =
+              begun && reason == ErrorCode.CORRUPT
+                  ? Statuses.of(reason)
+                  : method.streamEnd(reason, headers);
+          method.close(call, refused == null ? status : refused);
         }
         ended = true;
       } finally {

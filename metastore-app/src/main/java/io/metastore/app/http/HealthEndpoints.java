@@ -65,6 +65,7 @@ public final class HealthEndpoints {
   private final MetadataStore store;
   private final BooleanSupplier leaderKnown;
   private final BooleanSupplier learner;
+  private final BooleanSupplier farBehind;
   private final Supplier<Optional<String>> diskTrouble;
   private final CompletableFuture<Void> warm;
   private final BooleanSupplier serving;
@@ -77,12 +78,14 @@ public final class HealthEndpoints {
    *
    * @param leaderKnown true while the cluster has a leader
    * @param learner true while this member is a learner
+   * @param farBehind true while this member is a replica that is far behind
    * @param diskTrouble what is wrong with a disk that stalls; empty if none does
    * @param warm completes when the process has warmed up. Linearizable reads wait for it
    */
   public record MemberState(
       BooleanSupplier leaderKnown,
       BooleanSupplier learner,
+      BooleanSupplier farBehind,
       Supplier<Optional<String>> diskTrouble,
       CompletableFuture<Void> warm) {}
 
@@ -104,6 +107,7 @@ public final class HealthEndpoints {
     this.store = store;
     this.leaderKnown = member.leaderKnown();
     this.learner = member.learner();
+    this.farBehind = member.farBehind();
     this.diskTrouble = member.diskTrouble();
     this.warm = member.warm();
     this.serving = serving;
@@ -208,6 +212,10 @@ public final class HealthEndpoints {
   }
 
   private CompletableFuture<Outcome> linearizableRead() {
+    if (farBehind.getAsBoolean()) {
+      return CompletableFuture.completedFuture(
+          new Outcome(LINEARIZABLE_READ, "this replica is cut off or far behind"));
+    }
     CompletableFuture<Outcome> read = read(LINEARIZABLE_READ, LINEARIZABLE);
     return diskTrouble.get().isPresent()
         // It may wait for the disk, and a prober that gives up would not learn the reason.

@@ -272,7 +272,8 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
         node.store(),
         new HealthEndpoints.MemberState(
             () -> followsLeader(node),
-            () -> servesLittle(node),
+            () -> !node.isReplica() && node.consensus().learner(),
+            node::isFarBehind,
             node::diskTrouble,
             monitoring.warm()),
         serving::get,
@@ -302,11 +303,6 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
         });
   }
 
-  /** Returns true for a learner that refuses most requests, as in etcd. A replica serves all. */
-  private static boolean servesLittle(Node node) {
-    return !node.isReplica() && node.consensus().learner();
-  }
-
   private static Logins logins(
       AuthStore users, Passwords passwords, AuthOptions auth, LoginMetrics metrics) {
     Tokens tokens =
@@ -333,10 +329,10 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
             node.cluster(),
             node.upgrades(),
             logins,
-            node::whenCurrent,
+            new NodeCurrency(node),
             new NodeOverview(node),
             monitoring.audit()),
-        () -> servesLittle(node),
+        node::staysLearner,
         () -> followsLeader(node),
         new ServiceLimits(
             limits.electionTimeout(), limits.requestTimeout(), limits.requestBytesMax(), memory),

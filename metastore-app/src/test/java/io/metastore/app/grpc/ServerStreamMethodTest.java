@@ -38,7 +38,7 @@ final class ServerStreamMethodTest {
           node.auth(),
           node.store(),
           node.store(),
-          EtcdServices.Currency.ALWAYS,
+          Currency.ALWAYS,
           false,
           AuditLog.OFF);
   private final LeaderMonitor leaders = new LeaderMonitor(() -> true, Duration.ofMinutes(1));

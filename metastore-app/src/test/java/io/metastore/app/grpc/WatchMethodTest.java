@@ -1,6 +1,7 @@
 package io.metastore.app.grpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -16,11 +17,14 @@ import io.metastore.core.message.StatusRequest;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.testkit.Await;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests of the watch method over a fake store. {@link WatchOverNodeTest} uses a real one. */
 final class WatchMethodTest {
@@ -84,6 +88,27 @@ final class WatchMethodTest {
     server.server().close();
 
     assertEquals(1, server.node().store().streams().element().ends());
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"CORRUPT", "REQUEST_TOO_MANY_REQUESTS", "NO_LEADER", "STOPPED"})
+  void theTroubleOfOneMemberLetsANewWatchMoveOn(ErrorCode trouble) throws Exception {
+    server.node().store().failWith(trouble);
+    assertResumable(WatchGrpc.newStub(channel));
+  }
+
+  @Test
+  void aWatchThatDemandsALeaderMovesOnFromALaggingReplica() throws Exception {
+    server.node().becomeReplica(Duration.ofMinutes(1));
+    assertResumable(demandingLeader());
+  }
+
+  private static void assertResumable(WatchGrpc.WatchStub stub) throws Exception {
+    try (WatchClient client = WatchClient.open(stub)) {
+      Status status = client.awaitStatus();
+      assertEquals(Status.Code.UNAVAILABLE, status.getCode());
+      assertNotEquals(ErrorCode.NO_LEADER.text(), status.getDescription());
+    }
   }
 
   @Test

@@ -35,8 +35,10 @@ import io.metastore.core.message.AuthenticateRequest;
 import io.metastore.core.message.StatusRequest;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchRequest;
+import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import java.io.ByteArrayInputStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -108,12 +110,49 @@ final class CatchingUpTest {
           Status status = call(channel, method);
           if (method.equals(MaintenanceGrpc.getStatusMethod())) {
             assertEquals(Status.Code.OK, status.getCode());
+          } else if (method.equals(WatchGrpc.getWatchMethod())) {
+            // At "no leader", etcd's Go client would close the watch for good.
+            assertEquals(ErrorCode.TIMEOUT_WAIT_APPLIED_INDEX.text(), status.getDescription());
           } else {
             assertEquals(
                 ErrorCode.NO_LEADER.text(), status.getDescription(), method.getFullMethodName());
           }
         }
       }
+    }
+  }
+
+  @Test
+  void aCallThatWaitedIsRefusedIfTheMemberTurnsOutToBeALearner() throws Exception {
+    try (TestServer server = new TestServer()) {
+      CompletableFuture<Void> caughtUp = new CompletableFuture<>();
+      server.node().catchUpBy(caughtUp);
+      var login =
+          AuthGrpc.newFutureStub(server.channel())
+              .authenticate(AuthenticateRequest.getDefaultInstance());
+      Await.until("the call waits", () -> !server.node().waits().isEmpty());
+      server.node().becomeLearner();
+      caughtUp.complete(null);
+      var refused = assertThrows(ExecutionException.class, () -> login.get(1, TimeUnit.MINUTES));
+      assertEquals(
+          ErrorCode.NOT_SUPPORTED_FOR_LEARNER.text(),
+          Status.fromThrowable(refused).getDescription());
+    }
+  }
+
+  @Test
+  void aLaggingReplicaKeepsACallBrieflyOnlyIfItsClientRepeatsIt() throws Exception {
+    try (TestServer server = neverCurrent()) {
+      server.node().becomeReplica(Duration.ofMinutes(1));
+      ManagedChannel channel = server.channel();
+      for (var method :
+          List.of(KVGrpc.getRangeMethod(), WatchGrpc.getWatchMethod(), KVGrpc.getPutMethod())) {
+        assertEquals(Status.Code.UNAVAILABLE, call(channel, method).getCode());
+      }
+      assertEquals(
+          List.of(true, true, false),
+          server.node().waits().stream().map(wait -> wait.toSeconds() == 0).toList());
+      assertEquals(503, server.http("GET", "/readyz").status());
     }
   }
 

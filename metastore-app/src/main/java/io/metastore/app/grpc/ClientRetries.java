@@ -1,0 +1,53 @@
+package io.metastore.app.grpc;
+
+import io.grpc.Status;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.app.grpc.stub.AuthGrpc;
+import io.metastore.app.grpc.stub.ClusterGrpc;
+import io.metastore.app.grpc.stub.KVGrpc;
+import io.metastore.app.grpc.stub.LeaseGrpc;
+import io.metastore.app.grpc.stub.WatchGrpc;
+import java.time.Duration;
+import java.util.Set;
+
+/**
+ * What etcd's Go client tries again, so that one member's passing trouble ends nothing for good
+ * (ADR 79). Source: etcd {@code client/v3/retry.go}, {@code watch.go} and {@code lease.go}.
+ * Stateless.
+ */
+final class ClientRetries {
+  /**
+   * Time for which a lagging replica keeps a call that its client repeats. A client with other
+   * endpoints loses little time, and the 100 attempts of a client without any last almost a minute.
+   */
+  static final Duration WAIT_MAX = Duration.ofMillis(500);
+
+  private static final String WATCH = WatchGrpc.getWatchMethod().getFullMethodName();
+  private static final Set<String> REPEATED =
+      Set.of(
+          WATCH,
+          KVGrpc.getRangeMethod().getFullMethodName(),
+          LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName(),
+          LeaseGrpc.getLeaseTimeToLiveMethod().getFullMethodName(),
+          ClusterGrpc.getMemberListMethod().getFullMethodName(),
+          AuthGrpc.getAuthenticateMethod().getFullMethodName());
+
+  private ClientRetries() {}
+
+  /** Returns true if clients repeat a call of this method after a timeout. */
+  static boolean repeats(String method) {
+    return REPEATED.contains(method);
+  }
+
+  /**
+   * Returns the status with which a call ends. A client closes all watches of a stream for good,
+   * unless the status is UNAVAILABLE. So the limits and the store of one member get that status
+   * there.
+   */
+  static Status status(String method, ErrorCode reason) {
+    boolean passing = reason == ErrorCode.REQUEST_TOO_MANY_REQUESTS || reason == ErrorCode.CORRUPT;
+    return passing && method.equals(WATCH)
+        ? Status.UNAVAILABLE.withDescription(reason.text())
+        : Statuses.of(reason);
+  }
+}

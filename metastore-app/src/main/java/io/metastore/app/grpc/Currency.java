@@ -1,0 +1,19 @@
+package io.metastore.app.grpc;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** Wait for stores that are new enough to authorise clients. */
+@FunctionalInterface
+public interface Currency {
+  /** Wait that is over at once. */
+  Currency ALWAYS = timeout -> CompletableFuture.allOf();
+
+  /** Starts to wait; must not block. Cancelling the future ends the wait. */
+  CompletableFuture<Void> await(Duration timeout);
+
+  /** Returns true for a replica that hears its leader, but is far behind it. */
+  default boolean lags() {
+    return false;
+  }
+}

@@ -1,0 +1,19 @@
+package io.metastore.app.server;
+
+import io.metastore.app.grpc.Currency;
+import io.metastore.raft.Node;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** Tells the gRPC services how current the store of a node is. Thread-safe. */
+record NodeCurrency(Node node) implements Currency {
+  @Override
+  public CompletableFuture<Void> await(Duration timeout) {
+    return node.whenCurrent(timeout);
+  }
+
+  @Override
+  public boolean lags() {
+    return node.isFarBehind() && node.consensus().hasLeader();
+  }
+}

@@ -31,6 +31,16 @@ groups:
           summary: '{{ $labels.instance }} has no leader, so its clients cannot write.'
           runbook_url: docs/monitoring.md#no-leader
 
+      # Learners are left out, because they serve no writes and may take long to catch up.
+      - alert: MetastoreMemberStalled
+        expr: metastore_server_stalled == 1 unless on (job, instance) etcd_server_is_learner == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.instance }} cannot reach its leader or is far behind it, so its clients cannot write.'
+          runbook_url: docs/monitoring.md#member-stalled
+
       # The leader's view, because a pod that does not exist is no target.
       - alert: MetastoreMemberDown
         expr: |

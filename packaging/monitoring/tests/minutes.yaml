@@ -38,6 +38,23 @@ tests:
               summary: n1 has no leader, so its clients cannot write.
               runbook_url: docs/monitoring.md#no-leader
 
+  - name: a voter is stalled, another only for a moment, and a learner catches up
+    interval: 1m
+    input_series:
+      - {series: 'metastore_server_stalled{job="a", instance="n1"}', values: 0 1x8}
+      - {series: 'metastore_server_stalled{job="a", instance="n2"}', values: 0x3 1 0x4}
+      - {series: 'metastore_server_stalled{job="a", instance="n3"}', values: 1x9}
+      - {series: 'etcd_server_is_learner{job="a", instance="n1"}', values: 0x9}
+      - {series: 'etcd_server_is_learner{job="a", instance="n3"}', values: 1x9}
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: MetastoreMemberStalled
+        exp_alerts:
+          - exp_labels: {severity: critical, job: a, instance: n1}
+            exp_annotations:
+              summary: n1 cannot reach its leader or is far behind it, so its clients cannot write.
+              runbook_url: docs/monitoring.md#member-stalled
+
   - name: a member stays down while the leader changes, and another only restarts
     interval: 1m
     input_series:

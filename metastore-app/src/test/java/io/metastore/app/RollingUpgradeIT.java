@@ -55,11 +55,11 @@ final class RollingUpgradeIT {
 
   @Test
   void clusterRollsForwardAndBackUntilItIsFinalized() throws Exception {
-    upgradeFrom("0.2.0", 4);
+    upgradeFrom("0.3.0", 5);
   }
 
   @ParameterizedTest
-  @CsvSource({"0.1.0, 3", "0.0.2, 2"})
+  @CsvSource({"0.2.0, 4", "0.1.0, 3", "0.0.2, 2"})
   @Tag("old-releases")
   void clusterOfAnOlderReleaseRollsToo(String release, int version) throws Exception {
     upgradeFrom(release, version);

@@ -1,13 +1,16 @@
 package io.metastore.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.api.Bytes;
 import io.metastore.api.Election;
 import io.metastore.api.KeyValue;
+import io.metastore.api.Keys;
 import io.metastore.api.Lock;
 import io.metastore.api.Metastore;
+import io.metastore.api.Range;
+import io.metastore.testkit.Await;
 import io.metastore.testkit.Etcd;
 import io.metastore.testkit.Installed;
 import java.io.BufferedReader;
@@ -16,9 +19,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,6 +40,8 @@ final class EtcdctlTest {
 
   private static Metastore store;
 
+  private final List<Process> started = new ArrayList<>();
+
   @BeforeAll
   static void open() {
     Installed.require(ETCDCTL, "etcd-client");
@@ -46,14 +55,20 @@ final class EtcdctlTest {
     }
   }
 
-  private static Process etcdctl(String... arguments) throws IOException {
+  @AfterEach
+  void endProcesses() {
+    started.forEach(Process::destroyForcibly);
+  }
+
+  private Process etcdctl(String... arguments) throws IOException {
     List<String> command = new ArrayList<>(List.of(ETCDCTL.toString()));
     command.add("--endpoints=" + store.endpoints().getFirst().getAuthority());
     command.addAll(Etcd.PATIENT_ETCDCTL);
     command.addAll(List.of(arguments));
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().put("ETCDCTL_API", "3");
-    return builder.start();
+    started.add(builder.start());
+    return started.getLast();
   }
 
   private static String line(Process process) throws IOException {
@@ -67,37 +82,37 @@ final class EtcdctlTest {
     assertTrue(process.waitFor(SOON_SECONDS, TimeUnit.SECONDS));
   }
 
+  /** Checks that a second contender enters the queue of a name, and then goes on waiting. */
+  private static void assertWaits(String name, Future<?> contender) {
+    Await.until(
+        "two contend for " + name,
+        () -> contender.isDone() || store.range(Range.of(Keys.prefix(name + "/"))).count() == 2);
+    assertThrows(TimeoutException.class, () -> contender.get(1, TimeUnit.SECONDS));
+  }
+
+  private static <T> Future<T> inBackground(Callable<T> call) {
+    FutureTask<T> task = new FutureTask<>(call);
+    Thread.ofPlatform().daemon().start(task);
+    return task;
+  }
+
   @Test
   void lockPassesBetweenEtcdctlAndOurClient() throws Exception {
     Process theirs = etcdctl("lock", "/shared/lock", "--ttl=60");
     String key = line(theirs);
     assertTrue(key.startsWith("/shared/lock/"), key);
-    CompletableFuture<Lock.Held> ours = new CompletableFuture<>();
-    Thread.ofVirtual().start(() -> ours.complete(store.lock("/shared/lock").acquire()));
-    Bytes waitingFor = Bytes.of(key);
-    assertTrue(store.get(waitingFor).isPresent());
-    assertTrue(!ours.isDone());
+    Future<Lock.Held> ours = inBackground(() -> store.lock("/shared/lock").acquire());
+    assertWaits("/shared/lock", ours);
     end(theirs);
-    Process next;
-    CompletableFuture<String> got = new CompletableFuture<>();
+    Future<String> got;
     try (Lock.Held held = ours.get(SOON_SECONDS, TimeUnit.SECONDS)) {
-      Process waiting = etcdctl("lock", "/shared/lock", "--ttl=60");
-      next = waiting;
-      Thread.ofVirtual()
-          .start(
-              () -> {
-                try {
-                  got.complete(line(waiting));
-                } catch (IOException e) {
-                  got.completeExceptionally(e);
-                }
-              });
+      Process next = etcdctl("lock", "/shared/lock", "--ttl=60");
+      got = inBackground(() -> line(next));
+      assertWaits("/shared/lock", got);
       assertTrue(held.isHeld());
-      assertTrue(!got.isDone());
     }
     String theirKey = got.get(SOON_SECONDS, TimeUnit.SECONDS);
     assertTrue(theirKey.startsWith("/shared/lock/"), theirKey);
-    end(next);
   }
 
   @Test
@@ -107,8 +122,8 @@ final class EtcdctlTest {
     assertEquals("from etcdctl", line(theirs));
     Election election = store.election("/shared/election");
     assertEquals("from etcdctl", election.leader().map(KeyValue::valueText).orElseThrow());
-    CompletableFuture<Election.Leadership> ours = new CompletableFuture<>();
-    Thread.ofVirtual().start(() -> ours.complete(election.campaign("from us")));
+    Future<Election.Leadership> ours = inBackground(() -> election.campaign("from us"));
+    assertWaits("/shared/election", ours);
     end(theirs);
     try (Election.Leadership leadership = ours.get(SOON_SECONDS, TimeUnit.SECONDS)) {
       Process listening = etcdctl("elect", "--listen", "/shared/election");

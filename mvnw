@@ -25,8 +25,9 @@ download() {
   fi
 }
 
+# shasum is a Perl program, and Perl complains about C.UTF-8 on a macOS that lacks this locale.
 sha512() {
-  if command -v sha512sum >/dev/null; then sha512sum; else shasum -a 512; fi
+  if command -v sha512sum >/dev/null; then sha512sum; else LC_ALL=C shasum -a 512; fi
 }
 
 # Unpacks $archive as $cache/$name, if it has $checksum. The folder gets its name only when it is complete.

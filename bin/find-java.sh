@@ -46,7 +46,10 @@ find_java() {
     "$java_root"/usr/lib/jvm/* "$java_root"/usr/java/* \
     "$java_root"/opt/* "$java_root"/opt/java/* \
     "${HOME-}"/.sdkman/candidates/java/* "${HOME-}"/.jdks/* \
-    "$java_root"/Library/Java/JavaVirtualMachines/*/Contents/Home; do
+    "$java_root"/Library/Java/JavaVirtualMachines/*/Contents/Home \
+    "${HOME-}"/Library/Java/JavaVirtualMachines/*/Contents/Home \
+    "$java_root"/opt/homebrew/opt/openjdk*/libexec/openjdk.jdk/Contents/Home \
+    "$java_root"/usr/local/opt/openjdk*/libexec/openjdk.jdk/Contents/Home; do
     if [ -x "$java_candidate/bin/java" ] \
       && java_try "$java_candidate" '' "$1" "$2" \
       && [ "$java_version" -gt "$java_newest" ]; then

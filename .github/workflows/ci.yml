@@ -67,3 +67,54 @@ jobs:
             */target/*-reports
             */*/target/*-reports
             metastore-raft/target/explorer
+
+  # The README's two commands, on the oldest supported JDK and on macOS.
+  readme:
+    name: ${{ matrix.os }}, JDK ${{ matrix.java }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {os: ubuntu-24.04, java: 21}
+          - {os: macos-15, java: 25}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.java }}
+          cache: maven
+      - run: ./mvnw verify
+      - run: bash .ci/first-key bin/metastore
+        if: ${{ !cancelled() }}
+
+  windows:
+    runs-on: windows-2025
+    timeout-minutes: 45
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 21
+          cache: maven
+      - run: .\mvnw.cmd --batch-mode -DskipTests install
+        shell: cmd
+      - name: Build the embedding example, and run its test
+        run: .\mvnw.cmd --batch-mode --file examples\embedding\pom.xml package
+        shell: cmd
+      - name: Create a store, and open it again
+        working-directory: examples/embedding
+        run: |
+          java -cp 'target/classes;target/lib/*' example.Hello | grep '^hello'
+          java -cp 'target/classes;target/lib/*' example.Hello | grep '^hello'
+      - run: bash .ci/first-key java @conf/jvm.options -p metastore-app/target/metastore-*/lib -m io.metastore.app serve

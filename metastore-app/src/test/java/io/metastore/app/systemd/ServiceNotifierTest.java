@@ -12,6 +12,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -149,6 +151,7 @@ final class ServiceNotifierTest {
   }
 
   @Test
+  @EnabledOnOs(OS.LINUX)
   void socketThatCannotBeUsedIsAFailureWithAReason(@TempDir Path folder) throws Exception {
     NotifySocket absent = NotifySocket.of(folder.resolve("absent").toString());
     assertEquals(

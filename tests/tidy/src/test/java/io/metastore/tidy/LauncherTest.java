@@ -244,6 +244,7 @@ class LauncherTest {
     Files.copy(sources.resolve("bin/make-start-cache"), script);
     Files.writeString(
         machine.runtime("app/runtime", "25").resolve("release"), "JAVA_VERSION=\"25\"\n");
+    Files.createDirectories(folder.resolve("proc/self/fd"));
     machine.onPath("rm", "exit 0");
     machine.onPath("mkdir", "echo 'mkdir: Read-only file system' >&2; exit 1");
     Outcome outcome = machine.run(script.toString());

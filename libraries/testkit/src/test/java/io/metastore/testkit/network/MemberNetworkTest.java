@@ -16,7 +16,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
+@DisabledOnOs(value = OS.MAC, disabledReason = "macOS has only 127.0.0.1 of the loopback range")
 class MemberNetworkTest {
   private static final List<String> MEMBERS = List.of("a", "b", "c");
 

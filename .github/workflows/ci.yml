@@ -55,8 +55,8 @@ jobs:
             ~/.cache/metastore
           key: build-${{ matrix.tier }}-${{ hashFiles('pom.xml', 'tests/compatibility/releases.txt') }}
           restore-keys: build-${{ matrix.tier }}-
-      # Each night the second tier runs all groups, also those whose inputs have not changed.
-      - run: bash .ci/run --tier=${{ matrix.tier }} ${{ github.event_name == 'schedule' && '--all --keep-going' || '' }}
+      # Each night all groups run, also those whose inputs have not changed, and the random tests get a new seed.
+      - run: bash .ci/run --tier=${{ matrix.tier }} ${{ github.event_name == 'schedule' && '--nightly' || '' }}
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
@@ -64,6 +64,8 @@ jobs:
           path: |
             target/ci
             target/verify.log
+            target/behaviour/*.log
+            target/planted-bugs
             */target/*-reports
             */*/target/*-reports
             metastore-raft/target/explorer

@@ -3,6 +3,7 @@ package io.metastore.examples;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.metastore.testkit.Etcd;
 import io.metastore.testkit.Installed;
@@ -110,6 +111,23 @@ final class ExamplesIT {
   @Test
   void firstProgramOfTheGuideSaysHello() throws Exception {
     assertTrue(EMBEDDING.run(jobs.folder(), "example.Hello").contains("hello"));
+  }
+
+  @Test
+  void firstProgramRunsAsAModuleOnTheOldestJdk() throws Exception {
+    Path tools = Path.of("../../target/jdk-21/bin").toAbsolutePath();
+    assumeTrue(Files.isDirectory(tools), "JDK 21 is missing; .ci/install installs it");
+    Path folder = FOLDER.resolve("module");
+    Path target = Files.createDirectories(folder.resolve("target"));
+    Files.createSymbolicLink(target.resolve("lib"), jobs.target().resolve("lib"));
+    Files.copy(
+        jobs.folder().resolve("src/main/java/example/Hello.java"), folder.resolve("Hello.java"));
+    Files.writeString(
+        folder.resolve("module-info.java"), "module example { requires io.metastore.api; }");
+    String script =
+        "PATH=$0 && unset JDK_JAVA_OPTIONS && javac -p target/lib -d target/classes *.java && "
+            + new Guide("docs/reference/java.md").command("example/example.Hello");
+    assertTrue(Program.run(folder, "sh", "-c", script, tools.toString()).contains("hello"));
   }
 
   @Test

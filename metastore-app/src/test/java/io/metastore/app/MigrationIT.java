@@ -36,7 +36,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Migration from etcd and back under load, by the scripts of the manual. Meanwhile both servers and
  * the migration itself are killed.
  */
-@Order(0)
+@Tag("procedures")
 final class MigrationIT {
   private static final Path SCRIPTS = Path.of("../examples/migration").toAbsolutePath();
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);

@@ -1,8 +1,10 @@
 package io.metastore.app.cluster;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /** Faults of members with Ratis' gRPC transport. A build has half of the families. */
+@Tag("grpc-faults")
 final class GrpcClusterFaultsIT extends ClusterFaults {
   GrpcClusterFaultsIT() {
     super("memory", true, "grpc");

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * certificates for clients and for each other.
  */
 @Isolated // Its load takes both processors for as long as the test lasts.
+@Tag("procedures")
 final class AuthorityRotationIT {
   private static final Path SCRIPTS = Path.of("../examples/tls").toAbsolutePath();
   private static final Path OPENSSL = Path.of("/usr/bin/openssl");

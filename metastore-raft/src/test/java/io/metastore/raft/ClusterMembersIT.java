@@ -25,7 +25,6 @@ import io.metastore.raft.membership.ClusterLog;
 import io.metastore.raft.options.RemovedException;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.RatisMembership;
-import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,8 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Members that are added, removed and changed. */
 class ClusterMembersIT {
-  private static final int TRIES = 10;
-
   @TempDir private Path temp;
 
   static Member add(Node node, URI peerUrl, boolean learner) throws Exception {
@@ -160,41 +157,6 @@ class ClusterMembersIT {
   }
 
   @Test
-  void aPromotedMemberKeepsItsLeaderWhenAnotherChangeFails() throws Exception {
-    try (TestCluster cluster = TestCluster.start(temp, "memory", 1)) {
-      Node first = cluster.node("n1");
-      long id = add(first, cluster.reserve("n2"), true).getID();
-      Node second = cluster.join("n2");
-      MemberPromoteRequest promote = MemberPromoteRequest.newBuilder().setID(id).build();
-      awaitPromoted(first, promote);
-      TestCluster.until("both vote", () -> Nodes.voters(first) == 2);
-
-      // On a busy machine there may be an election for another reason, but not each time.
-      boolean kept = false;
-      for (int i = 0; i < TRIES && !kept; i++) {
-        kept = keepsLeaderWhenAChangeFails((RaftNode) cluster.node(cluster.leader()));
-      }
-      assertTrue(kept, "there was an election each time");
-      put(first, "after", "v");
-      assertEquals(List.of("after"), keys(second));
-    }
-  }
-
-  private static boolean keepsLeaderWhenAChangeFails(RaftNode leader) throws Exception {
-    ClusterLog log = new RatisMembership(leader.replication.ratis());
-    TestCluster.until(
-        "it can change the members or leads no more",
-        () -> log.isLeaderReady() || !leader.replication.log().status().isLeader());
-    long term = leader.replication.log().status().term();
-    ClusterLog.Configuration now = log.configuration();
-    List<Member> more = new ArrayList<>(now.members());
-    more.add(Member.newBuilder().setID(99).addPeerURLs("http://127.0.0.1:1").build());
-    assertThrows(IOException.class, () -> log.change(now, more));
-    return leader.replication.log().status().isLeader()
-        && leader.replication.log().status().term() == term;
-  }
-
-  @Test
   void aChangeThatMeetsADeposedLeaderGoesToTheNextOne() throws Exception {
     try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
       cluster.awaitPublished();
@@ -225,8 +187,13 @@ class ClusterMembersIT {
       ClusterLog log = new RatisMembership(((RaftNode) first).replication.ratis());
       ClusterLog.Configuration now = log.configuration();
       List<Member> more = new ArrayList<>(now.members());
-      more.add(Member.newBuilder().setID(99).addPeerURLs("http://127.0.0.1:1").build());
-      assertThrows(IOException.class, () -> log.change(now, more));
+      more.add(
+          Member.newBuilder()
+              .setID(99)
+              .addPeerURLs("http://127.0.0.1:1")
+              .setIsLearner(true)
+              .build());
+      log.change(now, more);
 
       add(first, cluster.reserve("n2"), false);
       assertTrue(cluster.join("n2").awaitReady(TIMEOUT));

@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.core.message.MemberCommand;
 import io.metastore.core.message.Proposal;
+import io.metastore.raft.membership.ClusterLog;
+import io.metastore.raft.ratis.RatisMembership;
 import io.metastore.raft.ratis.RatisServer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,11 +31,19 @@ class InterruptedPromotionIT {
       cluster.stop("n2");
       // Past the leader's checks, which would notice that the learner is down.
       MemberCommand.Builder promote = MemberCommand.newBuilder().setPromote(learner);
-      var unused =
+      Nodes.get(
           first
               .replication
               .proposer()
-              .propose(Proposal.newBuilder().setMember(promote).build(), TIMEOUT);
+              .propose(Proposal.newBuilder().setMember(promote).build(), TIMEOUT));
+      ClusterLog configurations = new RatisMembership(log);
+      Thread.ofVirtual()
+          .start(
+              new FutureTask<>(
+                  () -> {
+                    configurations.change(configurations.configuration(), Nodes.members(first));
+                    return learner;
+                  }));
       TestCluster.until("it has begun", () -> log.configuration().getCurrentPeers().size() == 2);
       cluster.stop("n1");
 

@@ -10,7 +10,7 @@ import org.apache.ratis.server.impl.Candidacy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member that has a later term than the leader, and is not yet counted as caught up. */
+/** A learner that has a later term than the leader. */
 class LaterTermIT {
   @TempDir private Path temp;
 

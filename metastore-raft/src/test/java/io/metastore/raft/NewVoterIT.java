@@ -2,27 +2,21 @@ package io.metastore.raft;
 
 import static io.metastore.raft.Nodes.TIMEOUT;
 import static io.metastore.raft.Nodes.put;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.file.FileTrees;
 import io.metastore.core.message.MemberPromoteRequest;
-import io.metastore.core.message.MemberRemoveRequest;
-import io.metastore.raft.ratis.peer.RatisIds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
@@ -79,7 +73,7 @@ class NewVoterIT {
       long id = add(cluster, false);
       CompletableFuture<RaftServer.Division> joined = new CompletableFuture<>();
       BooleanSupplier hasSnapshot = () -> joined.join().getRaftLog().getNextIndex() > 0;
-      // A leader adds it only after it has confirmed its snapshot.
+      // It gets its snapshot, but not the entry that makes it a voter.
       try (HeldMember held = HeldMember.at(HeldMember.ENTRIES_RECEIVED, id, hasSnapshot)) {
         joined.complete(division(cluster.join(NEW)));
         TestCluster.until(
@@ -164,7 +158,10 @@ class NewVoterIT {
                     .setServerRequest(from(0, member))
                     .setLeaderTerm(member.getInfo().getCurrentTerm())
                     .build());
-    RemovedMemberIT.awaitLeaderMissed(member);
+    // If its snapshot has it as a listener, it never tries to stand.
+    if (member.getInfo().isFollower()) {
+      RemovedMemberIT.awaitLeaderMissed(member);
+    }
   }
 
   private static void assertOneVoteInATerm(TestCluster cluster) throws Exception {
@@ -201,68 +198,5 @@ class NewVoterIT {
     assertTrue(cluster.node(NEW).awaitReady(TIMEOUT), "no leader");
     put(cluster.node(NEW), "after", "v");
     RaftClusterIT.assertEqualHashes(cluster);
-  }
-
-  @ParameterizedTest(name = "voters: {0}")
-  @ValueSource(ints = {1, 3})
-  void aVoterIsNotRemovedWhileItsAdditionIsUnderWay(int voters) throws Exception {
-    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", voters)) {
-      Node first = cluster.node("n1");
-      long id = add(cluster, false);
-      try (HeldMember held = HeldMember.at(HeldMember.ENTRIES_RECEIVED, id, () -> true)) {
-        cluster.join(NEW);
-        TestCluster.until("the addition has begun", () -> held.times() > 0);
-        // If this succeeded, the member could be stopped, and would still get its vote.
-        assertRemovalWaits(first, id);
-        assertEquals(voters + 1, Nodes.members(first).size());
-      }
-
-      Nodes.get(first.cluster().memberRemove(removal(id), TIMEOUT));
-      cluster.stop(NEW);
-      put(first, "as", "before");
-      TestCluster.until("it has no vote", () -> Nodes.voters(first) == voters);
-    }
-  }
-
-  @Test
-  void aRemovalDoesNotOvertakeThatOfAStoppedVoter() throws Exception {
-    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 3)) {
-      long learner = add(cluster, true);
-      Node leader = cluster.node(cluster.leader());
-      List<Long> followers =
-          division(leader).getRaftConf().getCurrentPeers().stream()
-              .map(peer -> RatisIds.member(peer.getId()))
-              .filter(id -> id != leader.consensus().memberId())
-              .toList();
-      long stopped = followers.getLast();
-      // The configuration cannot change while the learner catches up.
-      try (HeldMember held = HeldMember.at(HeldMember.ENTRIES_RECEIVED, learner, () -> true)) {
-        cluster.join(NEW);
-        TestCluster.until("the addition has begun", () -> held.times() > 0);
-        FOUNDERS.stream()
-            .filter(founder -> cluster.node(founder).consensus().memberId() == stopped)
-            .toList()
-            .forEach(cluster::stop);
-        while (Nodes.members(leader).size() == 4) {
-          assertRemovalWaits(leader, stopped);
-        }
-        // If this took effect first, the leader would need the vote of the stopped member.
-        assertRemovalWaits(leader, followers.getFirst());
-        assertEquals(3, Nodes.members(leader).size());
-      }
-
-      Nodes.get(leader.cluster().memberRemove(removal(followers.getFirst()), TIMEOUT));
-      put(leader, "alone", "now");
-      assertEquals(1, Nodes.voters(leader));
-    }
-  }
-
-  private static MemberRemoveRequest removal(long id) {
-    return MemberRemoveRequest.newBuilder().setID(id).build();
-  }
-
-  private static void assertRemovalWaits(Node node, long id) {
-    var early = node.cluster().memberRemove(removal(id), Duration.ofMillis(500));
-    assertThrows(ExecutionException.class, () -> Nodes.get(early));
   }
 }

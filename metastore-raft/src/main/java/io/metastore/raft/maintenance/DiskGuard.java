@@ -52,7 +52,7 @@ public final class DiskGuard {
     }
   }
 
-  private void look() {
+  private void look() throws InterruptedException {
     long now = System.nanoTime();
     parts.disks().all().forEach(disk -> look(disk, now - lastLook));
     lastLook = now;

@@ -164,7 +164,7 @@ public final class StoreGuard {
   }
 
   /** Returns the address of the leader, after this member has given up the leadership. */
-  private Optional<PeerAddress> source() {
+  private Optional<PeerAddress> source() throws InterruptedException {
     ConsensusStatus status = parts.log().status();
     if (status.isLeader()) {
       // A leader that applies no entries would hold up the whole cluster.

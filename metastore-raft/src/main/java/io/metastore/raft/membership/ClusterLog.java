@@ -35,10 +35,25 @@ public interface ClusterLog {
     boolean isVoter(long id) {
       return find(id).filter(member -> !member.getIsLearner()).isPresent();
     }
+
+    /** Returns true for a voter of the table that this configuration has without a vote. */
+    boolean lacksVoteOf(Member listed) {
+      return !listed.getIsLearner()
+          && find(listed.getID()).filter(Member::getIsLearner).isPresent();
+    }
+
+    /** Returns true if this configuration is settled, and a table has each of its members. */
+    boolean agreesWith(List<Member> table) {
+      List<Long> listed = table.stream().map(Member::getID).toList();
+      return settled && members.stream().map(Member::getID).allMatch(listed::contains);
+    }
   }
 
   /** Returns the configuration as this member's log has it. */
   Configuration configuration();
+
+  /** Returns the voters of the configuration, before and after a change that is under way. */
+  List<Member> voters();
 
   /**
    * Returns true if the configuration has this member. The configuration of a learner that joins is
@@ -93,7 +108,8 @@ public interface ClusterLog {
    * this.
    *
    * @param from expected present configuration; if another one is in force, nothing changes
-   * @param to members of the new configuration, at least one of them a voter
+   * @param to members of the new configuration, at least one of them a voter. A new member must be
+   *     a learner: nothing waits for it to catch up
    * @throws IOException if the change failed or timed out
    */
   void change(Configuration from, List<Member> to) throws IOException, InterruptedException;

@@ -36,22 +36,22 @@ final class ConfigurationWaiter {
   private final long self;
   private final ClusterLog log;
   private final PeerClient peers;
-  private final MemberFacade facade;
+  private final MemberCalls calls;
   private final CompletableFuture<Boolean> removed = new CompletableFuture<>();
 
   /**
    * Creates the waiter.
    *
    * @param self id of this member
-   * @param facade answers this member's clients, which it does before the member leaves
+   * @param calls requests of this member's clients, which are answered before the member leaves
    */
   ConfigurationWaiter(
-      NodeOptions options, long self, ClusterLog log, PeerClient peers, MemberFacade facade) {
+      NodeOptions options, long self, ClusterLog log, PeerClient peers, MemberCalls calls) {
     this.options = options;
     this.self = self;
     this.log = log;
     this.peers = peers;
-    this.facade = facade;
+    this.calls = calls;
   }
 
   /** Records that the leader rejected this member because it was removed. */
@@ -121,7 +121,7 @@ final class ConfigurationWaiter {
         throw e;
       }
     }
-    facade.awaitAnswered();
+    calls.awaitAnswered();
   }
 
   /**

@@ -111,7 +111,7 @@ final class JoinRequestHandler {
         request.getEnrol().getToken().getBytes(UTF_8), options.cluster().token().getBytes(UTF_8))) {
       return CompletableFuture.completedFuture(refusal("it has another cluster token"));
     }
-    if (newMembers.table().get().isEmpty()) {
+    if (newMembers.list().table().isEmpty()) {
       return CompletableFuture.completedFuture(unknown("it is in no running cluster yet"));
     }
     if (!room.tryAcquire()) {

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
@@ -40,7 +39,11 @@ final class MemberChecks {
    * @param committedIndex commit index when the check began
    * @param endNanos time at which a member without a proof counts as down
    */
-  record HealthCheck(long beganNanos, long committedIndex, long endNanos) {}
+  record HealthCheck(long beganNanos, long committedIndex, long endNanos) {
+    boolean isOver() {
+      return System.nanoTime() - endNanos >= 0;
+    }
+  }
 
   private final ClusterLog log;
   private final LongSupplier committedIndex;
@@ -85,15 +88,23 @@ final class MemberChecks {
         now, committedIndex.getAsLong(), now + Math.min(proofNanos, (deadlineNanos - now) / 2));
   }
 
+  /** Begins a round in which new voters can show that they have caught up. */
+  HealthCheck beginRound() {
+    return begin(System.nanoTime() + 2 * proofNanos);
+  }
+
   /**
-   * Completes when the table of members is recent enough for the check of a change. An earlier
-   * change that timed out may still be in the log, and a removal must not count on a voter that
-   * this one takes away. The leader's own removal does not wait: the next leader checks it anew.
+   * Returns true if a voter of the table may get its vote in the configuration. The voter must
+   * answer, and must have caught up within one round (Ongaro's dissertation, section 4.2.1).
+   *
+   * <p>An answer is enough in two cases. A voter with a name was a learner, and has passed the
+   * check of its promotion. And beside an even number of voters, one more does not enlarge the
+   * quorum: two of three are easier to find than two of two.
    */
-  CompletableFuture<Void> tableReady(MemberCommand change) {
-    return change.hasRemove() && change.getRemove() != self
-        ? log.allApplied()
-        : CompletableFuture.completedFuture(null);
+  boolean mayVote(Member voter, HealthCheck round) {
+    return !voter.getName().isEmpty() || log.voters().size() % 2 == 0
+        ? log.answeredSince(round.beganNanos()).contains(voter.getID())
+        : answering(round, 1).contains(voter.getID());
   }
 
   /**
@@ -129,7 +140,7 @@ final class MemberChecks {
   boolean accepts(List<Member> members, MemberCommand change, HealthCheck health) {
     checkTable(members, change);
     boolean safe = isSafe(members, change, health);
-    if (!safe && System.nanoTime() - health.endNanos() >= 0) {
+    if (!safe && health.isOver()) {
       throw MetastoreException.of(
           change.hasPromote() ? ErrorCode.LEARNER_NOT_READY : ErrorCode.UNHEALTHY);
     }
@@ -167,8 +178,7 @@ final class MemberChecks {
         if (learner.getMetastoreReplica()) {
           throw MetastoreException.of(ErrorCode.MEMBER_IS_REPLICA);
         }
-        // A learner with a name has started. If its addition is under way, the promotion waits.
-        if (learner.getName().isEmpty() && log.configuration().find(learner.getID()).isEmpty()) {
+        if (log.configuration().find(learner.getID()).isEmpty()) {
           throw MetastoreException.of(ErrorCode.LEARNER_NOT_READY);
         }
         if (strict) {
@@ -231,7 +241,12 @@ final class MemberChecks {
       // The majority that commits the promotion is, with the learner, a majority afterwards.
       return answering(health, READY).contains(change.getPromote());
     }
-    if (!options.strictReconfiguration() || change.getAdd().getMetastoreReplica()) {
+    ClusterLog.Configuration now = log.configuration();
+    // An operator who turns the check off counts the listed voters, but a new one cannot help yet.
+    boolean strict =
+        options.strictReconfiguration()
+            || (change.hasRemove() && members.stream().anyMatch(now::lacksVoteOf));
+    if (!strict || change.getAdd().getMetastoreReplica()) {
       return true;
     }
     List<Long> voters = members.stream().filter(m -> !m.getIsLearner()).map(Member::getID).toList();
@@ -239,8 +254,8 @@ final class MemberChecks {
       // A learner counts as a further voter, too. A cluster of one may always grow.
       return voters.size() == 1 || 2 * healthy(voters, health) > voters.size() + 1;
     }
-    // No majority depends on a learner, or on a member that has never joined.
-    if (change.hasRemove() && log.configuration().isVoter(change.getRemove())) {
+    // No majority depends on a learner, or on a member that has no vote yet.
+    if (change.hasRemove() && now.isVoter(change.getRemove())) {
       List<Long> staying = voters.stream().filter(id -> id != change.getRemove()).toList();
       return 2 * healthy(staying, health) > staying.size();
     }
@@ -249,7 +264,10 @@ final class MemberChecks {
 
   private long healthy(List<Long> voters, HealthCheck health) {
     List<Long> followers = answering(health, 1);
-    return voters.stream().filter(id -> id == self || followers.contains(id)).count();
+    return voters.stream()
+        .filter(log.configuration()::isVoter)
+        .filter(id -> id == self || followers.contains(id))
+        .count();
   }
 
   /** Returns the followers that have answered, and have a share of the committed entries. */

@@ -1,16 +1,15 @@
 package io.metastore.raft.membership;
 
 import io.metastore.core.apply.PublishedViews;
+import io.metastore.core.auth.Identity;
 import io.metastore.core.consensus.Consensus;
 import io.metastore.core.member.ClusterStore;
-import io.metastore.core.member.MemberTable;
 import io.metastore.core.member.Upgrades;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberCommand;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.VersionRecord;
-import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.directory.DataDirectory;
@@ -32,7 +31,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Membership implements AutoCloseable {
   private final PublishedViews views;
-  private final ScopeTimer timer;
+  private final MemberList members;
+  private final LeaderTransfers transfers;
+  private final MemberCalls calls = new MemberCalls();
+  private final MemberChanges changes;
   private final OwnMembership own;
   private final Reconfigurer reconfigurer;
   private final MemberFacade facade;
@@ -60,11 +62,11 @@ public final class Membership implements AutoCloseable {
     this.options = options;
     this.identity = identity;
     this.views = views;
-    this.timer = timer;
     long self = identity.memberId();
     upgrades = new UpgradeFacade(self, consensus, views, peers);
     own = new OwnMembership(options, identity, log, views, consensus, upgrades);
-    reconfigurer = new Reconfigurer(log, self, this::table, options.tuning().electionTimeout());
+    members = new MemberList(views, log, own::founders);
+    transfers = new LeaderTransfers(log, options.tuning().electionTimeout());
     MemberChecks checks =
         new MemberChecks(
             log,
@@ -73,38 +75,21 @@ public final class Membership implements AutoCloseable {
             self,
             options.cluster(),
             options.tuning().electionTimeout());
-    facade =
-        new MemberFacade(
-            consensus,
-            new MemberFacade.Table(this::tableOrFounders, () -> !table().isEmpty()),
-            reconfigurer,
-            peers,
-            checks,
-            timer,
-            options.metrics());
-    waiter = new ConfigurationWaiter(options, self, log, peers, facade);
-    newMembers =
-        new NewMemberHandler(
-            log, consensus, facade, reconfigurer, this::table, this::isRemoved, timer);
-  }
-
-  private List<Member> table() {
-    try (PublishedView view = views.acquire()) {
-      return MemberTable.list(view.view());
-    }
-  }
-
-  private List<Member> tableOrFounders() {
-    List<Member> known = table();
-    return known.isEmpty() ? own.founders() : known;
+    reconfigurer = new Reconfigurer(log, self, members, checks, transfers);
+    changes =
+        new MemberChanges(
+            consensus, log, members, checks, reconfigurer, transfers, peers, options.metrics());
+    facade = new MemberFacade(calls, changes, Identity.TRUSTED);
+    waiter = new ConfigurationWaiter(options, self, log, peers, calls);
+    newMembers = new NewMemberHandler(log, consensus, facade, reconfigurer, members, timer);
   }
 
   /** Starts the tasks in a scope. */
   public void start(TaskScope scope) {
+    calls.start(scope);
     scope.fork("reconfigurer", reconfigurer::run);
     scope.fork("arrival", waiter::awaitAdded);
     scope.fork("own-membership", () -> own.run(waiter, facade));
-    scope.fork("members", facade::run);
   }
 
   /** Starts the tasks that deal with nodes outside the cluster. */
@@ -133,9 +118,9 @@ public final class Membership implements AutoCloseable {
     return upgrades.stored();
   }
 
-  /** Executes a change that another member forwarded; see {@link MemberFacade#changeHere}. */
+  /** Executes a change that another member forwarded; see {@link MemberChanges#execute}. */
   public CompletableFuture<List<Member>> change(MemberCommand change, Duration timeout) {
-    return facade.changeHere(change, timeout);
+    return calls.fork(timeout, deadline -> changes.execute(change, deadline));
   }
 
   /**
@@ -166,9 +151,7 @@ public final class Membership implements AutoCloseable {
 
   /** Returns true if a member was removed, and a configuration without it is committed. */
   public boolean isRemoved(long member) {
-    try (PublishedView view = views.acquire()) {
-      return MemberTable.isRemoved(view.view(), member) && reconfigurer.isWithout(member);
-    }
+    return members.isRemoved(member);
   }
 
   /** Records that the leader rejected this member because it was removed. */
@@ -181,13 +164,13 @@ public final class Membership implements AutoCloseable {
    * election timeout. If it refuses, the next one is asked. Returns when one leads, all have
    * refused, or the time has passed.
    */
-  public void transferLeadership(Duration timeout) {
-    boolean unused = timer.limit(reconfigurer.transferToAny(timeout), timeout, false).join();
+  public void transferLeadership(Duration timeout) throws InterruptedException {
+    transfers.toAny(Deadline.after(timeout));
   }
 
   /** Accepts no more changes. */
   @Override
   public void close() {
-    facade.close();
+    calls.close();
   }
 }

@@ -2,32 +2,25 @@ package io.metastore.raft.membership;
 
 import io.metastore.core.consensus.Consensus;
 import io.metastore.core.message.Member;
-import io.metastore.core.message.MemberListRequest;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.task.ScopeTimer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongPredicate;
-import java.util.function.Supplier;
 
 /**
  * Handles the requests of a member that starts with a new directory in a running cluster. It first
  * asks for the members, to learn its id, and then announces itself until the leader adds it.
  *
  * <p>Thread-safe; nothing blocks.
- *
- * @param table returns the members as the newest view has them
- * @param removed true for a member whose removal is committed
  */
 record NewMemberHandler(
     ClusterLog log,
     Consensus consensus,
     MemberFacade facade,
     Reconfigurer reconfigurer,
-    Supplier<List<Member>> table,
-    LongPredicate removed,
+    MemberList list,
     ScopeTimer timer) {
 
   /**
@@ -37,9 +30,10 @@ record NewMemberHandler(
    */
   CompletableFuture<PeerResponse.Builder> members(PeerRequest question, Duration timeout) {
     CompletableFuture<PeerResponse.Builder> all =
-        facade
-            .memberList(MemberListRequest.newBuilder().setLinearizable(true).build(), timeout)
-            .thenApply(list -> PeerResponse.newBuilder().addAllMembers(list.getMembersList()));
+        consensus
+            .readBarrier()
+            .await(timeout)
+            .thenApply(passed -> PeerResponse.newBuilder().addAllMembers(list.tableOrFounders()));
     List<Member> needed = log.indispensable().stream().map(this::inTable).toList();
     // A release that names no versions would take a partial list for all members.
     if (needed.isEmpty() || !question.hasSupport()) {
@@ -54,7 +48,8 @@ record NewMemberHandler(
   /** Records an announcement. The answer names the leader, which the new member may not know. */
   PeerResponse.Builder announced(long member) {
     reconfigurer.joins(member);
-    PeerResponse.Builder answer = PeerResponse.newBuilder().setNumber(removed.test(member) ? 1 : 0);
+    PeerResponse.Builder answer =
+        PeerResponse.newBuilder().setNumber(list.isRemoved(member) ? 1 : 0);
     if (!consensus.status().isLeader()) {
       log.configuration()
           .find(consensus.status().leaderId())
@@ -66,7 +61,7 @@ record NewMemberHandler(
 
   /** Returns a member of the configuration with its present URLs, if the table has it already. */
   private Member inTable(Member member) {
-    return table.get().stream()
+    return list.table().stream()
         .filter(listed -> listed.getID() == member.getID())
         .findFirst()
         .orElse(member);

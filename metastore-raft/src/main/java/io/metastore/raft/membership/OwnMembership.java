@@ -168,6 +168,9 @@ final class OwnMembership {
                   io.metastore.core.message.MemberTable.newBuilder().addAllMembers(founders()))
               .build());
     }
+    if (own.filter(this::awaitsVote).isPresent()) {
+      return false;
+    }
     if (own.isPresent() && !own.get().equals(published(own.get()))) {
       settled = false;
       MemberCommand publish = MemberCommand.newBuilder().setPublish(published(own.get())).build();
@@ -187,6 +190,16 @@ final class OwnMembership {
                   MemberPromoteRequest.newBuilder().setID(self).build(), CALL_MAX));
     }
     return settled;
+  }
+
+  /**
+   * A new voter has no name before it has its vote. So it is neither ready nor listed as started.
+   */
+  private boolean awaitsVote(Member own) {
+    ClusterLog.Configuration now = log.configuration();
+    return own.getName().isEmpty()
+        && !own.getIsLearner()
+        && (now.changing() || !now.isVoter(own.getID()));
   }
 
   private Member published(Member own) {

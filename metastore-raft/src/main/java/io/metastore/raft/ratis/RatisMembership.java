@@ -11,7 +11,6 @@ import io.metastore.raft.ratis.replication.EntrySender;
 import io.metastore.raft.ratis.replication.Heartbeats;
 import io.metastore.raft.transport.PeerRoutes;
 import java.io.IOException;
-import java.lang.module.Configuration;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
@@ -35,7 +34,6 @@ import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.server.RaftConfiguration;
-import org.apache.ratis.server.impl.ConfigurationChanges;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,6 +62,13 @@ public final class RatisMembership implements ClusterLog {
   public Configuration configuration() {
     RaftConfiguration now = ratis.configuration();
     return new Configuration(members(now), !now.getPreviousPeers().isEmpty(), isSettled(now));
+  }
+
+  @Override
+  public List<Member> voters() {
+    return ratis.configuration().getAllPeers(RaftPeerRole.FOLLOWER).stream()
+        .map(peer -> member(peer, false))
+        .toList();
   }
 
   private static List<Member> members(RaftConfiguration now) {
@@ -226,7 +231,6 @@ public final class RatisMembership implements ClusterLog {
         new SetConfigurationRequest(
             clientId, ratis.peerId(), ratis.groupId(), calls.incrementAndGet(), arguments);
     to.stream().filter(Member::getMetastoreReplica).forEach(this::setRole);
-    ConfigurationChanges.markCaughtUp(ratis.division());
     try {
       RaftClientReply reply =
           ratis
@@ -245,10 +249,6 @@ public final class RatisMembership implements ClusterLog {
 
   @Override
   public CompletableFuture<Boolean> transfer(long transferee, Duration timeout) {
-    if (Thread.holdsLock(ratis.division())) {
-      // The timer has ended, and so has left what follows a transfer on Ratis' thread.
-      return CompletableFuture.completedFuture(false);
-    }
     TransferLeadershipRequest request =
         new TransferLeadershipRequest(
             clientId,

@@ -323,7 +323,8 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
         info.getCurrentTerm(),
         ratis.division().getRaftLog().getLastCommittedIndex(),
         info.getLastAppliedIndex(),
-        replica || info.isListener());
+        // A new voter that restarts before it has its vote is a listener too.
+        replica || (ratis.identity().learner() && info.isListener()));
   }
 
   private DivisionInfo info() {

@@ -47,54 +47,80 @@ class MemberChecksTest {
     assertEquals(outcome, check(voters, true, MemberCommand.newBuilder().setRemove(gone)));
   }
 
-  /** A learner can be ready before the leader's configuration has it. It has a name by then. */
   @ParameterizedTest
-  @CsvSource({"n2,PT1H,undecided", "n2,PT0S,LEARNER_NOT_READY", "'',PT1H,LEARNER_NOT_READY"})
-  void aPromotionWaitsForTheAdditionOfALearnerThatHasStarted(
-      String name, Duration timeLeft, String outcome) {
-    Member leader = Member.newBuilder().setID(1).setName("n1").build();
-    Member learner = Member.newBuilder().setID(2).setName(name).setIsLearner(true).build();
-    ClusterLog log = new LeadersLog(List.of(leader), new Followers(Map.of(), Map.of()), Set.of());
-    MemberCommand.Builder promotion = MemberCommand.newBuilder().setPromote(2);
-    assertEquals(outcome, check(log, List.of(leader, learner), true, promotion, timeLeft));
+  @CsvSource({
+    "hh-H,2,true,UNHEALTHY",
+    "hh-H,2,false,UNHEALTHY",
+    "hh-h,2,true,accepted",
+    "hh-,2,false,accepted",
+    "hhhB,2,true,accepted",
+    "hh-B,4,true,accepted"
+  })
+  void aRemovalDoesNotCountOnAVoterThatLacksItsVote(
+      String voters, long gone, boolean strict, String outcome) {
+    assertEquals(outcome, check(voters, strict, MemberCommand.newBuilder().setRemove(gone)));
   }
 
-  /** A letter for each voter, the leader first: healthy, behind, or crashed a moment ago. */
-  private static String check(String voters, boolean strict, MemberCommand.Builder change) {
+  @ParameterizedTest
+  @CsvSource({
+    "hH,'',true",
+    "hB,'',false",
+    "hhB,'',true",
+    "hhhB,'',false",
+    "hhhH,'',true",
+    "hh?,'',false",
+    "hB,promoted,true",
+    "h?,promoted,false"
+  })
+  void aNewVoterCatchesUpBeforeItsVoteEnlargesTheQuorum(String voters, String name, boolean votes) {
+    MemberChecks checks = checks(log(voters), true);
+    Member last = Member.newBuilder().setID(voters.length()).setName(name).build();
+    assertEquals(votes, checks.mayVote(last, checks.beginRound()));
+  }
+
+  /**
+   * A letter for each voter, the leader first: healthy, behind, or crashed a moment ago. H, B and ?
+   * are the same for a voter that lacks its vote.
+   */
+  private static LeadersLog log(String voters) {
     List<Member> members = new ArrayList<>();
     Map<Long, Long> silentMillis = new HashMap<>();
     Map<Long, Long> match = new HashMap<>();
     Set<Long> answered = new HashSet<>();
     for (int i = 0; i < voters.length(); i++) {
       long id = i + 1L;
-      members.add(Member.newBuilder().setID(id).setName("n" + id).build());
+      members.add(
+          Member.newBuilder()
+              .setID(id)
+              .setName("n" + id)
+              .setIsLearner("HB?".indexOf(voters.charAt(i)) >= 0)
+              .build());
       silentMillis.put(id, 0L);
-      match.put(id, voters.charAt(i) == 'b' ? 99L : 100L);
-      if (voters.charAt(i) != '-') {
+      match.put(id, "bB".indexOf(voters.charAt(i)) >= 0 ? 99L : 100L);
+      if ("-?".indexOf(voters.charAt(i)) < 0) {
         answered.add(id);
       }
     }
-    ClusterLog log = new LeadersLog(members, new Followers(silentMillis, match), answered);
-    return check(log, members, strict, change, Duration.ZERO);
+    return new LeadersLog(members, new Followers(silentMillis, match), answered);
   }
 
-  private static String check(
-      ClusterLog log,
-      List<Member> table,
-      boolean strict,
-      MemberCommand.Builder change,
-      Duration timeLeft) {
-    MemberChecks checks =
-        new MemberChecks(
-            log,
-            () -> 100,
-            ClusterVersion.NEWEST::number,
-            1,
-            new ClusterOptions(Map.of(), "token", false, false, true, strict, 1),
-            Duration.ofHours(1));
+  private static MemberChecks checks(ClusterLog log, boolean strict) {
+    return new MemberChecks(
+        log,
+        () -> 100,
+        ClusterVersion.NEWEST::number,
+        1,
+        new ClusterOptions(Map.of(), "token", false, false, true, strict, 1),
+        Duration.ofHours(1));
+  }
+
+  private static String check(String voters, boolean strict, MemberCommand.Builder change) {
+    LeadersLog log = log(voters);
+    MemberChecks checks = checks(log, strict);
+    List<Member> table =
+        log.members().stream().map(member -> member.toBuilder().clearIsLearner().build()).toList();
     try {
-      return checks.accepts(
-              table, change.build(), checks.begin(System.nanoTime() + timeLeft.toNanos()))
+      return checks.accepts(table, change.build(), checks.begin(System.nanoTime()))
           ? "accepted"
           : "undecided";
     } catch (MetastoreException e) {
@@ -118,6 +144,11 @@ class MemberChecksTest {
     @Override
     public Configuration configuration() {
       return new Configuration(members, false, true);
+    }
+
+    @Override
+    public List<Member> voters() {
+      return members.stream().filter(member -> !member.getIsLearner()).toList();
     }
 
     @Override

@@ -31,6 +31,11 @@ record MemberConfiguration(Cluster cluster, int number, MemberLog log) implement
   }
 
   @Override
+  public List<Member> voters() {
+    return configuration().members().stream().filter(member -> !member.getIsLearner()).toList();
+  }
+
+  @Override
   public boolean isMember() {
     return Replication.has(configuration().members(), log.status().memberId());
   }

@@ -19,6 +19,11 @@ public final class SimulatedSemaphore extends Semaphore {
     this.permits = permits;
   }
 
+  /** Creates a semaphore. The schedule decides who gets a permit, also for a fair one. */
+  public SimulatedSemaphore(int permits, boolean unusedFair) {
+    this(permits);
+  }
+
   @Override
   public void acquire() {
     Scheduler.point();

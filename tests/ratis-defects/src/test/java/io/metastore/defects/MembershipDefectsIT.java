@@ -169,7 +169,7 @@ class MembershipDefectsIT {
     toNewMember.getLeaderState().onFollowerSuccessAppendEntries(toNewMember.getFollower());
     a.await("the change has failed", addition::isCompletedExceptionally);
 
-    Defect.shown(!a.peers.appenders.get("l").isRunning(), "ConfigurationChanges.markCaughtUp");
+    Defect.shown(!a.peers.appenders.get("l").isRunning(), "ConfigurationChanges.skipCatchUp");
   }
 
   /** The members b and c can elect another leader, and d and e commit for this one. */

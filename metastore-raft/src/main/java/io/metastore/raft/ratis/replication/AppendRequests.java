@@ -90,7 +90,6 @@ final class AppendRequests {
             .setServerRequest(header.toBuilder().setCallId(sender.nextCall()))
             .setLeaderTerm(term)
             .setLeaderCommit(Math.min(sender.getRaftLog().getLastCommittedIndex(), last))
-            .setInitializing(sender.getLeaderState().isFollowerBootstrapping(sender.getFollower()))
             .addAllEntries(entries);
     if (previous != null) {
       request.setPreviousLog(previous.toProto());

@@ -100,9 +100,12 @@ public final class EntrySender extends LogAppenderBase {
   public void start() {
     senders.add(this);
     updateRole();
-    if (isReplica()) {
-      ConfigurationChanges.skipCatchUp(getLeaderState(), getFollower());
+    if (!isReplica() && getLeaderState().isFollowerBootstrapping(getFollower())) {
+      // A new member begins with a snapshot. The notice stays due after Ratis has dropped this
+      // mark.
+      var unused = notices.due();
     }
+    ConfigurationChanges.skipCatchUp(getLeaderState(), getFollower());
     super.start();
     heartbeats.start();
   }
@@ -129,8 +132,7 @@ public final class EntrySender extends LogAppenderBase {
       try {
         step();
       } catch (IOException | RuntimeException e) {
-        // It must not end this thread. Ratis would start a new sender, but none for a member that
-        // is being added, which then would never catch up.
+        // It must not end this thread. Ratis would start a new sender, which forgets the progress.
         failed(e);
       }
     }
@@ -251,17 +253,10 @@ public final class EntrySender extends LogAppenderBase {
     pause(RETRY_INTERVAL);
   }
 
-  /**
-   * Called when the follower does not answer. If it is a new member, this fails its addition after
-   * a while. By itself, Ratis would look only when nothing else happens, so never under load, and
-   * would not start another change before.
-   */
+  /** Called when the follower does not answer. */
   void onSilence() {
     if (isReplaced()) {
       wake();
-    }
-    if (getLeaderState().isFollowerBootstrapping(getFollower())) {
-      getLeaderState().onFollowerSuccessAppendEntries(getFollower());
     }
   }
 

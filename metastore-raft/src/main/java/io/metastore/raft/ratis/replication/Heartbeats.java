@@ -20,7 +20,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
-import org.apache.ratis.server.impl.ConfigurationChanges;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -173,10 +172,7 @@ public final class Heartbeats {
         // Two leaders of one term: the next introduction finds the one that runs on a copy.
         connection.close();
       }
-      if (!sender.onFollowerTerm(reply.getTerm())
-          && reply.getTerm() > sender.getServer().getInfo().getCurrentTerm()) {
-        ConfigurationChanges.stepDown(sender.getLeaderState(), reply.getTerm());
-      }
+      boolean unused = sender.onFollowerTerm(reply.getTerm());
       return false;
     }
     if (reply.getResult() == AppendResult.INCONSISTENCY) {

@@ -38,9 +38,7 @@ record SendLimit(LogAppender sender, EntrySenders followers) {
   }
 
   private boolean isLeaving(RaftConfiguration now) {
-    return !has(now, RaftPeerRole.FOLLOWER)
-        && !has(now, RaftPeerRole.LISTENER)
-        && !sender.getLeaderState().isFollowerBootstrapping(sender.getFollower());
+    return !has(now, RaftPeerRole.FOLLOWER) && !has(now, RaftPeerRole.LISTENER);
   }
 
   private boolean has(RaftConfiguration now, RaftPeerRole role) {

@@ -1,0 +1,78 @@
+package io.metastore.raft.membership;
+
+import io.metastore.api.error.MetastoreException;
+import io.metastore.raft.log.Followers;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Hands this member's leadership to another voter. Thread-safe; the methods block. */
+final class LeaderTransfers {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaderTransfers.class);
+
+  /**
+   * Longest wait for a transfer of leadership. Clients' writes wait as well. A transfer may still
+   * succeed later.
+   */
+  static final Duration TRANSFER_MAX = Duration.ofSeconds(3);
+
+  private final ClusterLog log;
+  private final Duration electionTimeout;
+  // Voters that did not take the leadership when it was offered to them, for example because their
+  // disks stall.
+  private final Set<Long> unwilling = ConcurrentHashMap.newKeySet();
+
+  LeaderTransfers(ClusterLog log, Duration electionTimeout) {
+    this.log = log;
+    this.electionTimeout = electionTimeout;
+  }
+
+  /** Offers the leadership to one voter. Returns false if the voter does not lead in time. */
+  boolean to(long voter, Deadline deadline) throws InterruptedException {
+    try {
+      // Ratis refuses a transfer while the configuration changes.
+      deadline.until(() -> log.configuration().settled());
+      long millis = Math.min(deadline.left().toMillis(), TRANSFER_MAX.toMillis());
+      return millis > 0 && deadline.await(log.transfer(voter, Duration.ofMillis(millis)));
+    } catch (MetastoreException e) {
+      LOG.debug("the leadership was not transferred in time", e);
+      return false;
+    }
+  }
+
+  /** Offers the leadership to one voter after the other, until one leads or the time has passed. */
+  void toAny(Deadline deadline) throws InterruptedException {
+    for (long voter : successors()) {
+      if (deadline.left().toMillis() == 0 || to(voter, deadline)) {
+        return;
+      }
+      unwilling.add(voter);
+    }
+  }
+
+  /**
+   * Returns the voters that have answered within an election timeout. The voter with the longest
+   * log comes first. A voter that has refused the leadership comes after all others.
+   */
+  private List<Long> successors() {
+    Followers followers = log.followers();
+    ClusterLog.Configuration now = log.configuration();
+    Map<Long, Long> able = new TreeMap<>(followers.matchIndex());
+    able.keySet().removeIf(id -> !followers.isActive(id, electionTimeout) || !now.isVoter(id));
+    if (unwilling.containsAll(able.keySet())) {
+      unwilling.clear();
+    }
+    Set<Long> last = Set.copyOf(unwilling);
+    return able.entrySet().stream()
+        .sorted(Map.Entry.<Long, Long>comparingByValue().reversed())
+        .map(Map.Entry::getKey)
+        .sorted(Comparator.comparing(last::contains))
+        .toList();
+  }
+}

@@ -214,6 +214,9 @@ final class Connection implements AutoCloseable {
     if (request.hasEntries()) {
       stage.links.awaitOpen(Links.ENTRIES, to);
     }
+    if (request.hasEntries() || request.kind() == RequestKind.SNAPSHOT) {
+      stage.links.awaitOpen(Links.LOG, to);
+    }
     if (!receiver.isOn()) {
       throw new EOFException(to + " is down");
     }

@@ -29,6 +29,8 @@ enum Invariant {
   NO_ANONYMOUS("no anonymous client is served"),
   KEEPS_RUNNING("a member starts, and ends only if it is stopped or removed"),
   ELECTIONS_END("a leader that could be elected can lead, also if new connections are slow"),
+  LISTED_MAJORITY("if a majority of the listed voters runs and is connected, writes commit"),
+  SLOW_JOINER("a member that catches up holds up no change of the members"),
   STORE_WITHIN_LOG("a rebuilt store is not ahead of what its member's log has committed"),
   REBUILD("a member whose store is rebuilt serves again"),
   CATCH_UP("all members have the same data soon after the faults end");

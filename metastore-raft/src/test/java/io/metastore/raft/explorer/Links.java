@@ -18,6 +18,9 @@ final class Links {
   /** Stands for a sender in a cut that holds only requests with entries, of any leader. */
   static final String ENTRIES = "entries";
 
+  /** Stands for a sender in a cut that holds entries and notices of snapshots, of any leader. */
+  static final String LOG = "log";
+
   private record Link(String from, String to) {}
 
   private final int tempo;
@@ -30,6 +33,7 @@ final class Links {
   private final List<String> awaited = new ArrayList<>();
   private final Map<String, Long> lastFrames = new HashMap<>();
   private final List<String> frozen = new ArrayList<>();
+  private final List<String> slow = new ArrayList<>();
   private long frames;
   private long setUpMillis;
   private long slowUntilNanos = System.nanoTime();
@@ -70,10 +74,23 @@ final class Links {
     locked(() -> frozen.add(member));
   }
 
+  /** Keeps a member from catching up until {@link #releaseLog}. It still answers heartbeats. */
+  void holdLog(String member) {
+    locked(() -> slow.add(member));
+  }
+
+  void releaseLog() {
+    release(slow);
+  }
+
   void thaw() {
+    release(frozen);
+  }
+
+  private void release(List<String> members) {
     lock.lock();
     try {
-      frozen.clear();
+      members.clear();
       changed.signalAll();
     } finally {
       lock.unlock();
@@ -101,7 +118,7 @@ final class Links {
   }
 
   private long cutNanos(String from, String to) {
-    if (frozen.contains(from) || frozen.contains(to)) {
+    if (frozen.contains(from) || frozen.contains(to) || (from.equals(LOG) && slow.contains(to))) {
       return Long.MAX_VALUE;
     }
     Long until = cutUntilNanos.get(new Link(from, to));

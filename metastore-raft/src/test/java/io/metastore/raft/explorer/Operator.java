@@ -48,6 +48,7 @@ final class Operator {
       if (candidate.isPresent()) {
         Member member = candidate.get();
         requestAddition(member, learner);
+        slowDown(member);
         cluster.start(member);
       }
     } finally {
@@ -55,7 +56,22 @@ final class Operator {
     }
   }
 
-  private void requestAddition(Member member, boolean learner) throws InterruptedException {
+  /** May delay the log of a new member, so that later steps overlap with its addition. */
+  private void slowDown(Member member) {
+    Decision delay =
+        stage.choices.at(
+            member.name() + " catches up",
+            dice ->
+                dice.chance(0.5)
+                    ? Decision.of(Fates.DELAY, dice.between(500, 4000))
+                    : Decision.NONE);
+    if (!delay.equals(Decision.NONE)) {
+      stage.links.cut(Links.LOG, member.name(), delay.millis());
+      stage.trace.count("slow joiners");
+    }
+  }
+
+  void requestAddition(Member member, boolean learner) throws InterruptedException {
     MemberAddRequest request =
         MemberAddRequest.newBuilder()
             .addPeerURLs(member.url().toString())
@@ -116,7 +132,9 @@ final class Operator {
     }
     Optional<Run> leader = leader();
     if (leader.isPresent()) {
+      stage.requests.incrementAndGet();
       Result<T> result = Result.of(leader.get(), node -> call.apply(node.cluster()), TIMEOUT);
+      stage.requests.decrementAndGet();
       stage.trace.event(what + " of " + member.name() + ": " + result);
       result
           .value()

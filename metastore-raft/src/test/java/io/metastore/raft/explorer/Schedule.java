@@ -75,6 +75,7 @@ final class Schedule {
     if (data.isPresent()) {
       clients.check(data.get());
       watchers.check(data.get(), recovery.compared());
+      new ListedMajority(stage, cluster).run();
     }
   }
 

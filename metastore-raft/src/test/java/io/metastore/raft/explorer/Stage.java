@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /** What all parts of one schedule share. Thread-safe. */
@@ -33,6 +34,9 @@ final class Stage {
   final Links links;
   final Slowness slowness = new Slowness();
   final Tasks tasks = new Tasks();
+
+  /** Number of requests of an {@link Operator} that have no answer yet. */
+  final AtomicInteger requests = new AtomicInteger();
 
   private final Map<String, String> names = new ConcurrentHashMap<>();
   private volatile boolean cancelled;

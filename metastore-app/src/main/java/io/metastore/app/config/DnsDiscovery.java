@@ -4,6 +4,7 @@ import io.metastore.api.net.HostPort;
 import io.metastore.api.net.Urls;
 import io.metastore.app.config.value.Setting.Refusal;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.Hashtable;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,10 +25,12 @@ import javax.naming.directory.InitialDirContext;
  *
  * @param resolver URL of the name server: {@code dns:} for that of the system
  */
-record DnsDiscovery(String resolver) {
-  static final DnsDiscovery OF_SYSTEM = new DnsDiscovery("dns:");
-
+record DnsDiscovery(String resolver, SearchList search) {
   private static final String SRV = "SRV";
+
+  static DnsDiscovery ofSystem() {
+    return new DnsDiscovery("dns:", SearchList.read(Path.of("/etc/resolv.conf")));
+  }
 
   /**
    * Returns the members by name. The others have numbers for names until they tell their own, which
@@ -47,7 +50,7 @@ record DnsDiscovery(String resolver) {
             + "._tcp."
             + domain;
     // In an order that does not depend on the name server.
-    TreeSet<String> records = records(service);
+    TreeSet<String> records = firstRecords(service);
     Map<String, List<URI>> members = new LinkedHashMap<>();
     int number = 0;
     for (String record : records) {
@@ -75,6 +78,25 @@ record DnsDiscovery(String resolver) {
               + String.join(", ", records));
     }
     return members;
+  }
+
+  /** Returns the records of the first name from the search list that has any. */
+  private TreeSet<String> firstRecords(String service) throws Refusal {
+    List<String> names = search.candidates(service);
+    String reason = "";
+    for (String name : names) {
+      try {
+        return records(name);
+      } catch (Refusal none) {
+        if (name.equals(service)) {
+          reason = none.reason();
+        }
+      }
+    }
+    throw new Refusal(
+        names.size() == 1
+            ? reason
+            : reason + "; also tried in the search domains " + String.join(", ", search.domains()));
   }
 
   /** Returns the host and port in each record. */

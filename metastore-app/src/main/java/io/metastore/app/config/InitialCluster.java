@@ -84,11 +84,12 @@ record InitialCluster(Map<String, List<URI>> members, AdvertisedUrls own, List<S
       throws ConfigException {
     try {
       return with(
-          DnsDiscovery.OF_SYSTEM.members(
-              found.get(DiscoverySettings.DISCOVERY_SRV),
-              found.value(DiscoverySettings.DISCOVERY_SRV_NAME).text(),
-              name,
-              own.given() ? own.urls() : own.listen()),
+          DnsDiscovery.ofSystem()
+              .members(
+                  found.get(DiscoverySettings.DISCOVERY_SRV),
+                  found.value(DiscoverySettings.DISCOVERY_SRV_NAME).text(),
+                  name,
+                  own.given() ? own.urls() : own.listen()),
           name,
           own);
     } catch (Setting.Refusal refusal) {

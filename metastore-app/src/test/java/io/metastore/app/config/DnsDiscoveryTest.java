@@ -2,6 +2,7 @@ package io.metastore.app.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.app.config.value.Setting.Refusal;
 import io.metastore.testkit.TestThread;
@@ -34,7 +35,7 @@ final class DnsDiscoveryTest {
                 List.of("localhost:2380", "c.invalid:2380", "b.invalid:2390"),
                 "_etcd-server-ssl-x._tcp.example.org",
                 List.of("a.invalid:1")));
-    discovery = new DnsDiscovery("dns://127.0.0.1:" + server.port());
+    discovery = new DnsDiscovery("dns://127.0.0.1:" + server.port(), SearchList.NONE);
   }
 
   @AfterEach
@@ -71,6 +72,25 @@ final class DnsDiscoveryTest {
     assertEquals(
         Map.of("m", url("https://a.invalid:1")),
         discovery.members("example.org", "x", "m", url("https://a.invalid:1")));
+  }
+
+  @Test
+  void searchDomainsCompleteAShortName() throws Refusal {
+    discovery = new DnsDiscovery(discovery.resolver(), SearchList.parse("search a..b test org."));
+    assertEquals(
+        Map.of("m", url("https://a.invalid:1")),
+        discovery.members("example", "x", "m", url("https://a.invalid:1")));
+    assertTrue(refusal("other", "http://127.0.0.1:7").endsWith("search domains a..b, test, org."));
+  }
+
+  @Test
+  void theDotsOfANameDecideTheOrderOfTheSearch() {
+    SearchList list =
+        SearchList.parse(
+            "domain old\r\nsearch\tx . y # z\n;search no\n\noptions rotate ndots:2 ndots:x");
+    assertEquals(List.of("a.b.x", "a.b.y", "a.b"), list.candidates("a.b"));
+    assertEquals(List.of("a.b.c", "a.b.c.x", "a.b.c.y"), list.candidates("a.b.c"));
+    assertEquals(List.of("a."), list.candidates("a."));
   }
 
   @Test

@@ -3,10 +3,17 @@ package io.metastore.raft.ratis.election;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.ratis.peer.LastEntries;
 import io.metastore.raft.ratis.peer.Peers;
+import io.metastore.raft.transport.Lane;
+import io.metastore.raft.transport.RequestKind;
 import io.metastore.raft.transport.SerialConnection;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -24,11 +31,12 @@ import org.slf4j.LoggerFactory;
  * lacks entries, asks for no votes, and the peers may not have known of the removal when they met
  * it. So it introduces itself to the voters again.
  *
- * <p><b>The leader calls, but cannot be called.</b> This member then cannot forward requests. If it
- * can connect to a majority instead, its answers to heartbeats say that the contact is
- * <i>one-way</i>. A leader that hears this from a majority transfers the leadership. No heartbeat
- * of its successor reaches it, so it abstains from elections for a while. It would otherwise depose
- * a successor that is slow to send its first entry.
+ * <p><b>The leader calls, but cannot be called.</b> Its port refuses connections, or packets to it
+ * are lost. This member then cannot forward requests. If it can connect to a majority instead, its
+ * answers to heartbeats say that the contact is <i>one-way</i>. A leader that hears this from a
+ * majority transfers the leadership. No heartbeat of its successor reaches it, so it abstains from
+ * elections for a while. It would otherwise depose a successor that is slow to send its first
+ * entry.
  *
  * <p>Thread-safe; one task runs {@link #run}.
  */
@@ -92,11 +100,16 @@ public final class ConnectivityMonitor {
     }
   }
 
-  private void check(RaftServer.Division division) {
+  private void check(RaftServer.Division division) throws InterruptedException {
     long term = division.getInfo().getCurrentTerm();
     RaftPeerId leader = callingLeader(division.getInfo());
     if (leader == null && !asksForVotes(division)) {
       boolean unused = reachesMajority(division, null);
+    }
+    if (leader != null && peers.isConnected(leader) && hangs(division, leader)) {
+      suspectTerm = term;
+      oneWayTerm = term;
+      return;
     }
     boolean suspect =
         leader != null
@@ -105,6 +118,55 @@ public final class ConnectivityMonitor {
             && reachesMajority(division, leader);
     oneWayTerm = suspect && suspectTerm == term ? term : NO_TERM;
     suspectTerm = suspect ? term : NO_TERM;
+  }
+
+  /**
+   * Returns true if the leader keeps calling, but for an election timeout gives no answer on an
+   * open connection, while a majority does. A connection that loses its packets would end only
+   * after several timeouts of requests.
+   */
+  private boolean hangs(RaftServer.Division division, RaftPeerId leader)
+      throws InterruptedException {
+    Collection<RaftPeer> voters = division.getRaftConf().getCurrentPeers();
+    if (voters.stream().noneMatch(voter -> voter.getId().equals(division.getId()))) {
+      return false;
+    }
+    long halfMillis = division.properties().minRpcTimeout().toLong(TimeUnit.MILLISECONDS) / 2;
+    CompletableFuture<byte[]> ofLeader = ping(leader);
+    if (endsWithin(ofLeader, halfMillis)) {
+      return false;
+    }
+    List<CompletableFuture<byte[]>> ofOthers =
+        voters.stream()
+            .map(RaftPeer::getId)
+            .filter(id -> !id.equals(leader) && !id.equals(division.getId()))
+            .map(this::ping)
+            .toList();
+    if (endsWithin(ofLeader, halfMillis) || silentMillis(division.getInfo()) > halfMillis) {
+      return false;
+    }
+    long answered = ofOthers.stream().filter(ping -> ping.state() == Future.State.SUCCESS).count();
+    return 2 * (answered + 1) > voters.size();
+  }
+
+  /** Sends a request that a member answers without its disk. */
+  private CompletableFuture<byte[]> ping(RaftPeerId member) {
+    try {
+      return peers
+          .connection(member, Lane.CONTROL)
+          .ask(RequestKind.TERM, new byte[0], peers.settings().silenceMax());
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private static boolean endsWithin(Future<byte[]> ping, long millis) throws InterruptedException {
+    try {
+      var unused = ping.get(millis, TimeUnit.MILLISECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.debug("no answer from the leader", e);
+    }
+    return ping.isDone();
   }
 
   /** Returns true if the answers to its own requests would tell this member of its removal. */
@@ -116,9 +178,13 @@ public final class ConnectivityMonitor {
 
   /** Returns the leader, unless it is silent. Only a candidate forgets a silent leader. */
   private @Nullable RaftPeerId callingLeader(DivisionInfo info) {
-    long silentMillis =
-        info.getRoleInfoProto().getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs();
-    return silentMillis > peers.settings().silenceMax().toMillis() ? null : info.getLeaderId();
+    return silentMillis(info) > peers.settings().silenceMax().toMillis()
+        ? null
+        : info.getLeaderId();
+  }
+
+  private static long silentMillis(DivisionInfo info) {
+    return info.getRoleInfoProto().getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs();
   }
 
   /** Introduces this member to all voters but one. Returns true if they make a majority. */

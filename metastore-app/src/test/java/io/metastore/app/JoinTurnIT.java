@@ -15,12 +15,29 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server that cannot join yet, because another member is still joining. */
+/**
+ * A server that cannot join yet, because its founder does not run, or another member is still
+ * joining.
+ */
 final class JoinTurnIT {
   private static final String AUTO = "--initial-cluster-state=auto";
 
   private static String freeUrl() {
     return "http://127.0.0.1:" + FreePorts.next();
+  }
+
+  @Test
+  void itWaitsForAFounderThatStartsLater(@TempDir Path own, @TempDir Path other) throws Exception {
+    String members =
+        "--initial-cluster=first=http://127.0.0.1:%s,early=http://127.0.0.1:%s"
+            .formatted(ServerProcess.peerPort(other), ServerProcess.peerPort(own));
+    try (ServerProcess early = ServerProcess.start(own, AUTO, "--name=early", members);
+        ServerProcess first = ServerProcess.start(other, AUTO, "--name=first")) {
+      early.awaitLine("ready to serve client requests");
+      early.terminate();
+      assertEquals(0, early.exitCode());
+      assertTrue(first.isAlive());
+    }
   }
 
   @Test

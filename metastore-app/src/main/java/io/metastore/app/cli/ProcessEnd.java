@@ -1,6 +1,7 @@
 package io.metastore.app.cli;
 
 import io.metastore.app.server.Server;
+import io.metastore.raft.options.MisplacedException;
 import io.metastore.raft.options.StartException;
 import io.metastore.tools.ExitCodes;
 import java.time.Duration;
@@ -40,7 +41,8 @@ final class ProcessEnd {
   private final Thread starting = Thread.currentThread();
   // The thread of a shutdown hook, which the JVM starts.
   private final Thread hook = Thread.ofPlatform().name("metastore-stop").unstarted(this::shutdown);
-  private final CompletableFuture<Server> started = new CompletableFuture<>();
+  // Replaced by the starting thread at a restart.
+  private volatile CompletableFuture<Server> started = new CompletableFuture<>();
   private volatile boolean signalled;
   private volatile boolean failed; // never reset
 
@@ -56,6 +58,36 @@ final class ProcessEnd {
   /** Starts a server. From now on, a signal stops it. */
   Server start(Start start) throws StartException, InterruptedException {
     Runtime.getRuntime().addShutdownHook(hook);
+    return run(start);
+  }
+
+  /**
+   * Waits for the end of a server. Returns true if it has found a cluster to join, by a restart.
+   */
+  boolean endsMisplaced(Server server) throws InterruptedException {
+    try {
+      server.terminated().get();
+      return false;
+    } catch (ExecutionException e) {
+      return e.getCause() instanceof MisplacedException;
+    }
+  }
+
+  /** Closes a server that has ended, and starts another one in its place. */
+  Server restart(Server ended, Start start) throws StartException, InterruptedException {
+    close(ended);
+    started = new CompletableFuture<>();
+    return run(
+        () -> {
+          // A signal may have come too early to see this start.
+          if (signalled) {
+            throw new InterruptedException();
+          }
+          return start.run();
+        });
+  }
+
+  private Server run(Start start) throws StartException, InterruptedException {
     try {
       Server server = start.run();
       boolean unused = started.complete(server);

@@ -203,10 +203,15 @@ final class ServeCommand implements Callable<Integer> {
           return node;
         };
     try {
-      Server server = end.start(() -> Server.start(config, engine, nodes, warmUp.finished()));
+      ProcessEnd.Start start = () -> Server.start(config, engine, nodes, warmUp.finished());
+      Server server = end.start(start);
       notifier.listening(server.node(), warmUp.finished());
       Banner.print(config, out);
       warmUp.finish(server.terminated()::isDone);
+      while (end.endsMisplaced(server)) {
+        server = end.restart(server, start);
+        notifier.listening(server.node(), warmUp.finished());
+      }
       return end.await(server);
     } catch (StartException e) {
       if (end.isSignalled()) {

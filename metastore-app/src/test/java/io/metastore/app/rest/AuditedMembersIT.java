@@ -19,8 +19,8 @@ final class AuditedMembersIT {
   @TempDir private Path folder;
 
   /**
-   * Starts a member, and waits until the table of members has its client URL. Only then does the
-   * next one find a running cluster. Both append to one file, so it does not matter which leads.
+   * Starts a member, and waits until it serves, so that the next one finds a running cluster. Both
+   * append to one file, so it does not matter which one leads.
    */
   private RestServer start(String name, String url, String cluster) throws Exception {
     RestServer server =
@@ -34,7 +34,6 @@ final class AuditedMembersIT {
                 "initial-advertise-peer-urls", List.of(url),
                 "initial-cluster", List.of(cluster)));
     server.awaitText("/health", "\"true\"");
-    server.awaitText("/members", server.url());
     return server;
   }
 

@@ -155,6 +155,10 @@ public final class ClusterDiscovery {
       }
       refused |= !answer.getRefusal().isEmpty();
       postponed |= !answer.getObstacle().isEmpty() && !answer.getPartial();
+      if (mayFound && answer.getPartial() && cluster != 0 && cluster != founder.clusterId()) {
+        // A cluster that has just been founded has a leader before it can add members.
+        postponed |= new FounderCheck(founder, probe).knowsItsMembers(address);
+      }
       reasons.put(address, answer.getRefusal() + answer.getObstacle());
     } catch (ProtocolException | SSLException e) {
       // TLS also reports a connection that has only ended.

@@ -74,7 +74,8 @@ public record FounderCheck(DataDirectory.Identity founder, ClusterProbe probe) {
     }
   }
 
-  private boolean knowsItsMembers(String address) {
+  /** Returns true if the cluster at an address can tell whether it has this node. */
+  boolean knowsItsMembers(String address) {
     try {
       RunningCluster cluster = probe.ask(address, ClusterProbe.STEP_MAX);
       String own = founder.founders().get(founder.memberId());

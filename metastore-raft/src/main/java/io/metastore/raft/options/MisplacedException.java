@@ -14,7 +14,7 @@ public final class MisplacedException extends Exception {
    */
   public MisplacedException(String name, String address) {
     super(
-        "member %s has no data, and the member at %s is in a running cluster: its next start asks for a place there"
+        "member %s has no data, and the member at %s is in a running cluster: this member starts again to join it"
             .formatted(name, address),
         null,
         false,

@@ -15,6 +15,7 @@ import io.metastore.core.message.PeerResponse;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
+import io.metastore.raft.address.PeerUrlUpdate;
 import io.metastore.raft.apply.ApplyLoop;
 import io.metastore.raft.apply.Flusher;
 import io.metastore.raft.apply.LogRetention;
@@ -206,6 +207,9 @@ final class Replication {
     membership.start(scope);
     replicaLag.start(scope, options.member().name(), barrier);
     long self = directory.identity().memberId();
+    var urls =
+        new PeerUrlUpdate(self, options.member(), membership.facade(), ratis.peers().locator());
+    scope.fork("peer-urls", () -> urls.run(ready()));
     new PeerHealthLog(
             options.member().name(),
             options.tuning().leaderMissedWithin(),

@@ -36,6 +36,7 @@ public final class LocalPeers {
       throws StartException {
     Optional<PeerTransportProvider> provider = InstalledTransports.chosenBy(options);
     LocalPeer peer = open(options.member(), closing);
+    peer.routes().advertise(options.member().advertisePeerUrls());
     options.cluster().initialCluster().values().forEach(peer.routes()::addUrls);
     if (provider.isEmpty() || options.member().peerSockets().isEmpty()) {
       return peer;

@@ -280,7 +280,7 @@ public final class RatisServer implements AutoCloseable {
   }
 
   /** Returns the transport to the other members. */
-  PeerServer peers() {
+  public PeerServer peers() {
     return (PeerServer) server().getServerRpc();
   }
 

@@ -8,7 +8,7 @@ import java.util.List;
 final class BuiltInTransport implements PeerTransport {
   @Override
   public PeerChannel channel(PeerAddress to, LocalPeer own) {
-    return new FrameChannel(to.newSocket(), own);
+    return new FrameChannel(own);
   }
 
   @Override

@@ -30,7 +30,7 @@ final class Dialer {
       return introduce(channel, route, own, timeout, greetingMax);
     } catch (IOException | RuntimeException e) {
       if (route != null) {
-        own.routes().failed(route);
+        own.routes().failed(to, route);
       }
       channel.close();
       throw e;

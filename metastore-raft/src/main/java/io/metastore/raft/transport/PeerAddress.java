@@ -1,10 +1,5 @@
 package io.metastore.raft.transport;
 
-import io.metastore.api.net.Urls;
-import io.metastore.raft.options.PeerUrls;
-import java.net.Socket;
-import java.net.SocketException;
-
 /**
  * Target of a connection: a peer port, and the member that must answer there. An address can lead
  * to another member, for example when a container gets the IP address of one that has ended.
@@ -16,15 +11,6 @@ public record PeerAddress(long member, String address) {
   /** Returns the target for the member that has an address, whichever it is. */
   public static PeerAddress anyMemberAt(String address) {
     return new PeerAddress(0, address);
-  }
-
-  /** Returns a socket that can connect to this address. */
-  Socket newSocket() {
-    try {
-      return Urls.isSocketFile(PeerUrls.url(address)) ? new UnixSocket() : new Socket();
-    } catch (SocketException e) {
-      throw new IllegalStateException("a socket that opens nothing cannot fail", e);
-    }
   }
 
   /** Returns true if the sender of a greeting is the wanted member. */

@@ -20,12 +20,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.stream.Stream;
 
 /**
  * Choice of the socket address for a connection to another member.
  *
  * <p>A member may have several URLs, and a host several IP addresses. After a failure the next
- * connection takes the next of these <em>routes</em>.
+ * connection takes the next of these <em>routes</em>. The URLs that a member has <em>announced</em>
+ * are routes too, so a member that has moved is reached before the member list has its new URLs.
  *
  * <p>A member can connect to the others, and be elected, before DNS has its name. While a name is
  * unknown, the IP address from which its member is connected takes its place. That is as safe as an
@@ -49,10 +51,13 @@ public final class PeerRoutes {
 
   private final Resolver resolver;
   private final RefusalLog log;
-  // These three are by the address of a member.
+  // These two are by the address of a member.
   private final Map<String, List<URI>> urls = new ConcurrentHashMap<>();
   private final Map<String, Long> members = new ConcurrentHashMap<>();
-  private final Map<String, Integer> turns = new ConcurrentHashMap<>();
+  private final Map<Long, List<URI>> announced = new ConcurrentHashMap<>();
+  private final Map<PeerAddress, Integer> turns = new ConcurrentHashMap<>();
+  // Set once, before the first connection.
+  private volatile List<URI> advertised = List.of();
   // The newest is first.
   private final Deque<Caller> callers = new ConcurrentLinkedDeque<>();
 
@@ -71,6 +76,26 @@ public final class PeerRoutes {
     members.put(address, member);
   }
 
+  /** Sets the peer URLs of this member. */
+  public void advertise(List<URI> own) {
+    advertised = List.copyOf(own);
+  }
+
+  /** Returns the peer URLs of this member. */
+  public List<URI> advertised() {
+    return advertised;
+  }
+
+  /** Records the peer URLs that a member has named as its own. */
+  public void announce(long member, List<URI> ofMember) {
+    announced.put(member, List.copyOf(ofMember));
+  }
+
+  /** Returns the peer URLs that a member has announced last; empty if it has announced none. */
+  public List<URI> announced(long member) {
+    return announced.getOrDefault(member, List.of());
+  }
+
   /** Records that a member of this cluster has connected, until {@link #ended}. */
   void accepted(long member, SocketAddress remote, IncomingConnection connection) {
     callers.addFirst(new Caller(member, RefusalLog.host(remote), connection));
@@ -87,10 +112,9 @@ public final class PeerRoutes {
    * @throws UnknownHostException if there is none
    */
   Route next(PeerAddress to) throws IOException {
-    URI first = PeerUrls.url(to.address());
-    int turn = turns.getOrDefault(to.address(), 0);
+    int turn = turns.getOrDefault(turnKey(to), 0);
     List<Route> routes = new ArrayList<>();
-    for (URI url : alternatives(to.address(), first)) {
+    for (URI url : Stream.concat(listed(to).stream(), unlisted(to).stream()).toList()) {
       if (Urls.isSocketFile(url)) {
         String host = HostPort.in(url).map(HostPort::host).orElse("localhost");
         routes.add(new Route(UnixDomainSocketAddress.of(Urls.socketFile(url)), host, to, turn));
@@ -105,12 +129,27 @@ public final class PeerRoutes {
   }
 
   /** Returns the URLs for one kind of socket. Loopback is last: it seldom leads to the member. */
-  private List<URI> alternatives(String address, URI first) {
-    return urls.getOrDefault(address, List.of(first)).stream()
+  private List<URI> listed(PeerAddress to) {
+    URI first = PeerUrls.url(to.address());
+    return urls.getOrDefault(to.address(), List.of(first)).stream()
         .filter(url -> Urls.isSocketFile(url) == Urls.isSocketFile(first))
         .sorted(
             Comparator.comparing(url -> HostPort.in(url).filter(HostPort::isLoopback).isPresent()))
         .toList();
+  }
+
+  /** Returns the URLs that a member has announced, without the listed ones. */
+  private List<URI> unlisted(PeerAddress to) {
+    List<String> listed =
+        urls.getOrDefault(to.address(), listed(to)).stream().map(PeerUrls::address).toList();
+    return announced(to.member()).stream()
+        .filter(url -> !listed.contains(PeerUrls.address(url)))
+        .toList();
+  }
+
+  /** A member that has moved has its own turns, because another one may have its address now. */
+  private PeerAddress turnKey(PeerAddress to) {
+    return unlisted(to).isEmpty() ? PeerAddress.anyMemberAt(to.address()) : to;
   }
 
   private List<Route> routes(HostPort target, PeerAddress to, int turn) {
@@ -141,6 +180,12 @@ public final class PeerRoutes {
     return callers.stream().filter(caller -> caller.member() == member).findFirst();
   }
 
+  /** Returns true if an address needs no name, or DNS has its name. Blocks. */
+  public boolean resolves(String address) {
+    URI url = PeerUrls.url(address);
+    return Urls.isSocketFile(url) || !HostPort.of(url).addresses(resolver).isEmpty();
+  }
+
   /** Connects a channel by a route. */
   void connect(PeerChannel channel, Route route, Duration timeout) throws IOException {
     try {
@@ -157,9 +202,9 @@ public final class PeerRoutes {
   }
 
   /** Makes the next connection take another route. Failures at the same time count once. */
-  void failed(Route route) {
+  void failed(PeerAddress to, Route route) {
     turns.compute(
-        route.to().address(),
+        turnKey(to),
         (address, turn) -> turn == null || turn == route.turn() ? route.turn() + 1 : turn);
   }
 }

@@ -108,7 +108,7 @@ final class RefusalLog {
           .addKeyValue("because", failure.getMessage())
           .log(
               "a member connects to this one, but cannot be reached at its peer URL; check the"
-                  + " firewall, or correct the URL with `etcdctl member update`");
+                  + " firewall, and that member's --initial-advertise-peer-urls");
     }
   }
 

@@ -32,10 +32,7 @@ final class RefusalLogTest {
       Thread.ofVirtual().start(() -> accepted.complete(outcome(() -> greet(port, accepting))));
       PeerAddress address = PeerAddress.anyMemberAt("127.0.0.1:" + port.getLocalPort());
       String connected =
-          outcome(
-              () ->
-                  Dialer.open(
-                      new FrameChannel(new Socket(), connecting), address, connecting, LONG, LONG));
+          outcome(() -> Dialer.open(new FrameChannel(connecting), address, connecting, LONG, LONG));
       return accepted.join() + "; " + connected;
     }
   }

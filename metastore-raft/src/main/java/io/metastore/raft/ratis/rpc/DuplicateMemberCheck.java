@@ -1,11 +1,16 @@
 package io.metastore.raft.ratis.rpc;
 
+import io.metastore.raft.address.PeerLocator;
 import io.metastore.raft.directory.MemberIds;
+import io.metastore.raft.ratis.peer.PeerSettings;
 import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.PeerAddress;
 import io.metastore.raft.transport.SerialConnection;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.time.Duration;
+import java.util.Set;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,11 +27,26 @@ final class DuplicateMemberCheck {
   private DuplicateMemberCheck() {}
 
   /**
-   * Greets at an address of this member, before its peer port is open.
+   * Greets at each address that this member or another one has for it, before its peer port is
+   * open. The member may have moved since the copy was made.
    *
-   * @throws IOException if this member answers there
+   * @throws IOException if this member answers at one
    */
-  static void requireNoneAt(String address, LocalPeer own) throws IOException {
+  static void run(PeerSettings settings, PeerLocator locator) throws IOException {
+    Set<String> addresses;
+    try {
+      addresses = new TreeSet<>(locator.ownAddressesAtOthers());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the start was interrupted");
+    }
+    addresses.add(settings.member().addresses().own());
+    for (String address : addresses) {
+      requireNoneAt(address, settings.own());
+    }
+  }
+
+  private static void requireNoneAt(String address, LocalPeer own) throws IOException {
     try (SerialConnection connection =
         new SerialConnection(PeerAddress.anyMemberAt(address), own, TIMEOUT, TIMEOUT)) {
       if (!connection.peer().equals(own.greeting())) {

@@ -101,6 +101,10 @@ public final class PeerRequests {
       case QUESTION -> {
         PeerRequest question = PeerRequest.parseFrom(body);
         gate.check(from, question);
+        if (question.hasAddresses()
+            && question.getCallCase() == PeerRequest.CallCase.CALL_NOT_SET) {
+          yield done(peers.locator().answer(from.member(), question));
+        }
         yield question.hasIntroduction()
             ? introduce(from, question)
             : peers.receivers().questions().apply(body);
@@ -110,7 +114,8 @@ public final class PeerRequests {
 
   private CompletableFuture<byte[]> introduce(Greeting from, PeerRequest question)
       throws IOException {
-    byte[] answer = admission.handshake().answer(from.member(), question);
+    byte[] introduction = admission.handshake().answer(from.member(), question);
+    byte[] answer = peers.locator().introduced(from.member(), question, introduction);
     peers
         .senders()
         .to(RatisIds.peer(from.member()))

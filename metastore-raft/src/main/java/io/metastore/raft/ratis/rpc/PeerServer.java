@@ -1,6 +1,7 @@
 package io.metastore.raft.ratis.rpc;
 
 import io.metastore.core.task.TaskScope;
+import io.metastore.raft.address.PeerLocator;
 import io.metastore.raft.incarnation.AdmissionRounds;
 import io.metastore.raft.incarnation.Leaderships;
 import io.metastore.raft.ratis.election.ConnectivityMonitor;
@@ -30,22 +31,20 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongFunction;
-import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
@@ -53,7 +52,6 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
-import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.impl.Candidacy;
@@ -91,6 +89,8 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
   private final TermLock lock;
   private final RatisLocalLog localLog;
   private final AdmissionRounds admission;
+  private final OtherMembers others = new OtherMembers(this);
+  private final PeerLocator locator;
   private final LocalPeer introduced;
   private final ElectionRequests elections;
   private final Failover failover;
@@ -125,7 +125,8 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
                 member.addresses().seeds(),
                 settings.silenceMax(),
                 member.addresses().unanimous()));
-    this.introduced = settings.own().handshake(admission.handshake());
+    this.locator = new PeerLocator(settings.own(), others.known(), settings.silenceMax());
+    this.introduced = settings.own().handshake(locator.announcing(admission.handshake()));
     LeaderFailureDetector detector = new LeaderFailureDetector(this);
     Votes votes = new Votes(member, lock, detector);
     this.connectivity = new ConnectivityMonitor(this);
@@ -148,6 +149,10 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
   /** Returns the connections to the other members. */
   public PeerLink link() {
     return link;
+  }
+
+  public PeerLocator locator() {
+    return locator;
   }
 
   public PeerRequests requests() {
@@ -241,7 +246,7 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
     return findTarget(id).orElseThrow(() -> new IOException("member " + id + " has no address"));
   }
 
-  private Optional<PeerAddress> findTarget(RaftPeerId id) {
+  Optional<PeerAddress> findTarget(RaftPeerId id) {
     return address(id).map(address -> new PeerAddress(RatisIds.member(id), address));
   }
 
@@ -259,14 +264,8 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
   @Override
   public void start() throws IOException {
     LocalMember member = settings.member();
-    RaftConfiguration configuration = division().getRaftConf();
-    if (!others(configuration).isEmpty()) {
-      RaftPeerId self = server.getId();
-      for (String address :
-          new TreeSet<>(
-              List.of(member.addresses().own(), address(self).orElse(member.addresses().own())))) {
-        DuplicateMemberCheck.requireNoneAt(address, settings.own());
-      }
+    if (!others.targets().isEmpty()) {
+      DuplicateMemberCheck.run(settings, locator);
     }
     member
         .incarnation()
@@ -283,6 +282,7 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
       // A platform thread, because it waits for the monitor of Ratis' server.
       tasks.forkPlatform("failover", () -> failover.run(port));
       tasks.fork("connections", () -> connectLoop(port));
+      tasks.fork("search", () -> locator.run(others::isAnyMissed, lookInterval()));
       tasks.fork("history", admission::checkHistory);
       tasks.fork("leader-contact", () -> connectivity.run(division()));
     }
@@ -290,22 +290,13 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
     tasks.forkPlatform("admission", admission::run);
   }
 
-  /** Returns the other members, without replicas. Only a leader calls those. */
-  private List<RaftPeerId> others(RaftConfiguration configuration) {
-    return Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
-        .flatMap(role -> configuration.getAllPeers(role).stream())
-        .map(RaftPeer::getId)
-        .filter(id -> !id.equals(server.getId()) && !senders.isReplica(id))
-        .toList();
+  private Duration lookInterval() {
+    return settings.heartbeatInterval().multipliedBy(10);
   }
 
   private void connectLoop(PeerListener port) throws InterruptedException, IOException {
     admission.forks().listen(port::hasConnections, settings.silenceMax());
-    RaftServer.Division division = division();
-    connections.keepOpen(
-        () ->
-            others(division.getRaftConf()).stream().flatMap(id -> findTarget(id).stream()).toList(),
-        settings.heartbeatInterval().multipliedBy(10));
+    connections.keepOpen(others::targets, lookInterval());
   }
 
   /** Makes this member introduce itself again to all others. */

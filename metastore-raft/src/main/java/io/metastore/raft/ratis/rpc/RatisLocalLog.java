@@ -20,6 +20,7 @@ import io.metastore.raft.transport.RequestFailedException;
 import io.metastore.raft.transport.RequestKind;
 import io.metastore.raft.transport.SerialConnection;
 import java.io.IOException;
+import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -74,6 +75,13 @@ final class RatisLocalLog implements LocalLog {
           MemberAddress.newBuilder()
               .setMember(RatisIds.member(peer.getId()))
               .setAddress(peers.address(peer.getId()).orElse(peer.getAddress())));
+      // A member that waits for its admission must also find the voters that have moved.
+      long id = RatisIds.member(peer.getId());
+      List<URI> announced = peers.settings().own().routes().announced(id);
+      if (!announced.isEmpty()) {
+        standing.addAddresses(
+            MemberAddress.newBuilder().setMember(id).setAddress(PeerUrls.address(announced)));
+      }
     }
     return standing.build();
   }

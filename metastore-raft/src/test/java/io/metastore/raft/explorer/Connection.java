@@ -255,7 +255,7 @@ final class Connection implements AutoCloseable {
       while (true) {
         Packet packet = Packet.read(in);
         Request request = answered(packet);
-        if (packet.isAnswer()) {
+        if (packet.isAnswer() && !request.packet().asksForAddresses()) {
           sender.ifPresent(receiver::met);
         }
         Decision fate =

@@ -182,6 +182,8 @@ final class Director implements Moment.Listener {
       case THROTTLE -> stage.links.cut(Links.ENTRIES, member.name(), step.millis());
       case LAG -> member.run().ifPresent(run -> run.pauses().lag(step.millis()));
       case DIVERGE -> cluster.with(member, () -> diverge(member, step.millis()));
+      case MOVE ->
+          cluster.with(member, () -> new Moves(stage, cluster, losses).move(member, step.millis()));
       case SHAKE -> member.run().ifPresent(run -> run.pauses().shake(step.millis()));
       case STALL -> member.run().ifPresent(run -> run.pauses().stall(step.millis()));
       case CRASH, KILL, STOP, LOSE, ROLL_BACK -> {

@@ -61,7 +61,9 @@ enum Fault {
   /** All members flush their stores and purge their logs, so that slow ones need snapshots. */
   PURGE,
   /** Nobody can connect to a member, whose own connections work. */
-  BLOCK;
+  BLOCK,
+  /** Members crash, and start with their data at other addresses. */
+  MOVE;
 
   String verb() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

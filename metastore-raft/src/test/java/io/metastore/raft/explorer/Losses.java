@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
  *   <li>After the copy to which it goes back, the member has started and met all others.
  *   <li>A member that was once the only voter does not go back. Its copy would need nobody's vote.
  *   <li>A wrong store is the only damage until it is rebuilt, and the others have a majority.
+ *   <li>No voter or learner loses its directory after a move. Its options no longer give its id.
  * </ul>
  *
  * <p>A replica may lose its directory at any time, unless a store is wrong.
@@ -34,6 +35,7 @@ final class Losses {
   private final Map<Member, Long> losses = new HashMap<>();
   // For a member with a wrong store, the number of its last run before that.
   private final Map<Member, Integer> wrongStores = new HashMap<>();
+  private final Set<Member> moved = new HashSet<>();
   private boolean foundersHaveMet;
 
   Losses(Stage stage, Cluster cluster) {
@@ -46,7 +48,7 @@ final class Losses {
     return guarded.get(
         () -> {
           if (member.isReplica()) {
-            return !hasWrongStore();
+            return !hasWrongStore() && !moved.contains(member);
           }
           foundersHaveMet |=
               !hasOddFounder()
@@ -55,6 +57,7 @@ final class Losses {
           lost.add(member);
           boolean allowed =
               foundersHaveMet
+                  && moved.isEmpty()
                   && !hasWrongStore()
                   && isKnown(member, cluster.present())
                   && survives(lost.size(), voters().size());
@@ -79,6 +82,25 @@ final class Losses {
                   && !hasWrongStore();
           if (allowed) {
             wrongStores.put(member, member.runs());
+          }
+          return allowed;
+        });
+  }
+
+  /**
+   * Returns true, and counts the move, if a member may move now. A voter stays, for members that
+   * are joining.
+   */
+  boolean move(Member member) {
+    return guarded.get(
+        () -> {
+          boolean allowed =
+              !hasOddFounder()
+                  && lost().isEmpty()
+                  && voters().stream()
+                      .anyMatch(voter -> !voter.equals(member) && !moved.contains(voter));
+          if (allowed) {
+            moved.add(member);
           }
           return allowed;
         });

@@ -26,6 +26,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,14 +48,17 @@ final class Member {
   private final Stage stage;
   private final String name;
   private final Path directory;
-  private final int advertisedPort;
+
   private final int port;
+  private final AtomicReference<Optional<ClusterOptions>> cluster =
+      new AtomicReference<>(Optional.empty());
   private final AtomicBoolean taken = new AtomicBoolean();
   private final List<Copy> copies = new CopyOnWriteArrayList<>();
 
   // Written by the thread that has taken the member.
-  private volatile Optional<ClusterOptions> cluster = Optional.empty();
+
   private volatile Optional<Run> run = Optional.empty();
+  private volatile int advertisedPort;
   private volatile Memory memory;
   private volatile long id;
   private volatile long firstClusterId;
@@ -75,12 +80,20 @@ final class Member {
 
   /** Sets the options with which the member starts from now on. */
   void configure(ClusterOptions options) {
-    cluster = Optional.of(options);
+    cluster.set(Optional.of(options));
+  }
+
+  void reconfigure(UnaryOperator<ClusterOptions> change) {
+    cluster.updateAndGet(now -> now.map(change));
+  }
+
+  void advertise(int other) {
+    advertisedPort = other;
   }
 
   /** Returns true if the member joins the others when it starts without data. */
   boolean joins() {
-    return cluster.orElseThrow().joining();
+    return cluster.get().orElseThrow().joining();
   }
 
   NodeOptions options() {
@@ -94,7 +107,7 @@ final class Member {
             Optional.empty(),
             RaftLogOptions.DEFAULT),
         new EngineOptions(Nodes.provider("memory"), Map.of()),
-        cluster.orElseThrow(),
+        cluster.get().orElseThrow(),
         TuningOptions.DEFAULTS.withElections(
             stage.scaled(Plan.HEARTBEAT), stage.scaled(Plan.ELECTION)),
         // A store that goes wrong by itself must end its member, and not be hidden by a rebuild.

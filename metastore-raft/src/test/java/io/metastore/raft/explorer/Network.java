@@ -42,10 +42,20 @@ final class Network implements AutoCloseable {
 
   /** Opens the advertised port of a member. */
   void add(Member member) throws IOException {
+    open(member, member.url().getPort());
+  }
+
+  /** Gives a member another port. Its earlier one closes new connections at once. */
+  void move(Member member) throws IOException {
+    open(member, 0);
+  }
+
+  private void open(Member member, int number) throws IOException {
     ServerSocket port = new ServerSocket();
     ports.add(port);
     port.setReuseAddress(true);
-    port.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), member.url().getPort()));
+    port.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), number));
+    member.advertise(port.getLocalPort());
     members.put(member.name(), member);
     stage.introduce(member.url().getAuthority(), member.name());
     stage.tasks.fork(() -> accept(port, member));
@@ -74,6 +84,9 @@ final class Network implements AutoCloseable {
 
   private void serve(Socket near, Member addressee) throws InterruptedException {
     try (near) {
+      if (near.getLocalPort() != addressee.url().getPort()) {
+        return;
+      }
       near.setTcpNoDelay(true);
       byte[] greeting = new byte[Packet.GREETING_BYTES];
       new DataInputStream(near.getInputStream()).readFully(greeting);

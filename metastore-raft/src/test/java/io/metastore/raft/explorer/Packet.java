@@ -1,5 +1,6 @@
 package io.metastore.raft.explorer;
 
+import io.metastore.core.message.PeerRequest;
 import io.metastore.raft.transport.RequestKind;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -44,6 +45,11 @@ final class Packet {
   /** Returns true for an answer that is no failure. */
   boolean isAnswer() {
     return kind == ANSWER;
+  }
+
+  /** Returns true for a question that introduces nobody, because it only asks for addresses. */
+  boolean asksForAddresses() throws IOException {
+    return kind() == RequestKind.QUESTION && PeerRequest.parseFrom(body).hasAddresses();
   }
 
   long call() {

@@ -97,6 +97,9 @@ final class Recovery {
     if (list.value().isEmpty()) {
       return blocked(run.name() + " lists no members: " + list);
     }
+    if (expected.get().stream().anyMatch(member -> Moves.isOutdated(list.value().get(), member))) {
+      return blocked("the list has the old address of a member: " + list);
+    }
     compared =
         expected.get().stream().filter(member -> isListed(member, list.value().get())).toList();
     return haveEqualData(compared, put.value().get().getHeader().getRevision());

@@ -86,7 +86,7 @@ final class Steps {
       case BLOCK -> Decision.of(verb, member, millis + 4 * Plan.ELECTION.toMillis());
       case SHAKE -> Decision.of(verb, member, millis / 3);
       case STALL, LAG, THROTTLE, STOP, DIVERGE -> Decision.of(verb, member, millis);
-      case CRASH, KILL, LOSE, ROLL_BACK ->
+      case CRASH, KILL, LOSE, ROLL_BACK, MOVE ->
           Decision.of(verb, dice.chance(0.25) ? member + "," + ALL : group, millis / 2);
       case REMOVE -> Decision.of(verb, member);
       case TRANSFER -> Decision.of(verb, other);

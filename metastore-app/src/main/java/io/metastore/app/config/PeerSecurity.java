@@ -8,9 +8,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * TLS between members, which all of them use or none.
+ * TLS between members.
  *
- * @param port certificates and rules; none if the peer URL has no TLS
+ * @param port certificates and rules; if the peer URL has no TLS, they only serve to reach members
+ *     with TLS
  */
 public record PeerSecurity(PortTls port) {
   /**
@@ -23,9 +24,7 @@ public record PeerSecurity(PortTls port) {
     PortTls port =
         PortTls.of(found, TlsFlags.PEERS, dataDirectory.resolve("fixtures").resolve("peer"));
     port.check(TlsFlags.PEERS, found.value(Settings.LISTEN_PEER_URLS), List.of(listen));
-    if (!Urls.isSecure(listen)) {
-      return new PeerSecurity(PortTls.NONE);
-    }
+
     if (found.get(TlsFlags.PEERS.clientCertificate).isEmpty()) {
       // Members show the certificate that they have as servers. So the same authority can issue
       // certificates for clients, who are no members.
@@ -48,8 +47,7 @@ public record PeerSecurity(PortTls port) {
     for (URI url : urls) {
       if (Urls.isSecure(url) != secure) {
         throw setting.refuse(
-            "must have %s:// like %s, because either all members use TLS with each other or none"
-                .formatted(secure ? "https" : "http", ownSetting.flag()));
+            "must have %s:// like %s".formatted(secure ? "https" : "http", ownSetting.flag()));
       }
     }
   }

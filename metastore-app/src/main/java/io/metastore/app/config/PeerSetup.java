@@ -46,8 +46,11 @@ record PeerSetup(
     URI modelUrl = (listens ? used : own.urls()).getFirst();
     PeerSecurity.check(found.value(advertised), own.urls(), model, modelUrl);
     InitialCluster cluster = InitialCluster.of(found, own, dataDirectory, hosts);
-    for (List<URI> urls : cluster.members().values()) {
-      PeerSecurity.check(found.value(Settings.INITIAL_CLUSTER), urls, model, modelUrl);
+    // With a certificate, this member can reach both kinds of ports.
+    if (security.port().options().isEmpty()) {
+      for (List<URI> urls : cluster.members().values()) {
+        PeerSecurity.check(found.value(Settings.INITIAL_CLUSTER), urls, model, modelUrl);
+      }
     }
     warnings.addAll(cluster.own().warnings());
     warnings.addAll(cluster.warnings());
@@ -67,8 +70,8 @@ record PeerSetup(
   }
 
   /**
-   * Returns the listen URLs that members can use: all of them use TLS or none. If both kinds are
-   * there, the advertised URL decides. A port in the clear beside TLS would only let others in.
+   * Returns the listen URLs that are opened: all of them have TLS or none. If both kinds are there,
+   * the advertised URL decides. A port in the clear beside TLS would only let others in.
    */
   private static List<URI> ofOneScheme(Resolution found, List<URI> listen, List<String> warnings)
       throws ConfigException {
@@ -81,7 +84,7 @@ record PeerSetup(
     for (URI url : listen) {
       if (Urls.isSecure(url) != secure) {
         warnings.add(
-            "%s: %s is not opened, because the members use %s with each other"
+            "%s: %s is not opened, because the advertised peer URL has %s"
                 .formatted(
                     found.value(Settings.LISTEN_PEER_URLS).spelled(),
                     url,

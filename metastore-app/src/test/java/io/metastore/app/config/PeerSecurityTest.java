@@ -68,8 +68,10 @@ final class PeerSecurityTest {
   }
 
   @Test
-  void withoutHttpsThereIsNoTls() throws Exception {
-    assertEquals(PortTls.NONE, security("peer-cert-file=/c", "peer-key-file=/k").port());
+  void aMemberWithoutHttpsKeepsItsCertificateForMembersThatHaveSwitched() throws Exception {
+    String mixed = "initial-cluster=default=http://127.0.0.1:2380,b=https://h:1";
+    assertTrue(
+        security("peer-cert-file=/c", "peer-key-file=/k", mixed).port().options().isPresent());
   }
 
   @Test
@@ -105,10 +107,9 @@ final class PeerSecurityTest {
       value = {
         "listen-peer-urls=https://h:1|needs a certificate: set --peer-cert-file and --peer-key-file,"
             + " or --peer-auto-tls, or use http://",
-        "initial-advertise-peer-urls=https://h:1|must have http:// like --listen-peer-urls, because"
-            + " either all members use TLS with each other or none",
+        "initial-advertise-peer-urls=https://h:1|must have http:// like --listen-peer-urls",
         "initial-cluster=default=http://127.0.0.1:2380,b=https://h:1|must have http:// like"
-            + " --listen-peer-urls, because either all members use TLS with each other or none",
+            + " --listen-peer-urls",
       })
   void urlsThatCannotWorkAreRefused(String flag, String reason) {
     ConfigException refused = assertThrows(ConfigException.class, () -> security(flag));

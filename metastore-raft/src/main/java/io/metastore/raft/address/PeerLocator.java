@@ -135,6 +135,7 @@ public final class PeerLocator {
     List<URI> urls = texts.stream().filter(PeerLocator::isAddress).map(PeerUrls::url).toList();
     if (!urls.isEmpty()) {
       own.routes().announce(member, urls);
+      addresses(member).forEach(address -> own.routes().tls().announce(address, urls));
     }
   }
 

@@ -1,7 +1,7 @@
 package io.metastore.raft.bootstrap;
 
+import io.metastore.api.net.Urls;
 import io.metastore.core.tls.TlsException;
-import io.metastore.core.tls.TrustOptions;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.options.MemberOptions;
 import io.metastore.raft.options.NodeOptions;
@@ -48,12 +48,7 @@ public final class LocalPeers {
 
   private static LocalPeer open(MemberOptions member, BiConsumer<String, AutoCloseable> closing)
       throws StartException {
-    boolean checked =
-        member
-            .peerTls()
-            .filter(tls -> tls.trust().verified() == TrustOptions.Verified.BOTH)
-            .isPresent();
-    if (!checked) {
+    if (!member.demandsCertificates()) {
       member.peerPorts().stream()
           .filter(address -> !address.getAddress().isLoopbackAddress())
           .forEach(LocalPeers::warn);
@@ -61,11 +56,24 @@ public final class LocalPeers {
     if (member.peerTls().isEmpty()) {
       return LocalPeer.unsecured(Greeting.STRANGER);
     }
+    boolean plainPort = member.advertisePeerUrls().stream().noneMatch(Urls::isSecure);
+    if (plainPort) {
+      LogLine.warn(LOG)
+          .addKeyValue("peer-urls", member.advertisePeerUrls())
+          .log(
+              "the peer port has no TLS; the certificate is only used to reach members with https://");
+    }
     try {
       PeerTls tls = PeerTls.open(member.peerTls().get());
       closing.accept("peer certificates", tls);
       return LocalPeer.secured(Greeting.STRANGER, tls);
     } catch (TlsException e) {
+      if (plainPort) {
+        LogLine.warn(LOG)
+            .addKeyValue("because", e.getMessage())
+            .log("the certificate cannot be used, so members with https:// cannot be reached");
+        return LocalPeer.unsecured(Greeting.STRANGER);
+      }
       throw new StartException(String.valueOf(e.getMessage()), e);
     }
   }

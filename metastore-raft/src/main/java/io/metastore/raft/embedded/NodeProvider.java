@@ -7,6 +7,7 @@ import io.metastore.api.OpenOptions;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
+import io.metastore.api.net.Urls;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.backup.snapshot.SnapshotFile;
 import io.metastore.core.consensus.NodeMetrics;
@@ -193,6 +194,16 @@ public final class NodeProvider implements EmbeddedProvider {
       throws StartException {
     SystemText.check(directory);
     OpenOptions.Member member = options.member();
+    // Only a running cluster that switches to TLS has a use for a port in the clear.
+    if (member.tls().isPresent()
+        && member.peerListen().getPort() != 0
+        && !Urls.isSecure(member.peerUrl())
+        && !Node.hasData(directory)) {
+      throw new StartException(
+          "the peer URL "
+              + member.peerUrl()
+              + " must begin with https:// because this member has a certificate for the others");
+    }
     String token = member.clusterToken();
     if (member.equals(OpenOptions.Member.alone().withPeerTransport(member.peerTransport()))) {
       try {

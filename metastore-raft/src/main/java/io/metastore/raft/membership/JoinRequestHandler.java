@@ -16,7 +16,6 @@ import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.VersionRecord;
 import io.metastore.core.message.VersionSupport;
 import io.metastore.core.task.TaskScope;
-import io.metastore.core.tls.TrustOptions;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.join.ClusterProbe;
 import io.metastore.raft.options.ClusterEntry;
@@ -320,19 +319,11 @@ final class JoinRequestHandler {
                   + ADD_FIRST));
     }
     // As in etcd, a change of the members then needs a credential, and the token is none.
-    if (authenticates.getAsBoolean() && !demandsCertificates()) {
+    if (authenticates.getAsBoolean() && !options.member().demandsCertificates()) {
       return Optional.of(
           refusal("it has authentication, but no TLS between members; " + ADD_FIRST));
     }
     return Optional.empty();
-  }
-
-  private boolean demandsCertificates() {
-    return options
-        .member()
-        .peerTls()
-        .filter(tls -> tls.trust().verified() == TrustOptions.Verified.BOTH)
-        .isPresent();
   }
 
   private static String reason(Exception failure, List<Member> members) {

@@ -1,6 +1,8 @@
 package io.metastore.raft.options;
 
+import io.metastore.api.net.Urls;
 import io.metastore.core.tls.TlsOptions;
+import io.metastore.core.tls.TrustOptions;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.URI;
@@ -17,7 +19,8 @@ import java.util.Optional;
  *     sockets. None for a cluster that will never have other members
  * @param advertisePeerUrls URLs under which the other members reach this one
  * @param advertiseClientUrls URLs that clients get in the member list
- * @param peerTls TLS between members; empty for connections in the clear
+ * @param peerTls TLS between members; empty for connections in the clear. The own port has TLS only
+ *     if an advertised URL says so
  * @param log place, durability and transport of the Raft log
  */
 public record MemberOptions(
@@ -56,6 +59,12 @@ public record MemberOptions(
   /** Returns the first host and port of {@link #peerSockets}; empty if there is none. */
   public Optional<InetSocketAddress> peerListen() {
     return peerPorts().stream().findFirst();
+  }
+
+  /** Returns true if the peer port accepts only members with a trusted certificate. */
+  public boolean demandsCertificates() {
+    return advertisePeerUrls.stream().anyMatch(Urls::isSecure)
+        && peerTls.filter(tls -> tls.trust().verified() == TrustOptions.Verified.BOTH).isPresent();
   }
 
   /** Returns the {@link #peerSockets} that are a host and a port. */

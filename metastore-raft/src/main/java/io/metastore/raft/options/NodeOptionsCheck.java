@@ -105,12 +105,12 @@ public final class NodeOptionsCheck {
     }
   }
 
-  /** Checks that a member's peer URL fits the TLS of this member, which all members must have. */
+  /** Checks that a member's peer URL is one to which this member can connect. */
   private static void checkScheme(MemberOptions own, String member, URI url) throws StartException {
     String scheme = own.peerTls().isPresent() ? "https" : "http";
     require(
         own.peerSockets().isEmpty()
-            || (PeerUrls.isValid(url) && Urls.isSecure(url) == own.peerTls().isPresent()),
+            || (PeerUrls.isValid(url) && (own.peerTls().isPresent() || !Urls.isSecure(url))),
         "initial-cluster: member "
             + member
             + " has the peer URL "

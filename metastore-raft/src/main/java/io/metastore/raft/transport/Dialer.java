@@ -44,8 +44,10 @@ final class Dialer {
       Duration timeout,
       Duration greetingMax)
       throws IOException {
+    TlsChoice choice = own.routes().tls();
+    String address = route.to().address();
     try {
-      Greeting peer = channel.greet(greetingMax);
+      Greeting peer = channel.greet(own.tls().filter(tls -> choice.isUsedAt(address)), greetingMax);
       own.greeting().requireSameCluster(peer);
       if (!route.to().accepts(peer)) {
         throw new ProtocolException(
@@ -63,6 +65,7 @@ final class Dialer {
       }
       return peer;
     } catch (IOException e) {
+      choice.failed(address, e);
       own.refusals().add(route.socket(), true, e);
       throw e;
     }

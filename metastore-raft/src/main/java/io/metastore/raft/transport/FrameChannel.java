@@ -7,6 +7,7 @@ import java.net.SocketException;
 import java.net.UnixDomainSocketAddress;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** {@link PeerChannel} of the built-in transport: a {@link FrameSocket}, once it has greeted. */
@@ -38,8 +39,8 @@ final class FrameChannel implements PeerChannel {
   }
 
   @Override
-  public Greeting greet(Duration timeout) throws IOException {
-    frames = FrameSocket.open(Objects.requireNonNull(socket), host, own, timeout);
+  public Greeting greet(Optional<PeerTls> tls, Duration timeout) throws IOException {
+    frames = FrameSocket.open(Objects.requireNonNull(socket), host, own.tls(tls), timeout);
     return frames().peer();
   }
 

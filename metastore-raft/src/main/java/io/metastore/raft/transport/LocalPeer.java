@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param greeting who this member is
  * @param transport protocol of the connections
- * @param tls its certificate, and whom it trusts; empty for connections in the clear
+ * @param tls its certificate, and whom it trusts; empty for none. {@link TlsChoice} says where it
+ *     is used
  * @param refusals log of connections that fail because the members do not fit together
  * @param routes ways to the other members
  * @param handshake first exchange on the connections that this member opens; empty for none
@@ -31,6 +32,11 @@ public record LocalPeer(
     return new LocalPeer(greeting, other, tls, refusals, routes, handshake);
   }
 
+  /** Returns this end with or without TLS. */
+  LocalPeer tls(Optional<PeerTls> other) {
+    return new LocalPeer(greeting, transport, other, refusals, routes, handshake);
+  }
+
   /** Returns this end with a handshake. */
   public LocalPeer handshake(Handshake first) {
     return new LocalPeer(greeting, transport, tls, refusals, routes, Optional.of(first));
@@ -41,7 +47,7 @@ public record LocalPeer(
     return of(greeting, null, Resolver.SYSTEM);
   }
 
-  /** Returns the end of a member that uses TLS for every connection. */
+  /** Returns the end of a member that has a certificate. */
   public static LocalPeer secured(Greeting greeting, PeerTls tls) {
     return of(greeting, tls, Resolver.SYSTEM);
   }

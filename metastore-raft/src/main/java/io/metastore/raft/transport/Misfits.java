@@ -5,6 +5,7 @@ import java.net.ProtocolException;
 
 /** Reasons why the other end of a connection does not speak this member's protocol. Stateless. */
 public final class Misfits {
+  static final String USES_TLS = "the other side uses TLS, and this member does not";
   static final String USES_NO_TLS = "the other side uses no TLS, and this member does";
 
   private static final String BUILT_IN = RaftLogOptions.DEFAULT.peerTransport();
@@ -33,7 +34,7 @@ public final class Misfits {
   public static ProtocolException of(int first, String own) {
     int twoBytes = first >>> Short.SIZE;
     if (twoBytes == TLS_HANDSHAKE || twoBytes == TLS_ALERT) {
-      return new ProtocolException("the other side uses TLS, and this member does not");
+      return new ProtocolException(USES_TLS);
     }
     if (first >>> Byte.SIZE == FrameSocket.MAGIC >>> Byte.SIZE) {
       return own.equals(BUILT_IN)

@@ -42,7 +42,8 @@ public final class PeerListener implements AutoCloseable {
       String name, List<SocketAddress> addresses, LocalPeer own, RequestHandler handler)
       throws IOException {
     IncomingConnections callers = new IncomingConnections(own, handler);
-    return new PeerListener(own.transport().listen(name, addresses, own, callers), callers);
+    LocalPeer port = own.tls(own.tls().filter(tls -> own.routes().tls().isUsedAtOwnPort()));
+    return new PeerListener(own.transport().listen(name, addresses, port, callers), callers);
   }
 
   /** Returns the first address that it listens on, which must be a host and a port. */

@@ -56,6 +56,7 @@ public final class PeerRoutes {
   private final Map<String, Long> members = new ConcurrentHashMap<>();
   private final Map<Long, List<URI>> announced = new ConcurrentHashMap<>();
   private final Map<PeerAddress, Integer> turns = new ConcurrentHashMap<>();
+  private final TlsChoice tls = new TlsChoice();
   // Set once, before the first connection.
   private volatile List<URI> advertised = List.of();
   // The newest is first.
@@ -79,6 +80,12 @@ public final class PeerRoutes {
   /** Sets the peer URLs of this member. */
   public void advertise(List<URI> own) {
     advertised = List.copyOf(own);
+    tls.advertise(own);
+  }
+
+  /** Returns the choice of the ports with TLS. */
+  public TlsChoice tls() {
+    return tls;
   }
 
   /** Returns the peer URLs of this member. */

@@ -12,6 +12,7 @@
  *   PeerListener         the peer port; IncomingConnections admits and checks its connections
  *   PeerRoutes           which of a member's URLs and IP addresses a connection takes
  *   PeerTls              certificates of this member, and whom it trusts
+ *   TlsChoice            which ports have TLS, while a cluster switches to it
  *   PeerTransport        the protocol below all these, with its PeerChannel and PeerPort
  *   BuiltInTransport     frames over TCP or Unix sockets: FrameChannel, FramePort, FrameSocket
  * </pre>

@@ -5,6 +5,7 @@ import io.metastore.raft.transport.Frame;
 import io.metastore.raft.transport.Greeting;
 import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.PeerChannel;
+import io.metastore.raft.transport.PeerTls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -14,6 +15,7 @@ import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -77,21 +79,18 @@ final class GrpcChannel implements PeerChannel {
   }
 
   @Override
-  public Greeting greet(Duration timeout) throws IOException {
-    Calls started = start();
+  public Greeting greet(Optional<PeerTls> tls, Duration timeout) throws IOException {
+    Calls started = start(tls);
     Greeting peer = awaitGreeting(transport.greetingMax(timeout));
     transport.greeted();
-    if (own.tls().isPresent()) {
+    if (tls.isPresent()) {
       SSLSession session = started.exchange().getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-      own.tls()
-          .get()
-          .credentials()
-          .endWhenRevoked(Objects.requireNonNull(session), new Revocable());
+      tls.get().credentials().endWhenRevoked(Objects.requireNonNull(session), new Revocable());
     }
     return peer;
   }
 
-  private Calls start() throws IOException {
+  private Calls start(Optional<PeerTls> tls) throws IOException {
     if (transport.loops().isShuttingDown()) {
       throw new IOException("this member stops");
     }
@@ -101,7 +100,7 @@ final class GrpcChannel implements PeerChannel {
         new ServerProtocol.Client(
             RaftPeer.newBuilder().setId(address).setAddress(address).build(),
             GrpcTransport.WINDOW_BYTES,
-            own.tls().map(tls -> new ChannelTls(tls.credentials(), host)).orElse(null),
+            tls.map(used -> new ChannelTls(used.credentials(), host)).orElse(null),
             transport.loops());
     ClientCall<byte[], byte[]> exchange =
         client

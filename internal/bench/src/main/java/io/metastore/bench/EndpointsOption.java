@@ -37,7 +37,7 @@ final class EndpointsOption implements CheckedOptions {
   @Override
   public void check(OptionChecks checks) {
     try {
-      ClusterAccess access = flags.resolveNamed(checks.streams());
+      ClusterAccess access = flags.named(checks.streams());
       List<ServerAddress> endpoints = endpoints(access, checks);
       boolean secure = endpoints.stream().anyMatch(ServerAddress::secure);
       checks.allow(
@@ -50,6 +50,7 @@ final class EndpointsOption implements CheckedOptions {
               endpoints,
               secure ? Optional.of(tls(access)) : Optional.empty(),
               access.user(checks.streams()));
+      flags.requireOneCluster(access, servers.user());
     } catch (CommandFailure | IOException | TlsException e) {
       throw checks.refused(SafeText.of(String.valueOf(e.getMessage())));
     }

@@ -144,7 +144,9 @@ public final class EtcdMethods {
           "Maintenance/Snapshot",
           SnapshotRequest.getDefaultInstance(),
           SnapshotResponse.getDefaultInstance());
-  static final MethodDescriptor<MemberListRequest, MemberListResponse> MEMBERS =
+
+  /** Method {@code Cluster/MemberList}. */
+  public static final MethodDescriptor<MemberListRequest, MemberListResponse> MEMBERS =
       idempotent(
           "Cluster/MemberList",
           MemberListRequest.getDefaultInstance(),

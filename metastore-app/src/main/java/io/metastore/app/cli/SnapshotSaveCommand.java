@@ -92,7 +92,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws ConfigException, StartException, IOException {
-    ConnectOptions connection = member.resolveNamed(streams).connection(streams);
+    ConnectOptions connection = member.named(streams).connection(streams);
     if (connection.endpoints().size() > 1) {
       throw new ParameterException(
           spec.commandLine(),

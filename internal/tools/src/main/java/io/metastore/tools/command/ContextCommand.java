@@ -45,6 +45,9 @@ final class ContextCommand extends ClientCommand {
             }
             context = new ClusterAccess(Map.of("password", password)).over(context);
           }
+          access()
+              .requireOneCluster(
+                  context, context.hasPassword() ? context.user(streams()) : Optional.empty());
           ContextFile.read(streams()).set(name, context);
           return done("Saved. `metastore context use " + name + "` makes it the default.");
         });

@@ -1,11 +1,14 @@
 package io.metastore.tools.context;
 
+import io.metastore.api.ConnectOptions;
+import io.metastore.tools.terminal.SafeText;
 import io.metastore.tools.terminal.StandardStreams;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
@@ -13,6 +16,9 @@ import picocli.CommandLine.ScopeType;
 /** Flags for the cluster and the credentials, with the names of etcdctl, for all commands. */
 public final class AccessFlags {
   private final Map<String, String> settings = new HashMap<>();
+
+  // The distinct values of --endpoints, in the order of the command line.
+  private List<String> endpointFlags = List.of();
 
   @Option(
       names = "--context",
@@ -30,6 +36,7 @@ public final class AccessFlags {
       description = "Client URLs, separated by commas. Default: 127.0.0.1:2379")
   void endpoints(@Nullable List<String> values) {
     if (values != null && !values.isEmpty()) {
+      endpointFlags = values.reversed().stream().distinct().toList().reversed();
       set("endpoints", String.join(",", values));
     }
   }
@@ -120,12 +127,46 @@ public final class AccessFlags {
 
   /** Returns the flags, completed from a context or from variables. */
   public ClusterAccess resolve(StandardStreams streams) throws IOException {
-    return typed().complete(context, streams);
+    return inOneCluster(typed().complete(context, streams), streams);
   }
 
   /** Returns the flags, completed only from a context that {@code --context} names. */
   public ClusterAccess resolveNamed(StandardStreams streams) throws IOException {
+    return inOneCluster(named(streams), streams);
+  }
+
+  /** Like {@link #resolveNamed}, but keeps all endpoints. See {@link #requireOneCluster}. */
+  public ClusterAccess named(StandardStreams streams) throws IOException {
     return typed().completeNamed(context, streams);
+  }
+
+  /** Refuses several {@code --endpoints} flags if they answer for different clusters. */
+  public void requireOneCluster(ClusterAccess access, Optional<ConnectOptions.User> user) {
+    if (endpointFlags.size() > 1) {
+      RepeatedEndpoints.ask(endpointFlags, access, user).requireOneCluster();
+    }
+  }
+
+  private ClusterAccess inOneCluster(ClusterAccess access, StandardStreams streams) {
+    if (endpointFlags.size() < 2) {
+      return access;
+    }
+    Optional<ConnectOptions.User> user = access.connection(streams).user();
+    List<String> kept = RepeatedEndpoints.ask(endpointFlags, access, user).ofLastCluster();
+    for (String flag : endpointFlags) {
+      if (!kept.contains(flag)) {
+        streams
+            .err()
+            .println(
+                SafeText.of(
+                    "metastore: --endpoints=%s is ignored, because it may not be in the cluster of %s"
+                        .formatted(flag, kept.getLast())));
+      }
+    }
+    Map<String, String> chosen = new HashMap<>(Map.of("endpoints", String.join(",", kept)));
+    // The terminal must not ask for the password again.
+    user.ifPresent(login -> chosen.put("password", login.password()));
+    return new ClusterAccess(chosen).over(access);
   }
 
   /** Returns true if {@code --context} is given. */

@@ -1,6 +1,7 @@
 package io.metastore.client;
 
 import io.grpc.Metadata;
+import io.metastore.protocol.typed.RestoreHeader;
 
 /** Headers of etcd's requests. */
 final class CallHeaders {
@@ -8,6 +9,9 @@ final class CallHeaders {
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
   static final Metadata.Key<String> HAS_LEADER =
       Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+
+  static final Metadata.Key<String> RESTORE =
+      Metadata.Key.of(RestoreHeader.NAME, Metadata.ASCII_STRING_MARSHALLER);
 
   private CallHeaders() {}
 

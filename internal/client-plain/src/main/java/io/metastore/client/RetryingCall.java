@@ -12,6 +12,7 @@ import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
+import io.metastore.protocol.typed.RestoreHeader;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -44,6 +45,7 @@ final class RetryingCall<Q, R> implements EndpointFailover.Traffic {
   private final CallOptions options;
   private final Deadline deadline;
   private final LoopTimer retryTimer;
+  private final @Nullable String restored = RestoreHeader.value().orElse(null);
   private final CompletableFuture<R> answer = new CompletableFuture<>();
 
   // The fields below belong to the event loop.
@@ -208,6 +210,9 @@ final class RetryingCall<Q, R> implements EndpointFailover.Traffic {
       // A write that waited at a member without a leader could not be sent to another member.
       Metadata headers =
           CallHeaders.of(token, connection.hasAlternatives() && !method.isIdempotent());
+      if (restored != null) {
+        headers.put(CallHeaders.RESTORE, restored);
+      }
       call.start(this, headers);
       call.request(2);
       call.sendMessage(request);

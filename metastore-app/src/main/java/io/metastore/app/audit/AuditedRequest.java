@@ -46,6 +46,14 @@ public record AuditedRequest(
   /** A short deadline gives anybody an unknown outcome, before any check of permissions. */
   private static final int UNKNOWN_WRITES_MAX = 128;
 
+  /**
+   * Restore of which a request is a part.
+   *
+   * @param revision the revision that is restored
+   * @param claimed true if only the client says so, which the member cannot check
+   */
+  public record Restore(long revision, boolean claimed) {}
+
   /** Returns true if a request may write keys. */
   public static boolean writes(Message request) {
     return !KeyWrite.of(request, null).isEmpty();
@@ -54,16 +62,17 @@ public record AuditedRequest(
   /**
    * Adds the request's lines to a log. Most requests have none.
    *
-   * @param restored the value of {@link #RESTORED}; null for other requests
+   * @param restore null unless the request is a part of a restore
    */
-  public void addTo(AuditLog log, @Nullable Long restored) {
+  public void addTo(AuditLog log, @Nullable Restore restore) {
     List<KeyWrite> writes = KeyWrite.of(request, response);
-    if (restored != null && !writes.isEmpty() && outcome != Outcome.DENIED) {
-      log.add(
+    if (restore != null && !writes.isEmpty() && outcome != Outcome.DENIED) {
+      AuditLine line =
           line("Restore", writes.getFirst().request())
               .with("last_key", writes.getLast().key())
               .with("count", writes.size())
-              .with("to_revision", restored));
+              .with("to_revision", restore.revision());
+      log.add(restore.claimed() ? line.with("claimed_by", "client") : line);
     }
     List<KeyWrite> chosen =
         writes.stream().filter(write -> log.prefixes().stream().anyMatch(write::touches)).toList();

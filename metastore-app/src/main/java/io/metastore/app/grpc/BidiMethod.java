@@ -118,7 +118,7 @@ final class BidiMethod<Q extends MessageLite, R extends MessageLite>
         endAfterPending(refusal);
         return;
       }
-      CallAudit audit = method.audit(call, message);
+      CallAudit audit = method.audit(call, headers, message);
       CompletableFuture<R> result =
           (audit == null ? action : audit.observe(action))
               .execute(method, method.admit(deadline), message, call, headers, deadline);

@@ -1,7 +1,9 @@
 package io.metastore.app.grpc;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.Message;
 import io.grpc.Grpc;
+import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
@@ -14,6 +16,7 @@ import io.metastore.core.auth.Identity;
 import io.metastore.core.message.AuthenticateRequest;
 import io.metastore.core.reply.OpenResponse;
 import io.metastore.core.task.Failures;
+import io.metastore.protocol.typed.RestoreHeader;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.util.Objects;
@@ -24,18 +27,30 @@ import org.jspecify.annotations.Nullable;
  * Observer of one request, which reports the caller and the outcome to the audit log. Thread-safe.
  */
 final class CallAudit {
+  private static final Metadata.Key<String> RESTORE =
+      Metadata.Key.of(RestoreHeader.NAME, Metadata.ASCII_STRING_MARSHALLER);
+
   private final Callers callers;
   private final ServerCall<?, ?> call;
   private final Message request;
-  private final @Nullable Long restored;
+  private final AuditedRequest.@Nullable Restore restore;
   private volatile String user; // that of the certificate, until the caller is identified
 
-  CallAudit(Callers callers, ServerCall<?, ?> call, Message request) {
+  CallAudit(Callers callers, ServerCall<?, ?> call, Metadata headers, Message request) {
     this.callers = callers;
     this.call = call;
     this.request = request;
-    restored = call.getAttributes().get(AuditedRequest.RESTORED);
+    restore = restore(call, headers);
     user = Objects.toString(call.getAttributes().get(CertificateUser.KEY), "");
+  }
+
+  private static AuditedRequest.@Nullable Restore restore(ServerCall<?, ?> call, Metadata headers) {
+    Long own = call.getAttributes().get(AuditedRequest.RESTORED);
+    if (own != null) {
+      return new AuditedRequest.Restore(own, false);
+    }
+    Long claimed = Longs.tryParse(Objects.toString(headers.get(RESTORE), ""));
+    return claimed == null ? null : new AuditedRequest.Restore(claimed, true);
   }
 
   void identified(@Nullable Identity caller) {
@@ -106,7 +121,7 @@ final class CallAudit {
             : "unix";
     String method = String.valueOf(call.getMethodDescriptor().getBareMethodName());
     new AuditedRequest(user, address, method, request, response, outcome, error)
-        .addTo(callers.audit(), restored);
+        .addTo(callers.audit(), restore);
   }
 
   /** Copy of a future that only the original completes. */

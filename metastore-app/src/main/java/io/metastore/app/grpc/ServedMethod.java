@@ -155,10 +155,10 @@ record ServedMethod(
   }
 
   /** Returns the observer of a request; null without an audit log. */
-  @Nullable CallAudit audit(ServerCall<?, ?> call, MessageLite request) {
+  @Nullable CallAudit audit(ServerCall<?, ?> call, Metadata headers, MessageLite request) {
     return AuditLog.OFF.equals(callers.audit())
         ? null
-        : new CallAudit(callers, call, (Message) request);
+        : new CallAudit(callers, call, headers, (Message) request);
   }
 
   /** Counts the end of a call and sends its status. */

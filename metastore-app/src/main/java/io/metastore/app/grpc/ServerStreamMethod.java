@@ -152,7 +152,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
         end(ServedMethod.NO_REQUEST);
         return;
       }
-      audit = method.audit(call, message);
+      audit = method.audit(call, headers, message);
       CompletableFuture<Identity> identified =
           method
               .admit(Context.current().getDeadline())

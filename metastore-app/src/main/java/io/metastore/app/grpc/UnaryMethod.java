@@ -163,7 +163,7 @@ final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandle
       ended = true;
       Deadline deadline = Context.current().getDeadline();
       admission = method.admit(deadline);
-      CallAudit audit = method.audit(call, message);
+      CallAudit audit = method.audit(call, headers, message);
       CompletableFuture<T> result =
           delivery
               .observe(audit == null ? action : audit.observe(action))

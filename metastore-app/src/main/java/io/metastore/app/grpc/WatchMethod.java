@@ -229,7 +229,7 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
 
     @Override
     public void denied(@Nullable Identity caller, WatchCreateRequest keys, ErrorCode reason) {
-      CallAudit audit = method.audit(call, keys);
+      CallAudit audit = method.audit(call, new Metadata(), keys);
       if (audit != null) {
         audit.identified(caller);
         audit.ended(Statuses.of(reason));

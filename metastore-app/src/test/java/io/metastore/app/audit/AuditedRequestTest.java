@@ -24,13 +24,14 @@ final class AuditedRequestTest {
     }
   }
 
-  private static List<String> linesOfLargeTxn(Outcome outcome, @Nullable Long restored) {
+  private static List<String> linesOfLargeTxn(
+      Outcome outcome, AuditedRequest.@Nullable Restore restore) {
     TxnRequest.Builder txn = TxnRequest.newBuilder();
     for (int i = 0; i < 1000; i++) {
       txn.addSuccessBuilder().getRequestPutBuilder().setKey(ByteString.copyFromUtf8("k" + i));
     }
     Log log = new Log(List.of(ByteString.EMPTY), new ArrayList<>());
-    new AuditedRequest("", "", "Txn", txn.build(), null, outcome, null).addTo(log, restored);
+    new AuditedRequest("", "", "Txn", txn.build(), null, outcome, null).addTo(log, restore);
     return log.lines();
   }
 
@@ -56,6 +57,6 @@ final class AuditedRequestTest {
 
   @Test
   void refusedRestoreHasOneLine() {
-    assertEquals(1, linesOfLargeTxn(Outcome.DENIED, 1L).size());
+    assertEquals(1, linesOfLargeTxn(Outcome.DENIED, new AuditedRequest.Restore(1, true)).size());
   }
 }

@@ -10,6 +10,9 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
+import io.metastore.api.ConnectOptions;
+import io.metastore.api.Keys;
+import io.metastore.api.Metastore;
 import io.metastore.app.grpc.stub.AuthGrpc;
 import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.tls.Authority;
@@ -18,6 +21,7 @@ import io.metastore.core.message.AuthUserAddRequest;
 import io.metastore.core.message.AuthUserGrantRoleRequest;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.tls.KeyFiles;
+import io.metastore.protocol.history.Restoration;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.Installed;
 import io.metastore.testkit.network.FreePorts;
@@ -26,6 +30,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -224,24 +229,33 @@ final class AuditLogTest {
   }
 
   @Test
-  void onlyTheMembersOwnRestoresHaveLinesAsRestores() throws Exception {
+  void restoresHaveLinesAndThoseOfClientsAreMarkedAsClaims() throws Exception {
     start();
     txn(put("success", "a/1") + put("success", "a/2"));
     server.send("DELETE", "/kv/a/1");
     server.sendText("POST", "/restore/a/?prefix&revision=2", "");
-    // Clients of 0.2.0 send this header in a restore.
+    try (Metastore client =
+        Metastore.connect(
+            ConnectOptions.to(server.url()).withRequestTimeout(Duration.ofMinutes(2)))) {
+      Restoration.of(client, Keys.prefix("a/"), 1).apply(client, done -> {});
+      client.put("after", "");
+    }
+    // Any client can send the header of a restore.
     Metadata claim = new Metadata();
     claim.put(Metadata.Key.of("metastore-restore", Metadata.ASCII_STRING_MARSHALLER), "1");
     assertTrue(
         KVGrpc.newBlockingStub(channel)
             .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(claim))
-            .txn(TextFormat.parse(put("success", "quiet"), TxnRequest.class))
+            .txn(TextFormat.parse(put("success", "other"), TxnRequest.class))
             .getSucceeded());
     post("kv/put", "{'key':'YQ=='}", "grpc-metadata-metastore-restore", "1");
     post("kv/compaction", "{'revision':2}");
-    awaitLine("'Restore','key':'a/1','outcome':'ok'", "'count':1,'to_revision':2");
+    awaitLine("'Restore','key':'a/1','outcome':'ok'", "'count':1,'to_revision':2}");
+    awaitLine("'Restore','key':'a/1'", "'count':2,'to_revision':1,'claimed_by':'client'");
+    awaitLine("'Restore','key':'other'", "'claimed_by':'client'");
+    awaitLine("'Restore','key':'a'", "'claimed_by':'client'");
     awaitLine("'Compact'");
-    assertEquals(2, text().lines().count(), text());
+    assertEquals(5, text().lines().count(), text());
   }
 
   @Test

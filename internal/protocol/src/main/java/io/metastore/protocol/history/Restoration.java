@@ -9,6 +9,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.protocol.history.BatchedWrites.TxnCount;
 import io.metastore.protocol.history.BatchedWrites.Write;
 import io.metastore.protocol.history.BatchedWrites.Written;
+import io.metastore.protocol.typed.RestoreHeader;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -138,6 +139,10 @@ public record Restoration(
    * @param progress gets the number of keys that are restored, after each transaction
    */
   public Written apply(Metastore store, LongConsumer progress) {
+    return RestoreHeader.during(revision, () -> writeAll(store, progress));
+  }
+
+  private Written writeAll(Metastore store, LongConsumer progress) {
     BatchedWrites writes = new BatchedWrites(store, progress);
     for (Iterator<KeyStep> all = steps(store).iterator(); all.hasNext(); ) {
       KeyStep step = all.next();

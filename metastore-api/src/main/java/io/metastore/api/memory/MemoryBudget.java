@@ -56,12 +56,25 @@ public final class MemoryBudget {
     for (MemoryShare share : MemoryShare.values()) {
       String name = share.poolName();
       if (name != null) {
+        long beyond = beyondBudget(share);
         MemoryPool pool =
-            new MemoryPool(name, share.own(bytes), share.total(bytes), common.get(share.area()));
+            new MemoryPool(
+                name,
+                share.own(bytes) + beyond,
+                share.total(bytes) + beyond,
+                common.get(share.area()));
         common.putIfAbsent(share.area(), pool);
         pools.put(share, pool);
       }
     }
+  }
+
+  /**
+   * Returns what a share may take from the heap outside this budget. A budget bounds the work of a
+   * member, not the number of its clients. So connections have their share of the whole heap.
+   */
+  private long beyondBudget(MemoryShare share) {
+    return share == MemoryShare.CONNECTIONS ? share.total(HEAP_BYTES) - share.total(bytes) : 0;
   }
 
   /** Returns a new budget for a member or a command that has the JVM to itself. */

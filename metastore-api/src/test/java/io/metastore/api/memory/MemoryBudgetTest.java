@@ -69,6 +69,10 @@ final class MemoryBudgetTest {
             .filter(share -> share.area() == Area.HEAP && share.poolName() != null)
             .skip(1)
             .toList();
+    // The connections first use up what they may take beyond the budget.
+    MemoryPool connections = budget.pool(MemoryShare.CONNECTIONS);
+    long beyond = connections.bytesMax() - budget.bytes(MemoryShare.CONNECTIONS);
+    connections.add(beyond);
     IntStream.range(0, 200_000)
         .parallel()
         .forEach(i -> budget.pool(shares.get(i % shares.size())).tryAdd(4096));
@@ -78,8 +82,8 @@ final class MemoryBudgetTest {
       assertTrue(loan >= 0, share::toString);
       borrowed += loan;
     }
-    assertEquals(borrowed, common.bytes());
-    assertTrue(borrowed <= common.bytesMax());
+    assertEquals(borrowed - beyond, common.bytes());
+    assertTrue(borrowed - beyond <= common.bytesMax());
     shares.stream().map(budget::pool).forEach(pool -> pool.add(-pool.bytes()));
     assertEquals(0, common.bytes());
   }
@@ -107,6 +111,15 @@ final class MemoryBudgetTest {
     large.resize(MIB);
     large.close();
     assertEquals(MIB, messages.bytes());
+  }
+
+  @Test
+  void aSmallBudgetAllowsAsManyConnectionsAsTheWholeHeap() {
+    MemoryBudget small = new MemoryBudget(MemoryBudget.BYTES_MIN);
+    MemoryPool connections = small.pool(MemoryShare.CONNECTIONS);
+    assertEquals(MemoryBudget.ofHeap().bytes(MemoryShare.CONNECTIONS), connections.capacity());
+    assertTrue(connections.tryAdd(3000 * (11L << 10)));
+    assertEquals(0, small.pool(MemoryShare.COMMON_HEAP).bytes(), "the calls keep their memory");
   }
 
   @Test

@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -21,30 +23,29 @@ import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
+import org.springframework.cloud.client.serviceregistry.endpoint.ServiceRegistryEndpoint;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.Ordered;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
  * Beans for registration and discovery, if the application has Spring Cloud. An application with
- * another registry gets none, because Spring Cloud does not start with two.
+ * another registry gets none, because Spring Cloud does not start with two. This auto-configuration
+ * comes last, so that it sees the registries of all libraries.
  */
 @AutoConfiguration(
     afterName = {
       "io.metastore.spring.MetastoreAutoConfiguration",
-      "com.alibaba.cloud.nacos.registry.NacosServiceRegistryAutoConfiguration",
-      "org.springframework.cloud.consul.serviceregistry.ConsulServiceRegistryAutoConfiguration",
-      "org.springframework.cloud.netflix.eureka.EurekaClientAutoConfiguration",
-      "org.springframework.cloud.zookeeper.serviceregistry.ZookeeperServiceRegistryAutoConfiguration"
-    },
-    beforeName =
-        "org.springframework.cloud.client.serviceregistry.ServiceRegistryAutoConfiguration")
+      "org.springframework.cloud.client.serviceregistry.ServiceRegistryAutoConfiguration"
+    })
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @ConditionalOnClass(ServiceRegistry.class)
 @ConditionalOnDiscoveryEnabled
 @Conditional({StarterEnabled.class, DiscoveryAutoConfiguration.Enabled.class})
@@ -94,6 +95,11 @@ public final class DiscoveryAutoConfiguration {
   }
 
   @Bean
+  static ManualRegistration metastoreManualRegistration(ConfigurableEnvironment environment) {
+    return new ManualRegistration(environment);
+  }
+
+  @Bean
   ServiceCatalog metastoreServiceCatalog(Metastore store, ApplicationContext context) {
     return new ServiceCatalog(services(store), context);
   }
@@ -113,8 +119,11 @@ public final class DiscoveryAutoConfiguration {
       name = "spring.cloud.service-registry.auto-registration.enabled",
       matchIfMissing = true)
   SelfRegistration metastoreAutoServiceRegistration(
-      StoredServices registry, OwnInstance instance, ApplicationContext context) {
-    return new SelfRegistration(registry, instance, properties, context);
+      StoredServices registry,
+      OwnInstance instance,
+      ManualRegistration manual,
+      ApplicationContext context) {
+    return new SelfRegistration(registry, instance, manual, properties, context);
   }
 
   private Metastore services(Metastore store) {
@@ -137,6 +146,20 @@ public final class DiscoveryAutoConfiguration {
     @Bean
     ReactiveDiscovery metastoreReactiveDiscoveryClient(ServiceCatalog catalog) {
       return new ReactiveDiscovery(catalog);
+    }
+  }
+
+  /** Actuator's endpoint, which Spring Cloud adds only for registries that it has seen by then. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(ConditionalOnAvailableEndpoint.class)
+  static final class Actuator {
+    @Bean
+    @ConditionalOnMissingBean
+    @ConditionalOnAvailableEndpoint
+    ServiceRegistryEndpoint serviceRegistryEndpoint(StoredServices registry, OwnInstance instance) {
+      ServiceRegistryEndpoint endpoint = new ServiceRegistryEndpoint(registry);
+      endpoint.setRegistration(instance);
+      return endpoint;
     }
   }
 

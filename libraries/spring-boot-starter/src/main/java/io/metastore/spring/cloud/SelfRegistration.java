@@ -23,19 +23,22 @@ final class SelfRegistration implements AutoServiceRegistration, SmartLifecycle 
 
   private final StoredServices registry;
   private final OwnInstance instance;
+  private final ManualRegistration manual;
   private final DiscoveryProperties properties;
   private final ApplicationContext context;
   private final boolean portIsFixed;
-  // Written by the thread that starts or stops the context.
+  // Written by the thread that starts or stops the context, or that registers manually.
   private volatile boolean running;
 
   SelfRegistration(
       StoredServices registry,
       OwnInstance instance,
+      ManualRegistration manual,
       DiscoveryProperties properties,
       ApplicationContext context) {
     this.registry = registry;
     this.instance = instance;
+    this.manual = manual;
     this.properties = properties;
     this.context = context;
     this.portIsFixed = instance.getPort() > 0;
@@ -49,6 +52,21 @@ final class SelfRegistration implements AutoServiceRegistration, SmartLifecycle 
     if (!properties.register() || instance.getPort() <= 0) {
       return;
     }
+    if (!manual.isSeen()) {
+      register();
+    }
+    manual.whenSeen(this::stepBack);
+  }
+
+  private void stepBack() {
+    running = false;
+    registry.deregister(instance);
+    LOG.info(
+        "This instance of {} registers itself, so the starter does not register it. Set metastore.discovery.register=true to have both entries",
+        instance.getServiceId());
+  }
+
+  private void register() {
     context.publishEvent(new InstancePreRegisteredEvent(this, instance));
     try {
       registry.register(instance);

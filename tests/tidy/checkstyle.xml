@@ -7,6 +7,12 @@
     <property name="max" value="400"/>
   </module>
 
+  <!-- This interface is mostly Javadoc. -->
+  <module name="SuppressionSingleFilter">
+    <property name="checks" value="FileLength"/>
+    <property name="files" value="/api/Metastore\.java"/>
+  </module>
+
   <module name="TreeWalker">
     <module name="MethodLength">
       <property name="max" value="70"/>

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,11 +39,14 @@ public final class ListeningWatch implements AutoCloseable {
     revision = watch.revision();
   }
 
-  /** Opens the watch on the calling thread, so that it has begun when this method returns. */
-  static ListeningWatch start(Metastore store, WatchOptions options, WatchListener listener) {
+  /**
+   * Opens the watch on the calling thread, so that the caller waits for it and gets its failure.
+   */
+  static ListeningWatch start(
+      Function<WatchOptions, Watch> open, WatchOptions options, WatchListener listener) {
     Arguments.present(listener, "listener");
     Keys keys = Arguments.present(options, "options").keys();
-    ListeningWatch started = new ListeningWatch(store.watch(options), keys, listener);
+    ListeningWatch started = new ListeningWatch(open.apply(options), keys, listener);
     Background.start("watch-listener", started::run);
     return started;
   }

@@ -124,8 +124,24 @@ public interface Metastore extends AutoCloseable {
   /**
    * Starts a watch. Wrong options do not throw here; see {@link Watch#outcome()}. Without a start
    * revision, the call waits for the store, and the watch sees every write that begins afterwards.
+   *
+   * @throws UnavailableException if that wait exceeds the timeout; see {@link #watchWhenAvailable}
    */
   Watch watch(WatchOptions options);
+
+  /**
+   * Returns a watch at once, which waits for the store however long the store is down. Without a
+   * start revision, the watch misses the writes before it has reached the store. Until then its
+   * {@link Watch#revision()} is 0. The default implementation calls {@link #watch(WatchOptions)}.
+   */
+  default Watch watchWhenAvailable(WatchOptions options) {
+    return watch(options);
+  }
+
+  /** Like {@link #watchWhenAvailable(WatchOptions)}, with a listener on a thread of its own. */
+  default ListeningWatch watchWhenAvailable(WatchOptions options, WatchListener listener) {
+    return ListeningWatch.start(this::watchWhenAvailable, options, listener);
+  }
 
   /**
    * Creates a lease and renews it in the background until it is closed.
@@ -279,7 +295,7 @@ public interface Metastore extends AutoCloseable {
 
   /** Starts a watch that passes its changes to a listener, on a thread of its own. */
   default ListeningWatch watch(WatchOptions options, WatchListener listener) {
-    return ListeningWatch.start(this, options, listener);
+    return ListeningWatch.start(this::watch, options, listener);
   }
 
   /** Passes the changes of these keys from now on to a listener, on a thread of its own. */

@@ -69,6 +69,11 @@ final class Namespace implements Metastore {
   }
 
   @Override
+  public Watch watchWhenAvailable(WatchOptions options) {
+    return new StrippedWatch(store.watchWhenAvailable(prefix.add(options)), prefix);
+  }
+
+  @Override
   public Map<Long, RevisionOrigin> origins(Keys keys, List<Long> revisions) {
     return store.origins(prefix.add(keys), revisions);
   }

@@ -179,6 +179,17 @@ public final class TypedMetastore implements Metastore {
    *     watch then fails if its connection is lost within a revision
    */
   public Watch watch(WatchOptions options, boolean fragments) {
+    TypedWatch watch = openWatch(options, fragments);
+    watch.awaitStart(timeout);
+    return watch;
+  }
+
+  @Override
+  public Watch watchWhenAvailable(WatchOptions options) {
+    return openWatch(options, false);
+  }
+
+  private TypedWatch openWatch(WatchOptions options, boolean fragments) {
     requireOpen();
     TypedWatch watch = TypedWatch.open(port, options, fragments, watches::remove);
     watches.add(watch);
@@ -190,7 +201,6 @@ public final class TypedMetastore implements Metastore {
         watch.close();
       }
     }
-    watch.awaitStart(timeout);
     return watch;
   }
 

@@ -17,6 +17,11 @@ public interface EmbeddedProvider {
    */
   Metastore open(OpenOptions options);
 
+  /** Opens the store with all options. The default supports only those of {@link OpenOptions}. */
+  default Metastore openWith(EmbeddedSetup setup) {
+    return open(setup.options());
+  }
+
   /**
    * Restores a snapshot, as described for {@link Administration#restoreSnapshot(Path, OpenOptions,
    * long)}. The default refuses.

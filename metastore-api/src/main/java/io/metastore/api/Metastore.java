@@ -58,7 +58,7 @@ public interface Metastore extends AutoCloseable {
    * @throws UnknownOutcomeException if the calling thread is interrupted; nothing is left running
    */
   static Metastore open(OpenOptions options) {
-    return Providers.open(options);
+    return EmbeddedSetup.of(options).open();
   }
 
   /**
@@ -75,7 +75,7 @@ public interface Metastore extends AutoCloseable {
 
   /** Connects to servers with options, such as TLS; see {@link #connect(String...)}. */
   static Metastore connect(ConnectOptions options) {
-    return Providers.connect(options);
+    return RemoteSetup.of(options).connect();
   }
 
   /**

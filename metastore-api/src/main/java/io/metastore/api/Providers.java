@@ -30,9 +30,9 @@ final class Providers {
   private Providers() {}
 
   /** Opens a store, as described for {@link Metastore#open}. */
-  static Metastore open(OpenOptions options) {
+  static Metastore open(EmbeddedSetup setup) {
     try {
-      return embedded(options).open(options);
+      return embedded(setup.options()).openWith(setup);
     } catch (LinkageError e) {
       throw LibraryClash.refusal(e, EMBEDDED);
     }
@@ -55,9 +55,9 @@ final class Providers {
   }
 
   /** Connects to servers, as described for {@link Metastore#connect(ConnectOptions)}. */
-  static Metastore connect(ConnectOptions options) {
+  static Metastore connect(RemoteSetup setup) {
     try {
-      return find(RemoteProvider.class, RELOCATED, "metastore-client").connect(options);
+      return find(RemoteProvider.class, RELOCATED, "metastore-client").connectWith(setup);
     } catch (LinkageError e) {
       throw LibraryClash.refusal(e, "metastore-client");
     }

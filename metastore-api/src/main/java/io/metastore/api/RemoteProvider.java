@@ -7,4 +7,9 @@ package io.metastore.api;
 public interface RemoteProvider {
   /** Connects to a store, as described for {@link Metastore#connect(ConnectOptions)}. */
   Metastore connect(ConnectOptions options);
+
+  /** Connects with all options. The default supports only those of {@link ConnectOptions}. */
+  default Metastore connectWith(RemoteSetup setup) {
+    return connect(setup.options());
+  }
 }

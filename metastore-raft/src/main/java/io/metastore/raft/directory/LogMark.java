@@ -23,9 +23,9 @@ import org.slf4j.LoggerFactory;
  * end like a shorter log.
  *
  * <p>The first index is forced to the disk before its entry is applied. Later ones are written at
- * most ten times a second and not forced, so that no proposal waits for them. After a power failure
- * the file may therefore have an older index. It cannot be torn, because it lies within one sector.
- * A damaged file counts as missing.
+ * most ten times a second and not forced, so that no proposal waits for them. A replica also calls
+ * {@link #flush} for each index. After a power failure the file may therefore have an older index.
+ * It cannot be torn, because it lies within one sector. A damaged file counts as missing.
  *
  * <p>Thread-safe. Closing twice is harmless.
  */

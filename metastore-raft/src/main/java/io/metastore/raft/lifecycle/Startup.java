@@ -182,7 +182,7 @@ public final class Startup implements AutoCloseable {
     return own.getName().equals(options.member().name())
         && own.getClientURLsList()
             .equals(options.member().advertiseClientUrls().stream().map(URI::toString).toList())
-        // A new voter refuses calls like a learner until it has its vote.
+        // A new voter is ready only when it has its vote.
         && (own.getIsLearner() || !log.status().learner());
   }
 

@@ -22,6 +22,9 @@
     <module>third-party/ratis</module>
     <module>third-party/ratis-grpc</module>
     <module>third-party/rocksdbjni</module>
+    <module>third-party/rocksdbjni-macos</module>
+    <module>third-party/rocksdbjni-musl</module>
+    <module>third-party/rocksdbjni-windows</module>
     <module>metastore-api</module>
     <module>libraries/testkit</module>
     <module>metastore-store-memory</module>

@@ -16,8 +16,11 @@
     <!-- JDK 21 refuses the native calls of a module that this list lacks. -->
     <native.access>ALL-UNNAMED,io.metastore.app</native.access>
     <!-- Platform of the runtime and of the native libraries: that of the build machine. -->
-    <native.platform>linux64</native.platform>
+    <native.module>rocksdbjni</native.module>
+    <native.library>linux64.so</native.library>
     <crypto.platform>linux-x86_64</crypto.platform>
+    <runtime.phase>prepare-package</runtime.phase>
+    <archive.phase>package</archive.phase>
   </properties>
 
   <dependencies>
@@ -285,7 +288,7 @@
         <executions>
           <execution>
             <id>link-runtime</id>
-            <phase>prepare-package</phase>
+            <phase>${runtime.phase}</phase>
             <goals>
               <goal>exec</goal>
             </goals>
@@ -342,7 +345,7 @@
           </execution>
           <execution>
             <id>start-cache</id>
-            <phase>package</phase>
+            <phase>${archive.phase}</phase>
             <goals>
               <goal>exec</goal>
             </goals>
@@ -381,7 +384,7 @@
           </execution>
           <execution>
             <id>archive</id>
-            <phase>package</phase>
+            <phase>${archive.phase}</phase>
             <goals>
               <goal>single</goal>
             </goals>
@@ -441,8 +444,49 @@
         </os>
       </activation>
       <properties>
-        <native.platform>linux-aarch64</native.platform>
+        <native.library>linux-aarch64.so</native.library>
         <crypto.platform>linux-aarch_64</crypto.platform>
+      </properties>
+    </profile>
+    <!-- Servers for development. Of two active profiles, the later one wins. -->
+    <profile>
+      <id>macos</id>
+      <activation>
+        <os>
+          <family>mac</family>
+        </os>
+      </activation>
+      <properties>
+        <native.module>rocksdbjni-macos</native.module>
+        <native.library>osx-x86_64.jnilib</native.library>
+      </properties>
+    </profile>
+    <profile>
+      <id>macos-arm64</id>
+      <activation>
+        <os>
+          <family>mac</family>
+          <arch>aarch64</arch>
+        </os>
+      </activation>
+      <properties>
+        <native.module>rocksdbjni-macos</native.module>
+        <native.library>osx-arm64.jnilib</native.library>
+      </properties>
+    </profile>
+    <profile>
+      <id>windows</id>
+      <activation>
+        <os>
+          <family>windows</family>
+        </os>
+      </activation>
+      <properties>
+        <native.module>rocksdbjni-windows</native.module>
+        <native.library>win64.dll</native.library>
+        <!-- The runtime, the start cache and the start script of the archive need sh. -->
+        <runtime.phase>none</runtime.phase>
+        <archive.phase>none</archive.phase>
       </properties>
     </profile>
   </profiles>

@@ -28,6 +28,25 @@
       <artifactId>metastore-rocksdbjni</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- A program may exclude each of these three. -->
+    <dependency>
+      <groupId>io.metastore</groupId>
+      <artifactId>metastore-rocksdbjni-macos</artifactId>
+      <version>${project.version}</version>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.metastore</groupId>
+      <artifactId>metastore-rocksdbjni-musl</artifactId>
+      <version>${project.version}</version>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.metastore</groupId>
+      <artifactId>metastore-rocksdbjni-windows</artifactId>
+      <version>${project.version}</version>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>

@@ -112,6 +112,21 @@
       </dependency>
       <dependency>
         <groupId>io.metastore</groupId>
+        <artifactId>metastore-rocksdbjni-macos</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.metastore</groupId>
+        <artifactId>metastore-rocksdbjni-musl</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.metastore</groupId>
+        <artifactId>metastore-rocksdbjni-windows</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.metastore</groupId>
         <artifactId>metastore-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -90,9 +90,9 @@
     <file>
       <!-- RocksDB loads its library from here, by this name. It would unpack a library in the jar at
            each start. -->
-      <source>${project.basedir}/../third-party/rocksdbjni/target/classes/librocksdbjni-${native.platform}.so</source>
+      <source>${project.basedir}/../third-party/${native.module}/target/classes/librocksdbjni-${native.library}</source>
       <outputDirectory>native</outputDirectory>
-      <destName>librocksdbjnijni-${native.platform}.so</destName>
+      <destName>librocksdbjnijni-${native.library}</destName>
       <fileMode>0644</fileMode>
     </file>
     <file>
@@ -121,8 +121,11 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
       <excludes>
-        <!-- Replaced by the jar above, which lacks the libraries for two architectures. -->
+        <!-- Replaced by the jar and the one library above. -->
         <exclude>io.metastore:metastore-rocksdbjni</exclude>
+        <exclude>io.metastore:metastore-rocksdbjni-macos</exclude>
+        <exclude>io.metastore:metastore-rocksdbjni-musl</exclude>
+        <exclude>io.metastore:metastore-rocksdbjni-windows</exclude>
         <!-- Annotations for compilers, which no module requires. -->
         <exclude>com.google.android:annotations</exclude>
         <exclude>com.google.code.findbugs:jsr305</exclude>

@@ -3,33 +3,31 @@ package io.metastore.store.rocksdb;
 import io.metastore.api.storage.StorageException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URISyntaxException;
-import java.nio.file.FileSystemNotFoundException;
+import java.net.URL;
+import java.net.URLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.CodeSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
 /**
- * Loader of RocksDB's native library. A distribution has the library in the folder {@code native}
- * beside that of the jars; elsewhere it is unpacked from RocksDB's jar. RocksDB's own loader would
- * unpack it at every start, to a file that a killed process leaves behind; this one deletes the
- * file as soon as the library is loaded. Thread-safe.
+ * Loader of RocksDB's native library. A distribution has the library as a file; elsewhere it is
+ * unpacked from a jar. RocksDB's own loader would leave a copy behind for each killed process, and
+ * its errors name no remedy. Thread-safe.
  */
 final class NativeLibrary {
-  /** Name of the library in the jar. */
-  private static final String RESOURCE = "/" + Environment.getJniLibraryFileName("rocksdb");
+  private static final ReentrantLock LOADING = new ReentrantLock();
 
-  /** File name by which RocksDB 11.8 looks for the library in a folder. */
-  private static final String FILE = Environment.getJniLibraryFileName("rocksdbjni");
+  // Guarded by LOADING.
+  private static boolean loaded;
 
-  private static final ReentrantLock UNPACKING = new ReentrantLock();
-  // Guarded by UNPACKING.
-  private static boolean unpacked;
+  // Guarded by LOADING. After this failure, RocksDB would wait for the end of the first attempt.
+  private static @Nullable IllegalCallerException denial;
 
   private NativeLibrary() {}
 
@@ -39,41 +37,59 @@ final class NativeLibrary {
    * @throws StorageException when the library cannot be loaded
    */
   static void load() {
+    LOADING.lock();
     try {
-      Optional<Path> shipped = shipped();
-      if (shipped.isEmpty() || !isLoaded(shipped.get())) {
-        loadUnpacked();
+      if (denial != null) {
+        throw denial;
       }
-    } catch (IOException | UnsatisfiedLinkError | RuntimeException e) {
-      throw new StorageException(
-          "cannot load RocksDB's native library ("
-              + e
-              + "); it is unpacked into "
-              + System.getProperty("java.io.tmpdir")
-              + ", which must allow programs to run: set -Djava.io.tmpdir to another directory",
-          e);
+      if (!loaded) {
+        loadFrom(LibrarySource.ofThisPlatform());
+        loaded = true;
+      }
+    } catch (IllegalCallerException e) {
+      denial = e;
+      Module module = RocksDB.class.getModule();
+      String name = module.isNamed() ? module.getName() : "ALL-UNNAMED";
+      throw failure("load", e, "start the JVM with --enable-native-access=" + name);
+    } finally {
+      LOADING.unlock();
     }
     SecondRocksDb.checkLoaded();
   }
 
-  /** Returns the folder {@code native} beside {@code lib} in a distribution; empty elsewhere. */
-  private static Optional<Path> shipped() {
-    CodeSource source = RocksDB.class.getProtectionDomain().getCodeSource();
-    if (source == null || source.getLocation() == null) {
-      return Optional.empty();
+  private static void loadFrom(LibrarySource source) {
+    if (source.shippedFolder().filter(NativeLibrary::loadInPlace).isPresent()) {
+      return;
     }
+    String temporary = System.getProperty("java.io.tmpdir");
     try {
-      Path jar = Path.of(source.getLocation().toURI());
-      return Optional.of(jar.resolveSibling("../native").normalize())
-          .filter(folder -> Files.exists(folder.resolve(FILE)));
-    } catch (URISyntaxException | IllegalArgumentException | FileSystemNotFoundException e) {
-      // The class was not loaded from a file.
-      return Optional.empty();
+      Optional<URL> library = source.find();
+      if (library.isPresent()) {
+        loadCopy(library.get(), source.fileName());
+      } else {
+        loadInstalled(source);
+      }
+    } catch (IOException e) {
+      throw failure(
+          "unpack",
+          e,
+          "it needs 20 MB in "
+              + temporary
+              + ": make that directory writable, or set -Djava.io.tmpdir to another one");
+    } catch (UnsatisfiedLinkError e) {
+      throw failure(
+          "load",
+          e,
+          "it needs "
+              + requirements()
+              + "; it is unpacked into "
+              + temporary
+              + " (-Djava.io.tmpdir), which must allow programs to run");
     }
   }
 
   /** Loads the library from a folder; returns false when that fails. */
-  private static boolean isLoaded(Path folder) {
+  private static boolean loadInPlace(Path folder) {
     try {
       RocksDB.loadLibrary(List.of(folder.toString()));
       return true;
@@ -83,40 +99,40 @@ final class NativeLibrary {
     }
   }
 
-  private static void loadUnpacked() throws IOException {
-    UNPACKING.lock();
-    try {
-      if (!unpacked) {
-        unpack();
-        unpacked = true;
-      }
-    } finally {
-      UNPACKING.unlock();
+  private static void loadCopy(URL library, String fileName) throws IOException {
+    URLConnection connection = library.openConnection();
+    // A cached jar would stay open, and Windows could not delete it when the program is redeployed.
+    connection.setUseCaches(false);
+    try (InputStream content = connection.getInputStream();
+        LibraryFolder folder = LibraryFolder.create(fileName)) {
+      Files.copy(content, folder.file());
+      RocksDB.loadLibrary(List.of(folder.path().toString()));
     }
   }
 
-  private static void unpack() throws IOException {
-    // The jar of a distribution has no library.
-    Optional<Path> shipped = shipped();
-    try (InputStream library =
-        shipped.isPresent()
-            ? Files.newInputStream(shipped.get().resolve(FILE))
-            : RocksDB.class.getResourceAsStream(RESOURCE)) {
-      if (library == null) {
-        // RocksDB's own loader fails with a message that names what is missing.
-        RocksDB.loadLibrary();
-        return;
-      }
-      Path folder = Files.createTempDirectory("metastore-rocksdb");
-      Path file = folder.resolve(FILE);
-      try {
-        Files.copy(library, file);
-        RocksDB.loadLibrary(List.of(folder.toString()));
-      } finally {
-        // The loaded library stays in memory without its file.
-        Files.deleteIfExists(file);
-        Files.delete(folder);
-      }
+  /** Loads a library that the user has put on {@code java.library.path}. */
+  private static void loadInstalled(LibrarySource source) {
+    try {
+      // First, because a failure inside RocksDB.loadLibrary would make all later calls wait.
+      NativeLibraryLoader.getInstance().loadLibrary(null);
+    } catch (IOException | RuntimeException e) {
+      throw source.missing(e);
     }
+    RocksDB.loadLibrary();
+  }
+
+  private static String requirements() {
+    if (Environment.isWindows()) {
+      return "a JDK for x86-64 and Microsoft's Visual C++ runtime";
+    }
+    if (Environment.isMac()) {
+      return "a recent macOS";
+    }
+    return Environment.isMuslLibc() ? "libstdc++ (apk add libstdc++)" : "glibc and libstdc++";
+  }
+
+  private static StorageException failure(String step, Throwable cause, String remedy) {
+    return new StorageException(
+        "cannot " + step + " RocksDB's native library (" + cause + "); " + remedy, cause);
   }
 }

@@ -153,6 +153,9 @@ final class StoreFiles implements AutoCloseable {
 
   /** Makes the file names in a directory durable. */
   static void sync(Path directory) throws IOException {
+    if (System.getProperty("os.name").startsWith("Windows")) {
+      return; // The JDK cannot open a directory there.
+    }
     boolean interrupted = Thread.interrupted();
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);

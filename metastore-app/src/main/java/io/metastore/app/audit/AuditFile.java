@@ -6,6 +6,7 @@ import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RolloverFailure;
 import io.metastore.api.file.PrivateFiles;
 import io.metastore.app.config.AuditOptions;
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -39,15 +40,16 @@ final class AuditFile implements AuditTarget {
     path = Files.isRegularFile(given) ? given.toRealPath() : given;
     bytesMax = options.fileBytesMax();
     rotationBytes = bytesMax;
-    if (!path.toString().matches("[^%\\\\]*(?<!\\s)")) { // Logback would rename another file
+    String name = path.toString().replace(File.separatorChar, '/');
+    if (!name.matches("[^%\\\\]*(?<!\\s)")) { // Logback would rename another file
       throw new IOException(
           "the path must not contain a percent sign or a backslash, or end with a space");
     }
     FileAppender<Object> named = new FileAppender<>();
-    named.setFile(path.toString());
+    named.setFile(name);
     rotation.setContext(new ContextBase());
     rotation.setParent(named);
-    rotation.setFileNamePattern(path + ".%i");
+    rotation.setFileNamePattern(name + ".%i");
     rotation.setMaxIndex(options.kept());
     rotation.start();
   }

@@ -118,10 +118,7 @@ final class DevMember {
     }
   }
 
-  /**
-   * Returns the command line of this process up to {@code dev}. It does not use {@link
-   * ProcessHandle.Info#arguments}, which is empty if the arguments take more than 4 KB.
-   */
+  /** Returns the command line of this process up to {@code dev}. */
   private static List<String> ownCommand() throws IOException {
     List<String> command = new ArrayList<>();
     if (System.getProperty("jdk.module.path", "").startsWith(DISTRIBUTION + "/")) {
@@ -130,18 +127,29 @@ final class DevMember {
       command.addAll(List.of("/bin/sh", "-c", "exec \"$@\" 7<\"$0\"", folder));
     }
     command.add(ProcessHandle.current().info().command().orElseThrow(DevMember::unknown));
-    String[] own = Files.readString(Path.of("/proc/self/cmdline")).split("\0", -1);
-    for (int i = 1; i < own.length; i++) {
-      if (own[i].equals("dev")) {
+    for (String argument : ownArguments()) {
+      if (argument.equals("dev")) {
         return command;
       }
-      command.add(own[i]);
+      command.add(argument);
     }
     throw unknown();
   }
 
+  private static List<String> ownArguments() throws IOException {
+    // On Linux, ProcessHandle has no arguments if they take more than 4 KB. Only Linux has the
+    // file.
+    Path file = Path.of("/proc/self/cmdline");
+    if (!Files.exists(file)) {
+      return List.of(ProcessHandle.current().info().arguments().orElseThrow(DevMember::unknown));
+    }
+    List<String> words = List.of(Files.readString(file).split("\0", -1));
+    return words.subList(1, words.size());
+  }
+
   private static IOException unknown() {
-    return new IOException("cannot find out the command line of this process");
+    return new IOException(
+        "cannot find out the command line of this process; dev needs Linux or macOS");
   }
 
   /** Returns the exit code, above 128 if a signal ended the process; empty while it runs. */

@@ -1,5 +1,6 @@
 package io.metastore.raft.options;
 
+import java.io.File;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -28,7 +29,9 @@ public final class SystemText {
    * @return the reason why it may differ from the original, and what to do; empty if it does not
    */
   public static Optional<String> flaw(String text) {
-    return flaw(text, System.getProperty("sun.jnu.encoding", UTF_8));
+    // Windows keeps names as Unicode, not as bytes, so its locale does not change their meaning.
+    boolean windows = File.separatorChar == '\\';
+    return flaw(text, windows ? UTF_8 : System.getProperty("sun.jnu.encoding", UTF_8));
   }
 
   static Optional<String> flaw(String text, String encoding) {

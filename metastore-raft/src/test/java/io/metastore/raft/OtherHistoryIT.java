@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.raft.directory.StoreFolders;
+import io.metastore.api.file.FileTrees;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,7 +40,7 @@ class OtherHistoryIT {
       assertEquals(List.of("copied", "lost"), keys(cluster.node("n3")));
       List.of("r", "n3", "n2", "n1").forEach(cluster::stop);
       for (String name : restored) {
-        StoreFolders.delete(cluster.data(name));
+        FileTrees.delete(cluster.data(name));
         Files.move(temp.resolve("copy-of-" + name), cluster.data(name));
         cluster.start(name);
       }
@@ -52,7 +52,7 @@ class OtherHistoryIT {
       assertStops(replica);
 
       cluster.stop("n3");
-      StoreFolders.delete(cluster.data("n3"));
+      FileTrees.delete(cluster.data("n3"));
       Node emptied = cluster.startAsFounderOf("n3", Set.of("n1", "n2", "n3"));
       get(emptied.ready());
       put(emptied, "rejoined", "v");
@@ -66,7 +66,7 @@ class OtherHistoryIT {
       Node replica = cluster.startReplica("r");
       put(replica, "lost", "v");
       cluster.stop("n1");
-      StoreFolders.delete(cluster.data("n1"));
+      FileTrees.delete(cluster.data("n1"));
       Node voter = cluster.startAsFounderOf("n1", Set.of("n1"));
       get(voter.ready());
       put(voter, "new", "v");

@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.file.FileTrees;
 import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberAddRequest;
@@ -20,7 +21,6 @@ import io.metastore.core.message.MemberPromoteRequest;
 import io.metastore.core.message.MemberRemoveRequest;
 import io.metastore.core.message.MoveLeaderRequest;
 import io.metastore.core.message.RangeRequest;
-import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.lifecycle.Startup;
 import io.metastore.raft.membership.ClusterLog;
 import io.metastore.raft.options.MaintenanceOptions;
@@ -302,7 +302,7 @@ final class ReplicaIT {
 
   private static void empty(TestCluster cluster, String name) throws Exception {
     cluster.stop(name);
-    StoreFolders.delete(cluster.data(name));
+    FileTrees.delete(cluster.data(name));
   }
 
   private static long addLearner(Node node, URI url) throws Exception {

@@ -111,7 +111,7 @@ public final class SnapshotInstaller {
     } finally {
       metrics.snapshotInstalling(false);
       // A part of a snapshot must not keep the disk full until the next attempt.
-      StoreFolders.delete(folders.incoming());
+      FileTrees.delete(folders.incoming());
     }
   }
 

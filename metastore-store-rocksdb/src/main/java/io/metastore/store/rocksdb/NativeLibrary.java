@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
@@ -26,8 +25,8 @@ final class NativeLibrary {
   // Guarded by LOADING.
   private static boolean loaded;
 
-  // Guarded by LOADING. After this failure, RocksDB would wait for the end of the first attempt.
-  private static @Nullable IllegalCallerException denial;
+  // Guarded by LOADING. After a denial, RocksDB would wait for the end of the first attempt.
+  private static boolean denied;
 
   private NativeLibrary() {}
 
@@ -39,15 +38,15 @@ final class NativeLibrary {
   static void load() {
     LOADING.lock();
     try {
-      if (denial != null) {
-        throw denial;
+      if (denied) {
+        throw new IllegalCallerException("native access was denied before");
       }
       if (!loaded) {
         loadFrom(LibrarySource.ofThisPlatform());
         loaded = true;
       }
     } catch (IllegalCallerException e) {
-      denial = e;
+      denied = true;
       Module module = RocksDB.class.getModule();
       String name = module.isNamed() ? module.getName() : "ALL-UNNAMED";
       throw failure("load", e, "start the JVM with --enable-native-access=" + name);

@@ -26,6 +26,7 @@ enum Invariant {
   LEASE("a lease exists from its grant to its revoke, which deletes its keys"),
   REPLICA_NO_VOTER("a replica is no voter, and neither asks for a vote nor gives one"),
   REPLICA_GETS_COMMITTED("a leader that knows a replica as one sends it only committed entries"),
+  FORGOTTEN_REPLICA("a replica that has missed a restore stops, and harms no member or reader"),
   NO_ANONYMOUS("no anonymous client is served"),
   KEEPS_RUNNING("a member starts, and ends only if it is stopped or removed"),
   ELECTIONS_END("a leader that could be elected can lead, also if new connections are slow"),

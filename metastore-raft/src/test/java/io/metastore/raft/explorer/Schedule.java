@@ -75,7 +75,12 @@ final class Schedule {
     if (data.isPresent()) {
       clients.check(data.get());
       watchers.check(data.get(), recovery.compared());
-      new ListedMajority(stage, cluster).run();
+      Optional<Restoration> restoration = Restoration.of(stage, cluster, recovery.compared());
+      if (restoration.isPresent()) {
+        restoration.get().run();
+      } else {
+        new ListedMajority(stage, cluster).run();
+      }
     }
   }
 

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +27,7 @@ final class Trace {
   // Guarded, in the order of their discovery.
   private final Map<Invariant, String> violations = new LinkedHashMap<>();
   private final Map<String, Long> counts = new ConcurrentHashMap<>();
+  private volatile Set<Invariant> checked = Set.of(Invariant.values());
 
   void decision(String point, Decision decision) {
     add("!", point + ": " + decision);
@@ -41,10 +43,15 @@ final class Trace {
     counts.merge(what, 1L, Long::sum);
   }
 
+  /** Ignores the violations of all other invariants from now on. */
+  void checkOnly(Invariant invariant) {
+    checked = Set.of(invariant);
+  }
+
   void violation(Invariant invariant, String evidence) {
     guarded.run(
         () -> {
-          if (violations.putIfAbsent(invariant, evidence) == null) {
+          if (checked.contains(invariant) && violations.putIfAbsent(invariant, evidence) == null) {
             add("X", invariant + " " + evidence);
           }
         });

@@ -30,7 +30,9 @@
  *
  * <p><b>Replicas.</b> Some schedules have replicas. Their {@link
  * io.metastore.raft.explorer.ReplicaSteps} and their clients come in addition to the others. In an
- * {@link io.metastore.raft.explorer.Absence} the voters must do without them.
+ * {@link io.metastore.raft.explorer.Absence} the voters must do without them. In a {@link
+ * io.metastore.raft.explorer.Restoration} the voters return to older copies, and a replica does
+ * not.
  *
  * <p><b>Checks.</b> Each {@link io.metastore.raft.explorer.Invariant} of Raft is checked at the
  * message or the change that would violate it, long before a client could notice. These checks use

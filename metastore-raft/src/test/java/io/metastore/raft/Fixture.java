@@ -48,9 +48,14 @@ record Fixture(String name, String engine) {
     return all;
   }
 
+  /** Returns the cluster version of the data. */
+  int version() {
+    return Integer.parseInt(name.substring("format-".length()));
+  }
+
   /** Returns the loopback address in the URLs of the members. */
   String host() {
-    return "127.28." + name.substring("format-".length()) + (engine.equals("memory") ? ".1" : ".2");
+    return "127.28." + version() + (engine.equals("memory") ? ".1" : ".2");
   }
 
   /** Unpacks a folder below that of the engine. Returns the target. */

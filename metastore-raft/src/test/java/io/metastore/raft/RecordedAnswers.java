@@ -23,6 +23,7 @@ import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.LeaseLeasesRequest;
 import io.metastore.core.message.LeaseTimeToLiveRequest;
 import io.metastore.core.message.LeaseTimeToLiveResponse;
+import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberListResponse;
 import io.metastore.core.message.OriginsRequest;
 import io.metastore.core.message.OriginsResponse;
@@ -68,10 +69,21 @@ record RecordedAnswers(Path folder) {
     }
   }
 
-  /** Checks the members and the id of their cluster. */
-  void assertMembers(Node node) throws Exception {
+  /** Checks the members, the names of the replicas among them, and the id of their cluster. */
+  void assertMembers(Node node, String... replicas) throws Exception {
     MemberListResponse recorded = MemberListResponse.parseFrom(bytes("members"));
-    assertEquals(recorded.getMembersList(), Nodes.members(node));
+    // etcdctl has recorded the list, and drops the field that it does not know.
+    assertEquals(
+        recorded.getMembersList(),
+        Nodes.members(node).stream()
+            .map(member -> member.toBuilder().clearMetastoreReplica().build())
+            .toList());
+    assertEquals(
+        List.of(replicas),
+        Nodes.members(node).stream()
+            .filter(Member::getMetastoreReplica)
+            .map(Member::getName)
+            .toList());
     assertEquals(recorded.getHeader().getClusterId(), Nodes.all(node).getHeader().getClusterId());
   }
 

@@ -16,6 +16,8 @@ import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.HashKVRequest;
 import io.metastore.raft.backup.MemberRestore;
+import io.metastore.raft.options.ClusterEntry;
+import io.metastore.raft.options.ClusterOptions;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.testkit.Await;
 import java.io.IOException;
@@ -44,12 +46,17 @@ final class StoredDataIT {
     return Fixture.all().stream().filter(fixture -> !fixture.name().equals("format-1"));
   }
 
+  static Stream<Fixture> fixturesWithReplicas() throws IOException {
+    return Fixture.all().stream().filter(fixture -> fixture.version() >= 5);
+  }
+
   @Test
   void theFixturesAreFound() throws IOException {
     assertTrue(fixtures().contains(new Fixture("format-1", "memory")));
     assertTrue(fixtures().contains(new Fixture("format-2", "rocksdb")));
     assertTrue(fixtures().contains(new Fixture("format-3", "rocksdb")));
     assertTrue(fixtures().contains(new Fixture("format-4", "rocksdb")));
+    assertTrue(fixtures().contains(new Fixture("format-5", "rocksdb")));
   }
 
   @ParameterizedTest
@@ -75,17 +82,40 @@ final class StoredDataIT {
   @MethodSource("fixtures")
   void aSingleMemberCanBeForcedIntoANewCluster(Fixture fixture) throws Exception {
     NodeOptions old = fixture.alone(2, fixture.unpack("cluster/n2", temp.resolve("n2")));
-    NodeOptions forced =
-        new NodeOptions(
-            old.member(),
-            old.engine(),
-            old.cluster().forcingNew(),
-            old.tuning(),
-            old.maintenance(),
-            old.serverVersion(),
-            old.metrics());
-    try (Node node = Nodes.startReady(forced)) {
+    try (Node node = Nodes.startReady(with(old, old.cluster().forcingNew()))) {
       answers(fixture, "cluster").assertContents(node);
+    }
+  }
+
+  private static NodeOptions with(NodeOptions old, ClusterOptions cluster) {
+    return new NodeOptions(
+        old.member(),
+        old.engine(),
+        cluster,
+        old.tuning(),
+        old.maintenance(),
+        old.serverVersion(),
+        old.metrics());
+  }
+
+  @ParameterizedTest
+  @MethodSource("fixturesWithReplicas")
+  @SuppressWarnings("try") // The lock is only held.
+  void aReplicaCatchesUpAndStaysAReplica(Fixture fixture) throws Exception {
+    RecordedAnswers answers = answers(fixture, "replica");
+    NodeOptions first = fixture.inCluster(1, fixture.unpack("replica/n1", temp.resolve("n1")));
+    NodeOptions second = fixture.inCluster(2, fixture.unpack("replica/n2", temp.resolve("n2")));
+    try (ServerSocket lock =
+            Await.answer("no other build has the ports", () -> lockPorts(fixture));
+        Node voter = Nodes.startReady(first);
+        Node replica =
+            Nodes.startReady(with(second, second.cluster().withEntry(ClusterEntry.REPLICA)))) {
+      assertTrue(replica.isReplica());
+      answers.assertContents(replica);
+      answers.assertMembers(replica, "n2");
+      long revision = Nodes.put(voter, "new", "release");
+      assertEquals(Nodes.all(voter).getKvsList(), Nodes.all(replica).getKvsList());
+      assertEquals(hash(voter, revision), hash(replica, revision));
     }
   }
 

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
@@ -76,7 +77,7 @@ final class RelocatedJarsIT {
     String own =
         "(META-INF/services/)?io.metastore.(%s|api).*|metastore-%s-.*|module-info.class"
                 .formatted(jar.name(), jar.name())
-            + "|META-INF/(MANIFEST.MF|license/.*|[\\w-]*(LICENSE|NOTICE)(.txt)?)";
+            + "|META-INF/(MANIFEST.MF|licenses/.*|[\\w-]*(LICENSE|NOTICE)(.txt)?)";
     assertEquals(
         List.of(),
         jar.files().keySet().stream()
@@ -148,6 +149,18 @@ final class RelocatedJarsIT {
     for (String file : List.of("LICENSE", "NOTICE")) {
       String text = Files.readString(ROOT.resolve(file), ISO_8859_1);
       assertTrue(jar.text("META-INF/" + file).contains(text), file);
+    }
+  }
+
+  /** Otherwise neither our build nor that of a fat jar can unpack the files on macOS or Windows. */
+  @ParameterizedTest
+  @MethodSource("jars")
+  void noTwoNamesDifferOnlyInCase(Jar jar) {
+    Map<String, String> names = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    for (String file : jar.files().keySet()) {
+      for (Path path = Path.of(file); path != null; path = path.getParent()) {
+        assertEquals(path.toString(), names.computeIfAbsent(path.toString(), name -> name));
+      }
     }
   }
 

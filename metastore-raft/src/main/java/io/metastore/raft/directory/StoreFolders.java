@@ -130,9 +130,4 @@ public final class StoreFolders {
   public Path incoming() {
     return directory.resolve(INCOMING);
   }
-
-  /** Removes a file, or a folder with its contents, if it exists. */
-  public static void delete(Path path) throws IOException {
-    FileTrees.delete(path);
-  }
 }

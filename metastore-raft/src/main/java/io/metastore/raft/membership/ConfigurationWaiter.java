@@ -36,7 +36,7 @@ final class ConfigurationWaiter {
   private final long self;
   private final ClusterLog log;
   private final PeerClient peers;
-  private final MemberCalls calls;
+  private final ChangeTasks calls;
   private final CompletableFuture<Boolean> removed = new CompletableFuture<>();
 
   /**
@@ -46,7 +46,7 @@ final class ConfigurationWaiter {
    * @param calls requests of this member's clients, which are answered before the member leaves
    */
   ConfigurationWaiter(
-      NodeOptions options, long self, ClusterLog log, PeerClient peers, MemberCalls calls) {
+      NodeOptions options, long self, ClusterLog log, PeerClient peers, ChangeTasks calls) {
     this.options = options;
     this.self = self;
     this.log = log;

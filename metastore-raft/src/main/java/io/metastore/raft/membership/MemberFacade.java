@@ -33,7 +33,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Thread-safe; nothing blocks.
  */
-record MemberFacade(MemberCalls calls, MemberChanges changes, Identity caller)
+record MemberFacade(ChangeTasks calls, MemberChanges changes, Identity caller)
     implements ClusterStore {
   @Override
   public ClusterStore as(Identity other) {

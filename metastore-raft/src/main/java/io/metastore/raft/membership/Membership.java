@@ -33,7 +33,7 @@ public final class Membership implements AutoCloseable {
   private final PublishedViews views;
   private final MemberList members;
   private final LeaderTransfers transfers;
-  private final MemberCalls calls = new MemberCalls();
+  private final ChangeTasks calls = new ChangeTasks();
   private final MemberChanges changes;
   private final OwnMembership own;
   private final Reconfigurer reconfigurer;

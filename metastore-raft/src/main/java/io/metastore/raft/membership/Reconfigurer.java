@@ -81,7 +81,7 @@ final class Reconfigurer {
   }
 
   /** Runs steps while this member makes no other change of the table or the configuration. */
-  <T> T exclusively(Deadline deadline, MemberCalls.Steps<T> steps) throws InterruptedException {
+  <T> T exclusively(Deadline deadline, ChangeTasks.Steps<T> steps) throws InterruptedException {
     deadline.acquire(turn);
     try {
       return steps.run(deadline);

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-final class MemberCallsTest {
-  private final MemberCalls calls = new MemberCalls();
+final class ChangeTasksTest {
+  private final ChangeTasks calls = new ChangeTasks();
   private final TaskScope scope = TaskScope.open("test");
   private final CompletableFuture<String> step = new CompletableFuture<>();
 
@@ -47,7 +47,7 @@ final class MemberCallsTest {
   @Test
   void requestsAreBoundedAndEndWithTheScope() {
     List<CompletableFuture<String>> running =
-        Stream.generate(() -> waiting(Duration.ofDays(1))).limit(MemberCalls.RUNNING_MAX).toList();
+        Stream.generate(() -> waiting(Duration.ofDays(1))).limit(ChangeTasks.RUNNING_MAX).toList();
     assertEquals(ErrorCode.REQUEST_TOO_MANY_REQUESTS, failure(waiting(TIMEOUT)));
     scope.close();
     running.forEach(request -> assertEquals(ErrorCode.TIMEOUT, failure(request)));

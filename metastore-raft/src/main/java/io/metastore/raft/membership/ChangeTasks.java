@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. Closing twice is harmless.
  */
-final class MemberCalls implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(MemberCalls.class);
+final class ChangeTasks implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ChangeTasks.class);
 
   static final int RUNNING_MAX = 64;
 

@@ -148,7 +148,8 @@ public record TypedTime(ZonedDateTime time, boolean zoneAssumed) {
     Matcher offset = OFFSET.matcher(rest);
     if (offset.matches()) {
       if (hasAnotherMeaning(offset, parts)) {
-        throw notUnderstood(rest, "it may not be an offset from UTC; " + EXAMPLES);
+        throw notUnderstood(
+            rest, "it may not be an offset from UTC; put UTC before an offset, or " + EXAMPLES);
       }
       ZoneOffset zone = offset(offset);
       ZonedDateTime time = at(date(parts, now, zone), parts, zone);
@@ -172,8 +173,10 @@ public record TypedTime(ZonedDateTime time, boolean zoneAssumed) {
       return offset.group("minutes") == null || offset.group().startsWith("-");
     }
     int endSeconds = 3600 * number(offset, "hours") + 60 * number(offset, "minutes");
+    // If the start of a period has seconds, so has its end.
+    String end = parts.group("second") == null ? "-\\d\\d?(:.*)?" : "-\\d\\d?:\\d\\d:.*";
     return parts.group("year") == null
-        && offset.group().matches("-\\d\\d?(:.*)?")
+        && offset.group().matches(end)
         && endSeconds > timeOfDay(parts).toSecondOfDay();
   }
 
@@ -233,7 +236,7 @@ public record TypedTime(ZonedDateTime time, boolean zoneAssumed) {
     }
     boolean same =
         abbreviation == null
-            ? ZoneId.of(word).getRules().getOffset(time.toInstant()).equals(time.getOffset())
+            ? zoneInAnyCase(word).getRules().getOffset(time.toInstant()).equals(time.getOffset())
             : mayAbbreviateZoneOf(time, word);
     if (!same) {
       throw notUnderstood(
@@ -246,6 +249,14 @@ public record TypedTime(ZonedDateTime time, boolean zoneAssumed) {
               + "; "
               + EXAMPLES);
     }
+  }
+
+  private static ZoneId zoneInAnyCase(String name) {
+    return ZoneId.of(
+        ZoneId.getAvailableZoneIds().stream()
+            .filter(name::equalsIgnoreCase)
+            .findAny()
+            .orElse(name));
   }
 
   private static boolean mayAbbreviateZoneOf(ZonedDateTime time, String word) {

@@ -68,6 +68,9 @@ final class TypedTimeTest {
       2026-12-22T14:05+01:00[GMT+01:00]    | 22T13:05:00   | false
       2026/12/22T14:05                     | 22T13:05:00   | true
       2026-12/22                           | 21T23:00:00   | true
+      2026-12-22T14:05+01:00[europe/paris] | 22T13:05:00   | false
+      02:05:30-05:00                       | 22T07:05:30   | false
+      09:00 UTC-10:00                      | 22T19:00:00   | false
       30m 1h ago                           | 22T12:30:00   | false
       5 min 1 day ago                      | 21T13:55:00   | false
       """)
@@ -99,6 +102,7 @@ final class TypedTimeTest {
       yesterday-7            | -7' is not understood
       yesterday-10:00        | may not be an offset
       09:00-10:00            | may not be an offset
+      09:00:00-10:00:00      | may not be an offset
       2026-12-22 +10         | may not be an offset
       today 14:05 -7 DAYS    | DAYS' is not understood
       2026-12-22 -10 days    | -10 days' is not understood

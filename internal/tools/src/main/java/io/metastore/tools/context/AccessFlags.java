@@ -152,9 +152,10 @@ public final class AccessFlags {
       return access;
     }
     Optional<ConnectOptions.User> user = access.connection(streams).user();
-    List<String> kept = RepeatedEndpoints.ask(endpointFlags, access, user).ofLastCluster();
+    RepeatedEndpoints asked = RepeatedEndpoints.ask(endpointFlags, access, user);
+    List<String> kept = asked.ofLastCluster();
     for (String flag : endpointFlags) {
-      if (!kept.contains(flag)) {
+      if (!kept.contains(flag) && !asked.repeatsLastMember(flag)) {
         streams
             .err()
             .println(

@@ -75,10 +75,7 @@ final class RepeatedEndpoints {
   /** Refuses flags whose endpoints have answered for different clusters. */
   void requireOneCluster() {
     if (answers.values().stream()
-            .map(answer -> answer.getHeader().getClusterId())
-            .distinct()
-            .count()
-        > 1) {
+        .anyMatch(one -> answers.values().stream().anyMatch(other -> contradict(one, other)))) {
       throw CommandFailure.usage(
           "--endpoints is given more than once, for different clusters: "
               + String.join(" and ", answers.keySet())
@@ -86,12 +83,42 @@ final class RepeatedEndpoints {
     }
   }
 
+  /** Ids derive from the peer URLs, so all servers with the default URL have the same ids. */
+  private static boolean contradict(MemberListResponse one, MemberListResponse other) {
+    return one.getHeader().getClusterId() != other.getHeader().getClusterId()
+        || (one.getHeader().getMemberId() == other.getHeader().getMemberId()
+            && !ownUrls(one).equals(ownUrls(other)));
+  }
+
+  private static List<String> ownUrls(MemberListResponse answer) {
+    return answer.getMembersList().stream()
+        .filter(member -> member.getID() == answer.getHeader().getMemberId())
+        .flatMap(member -> member.getClientURLsList().stream())
+        .toList();
+  }
+
+  /**
+   * Returns true if an earlier flag names only a member with the id of the last flag's member. That
+   * is either the same server, which adds nothing, or a server of another cluster.
+   */
+  boolean repeatsLastMember(String flag) {
+    MemberListResponse answer = answers.get(flag);
+    MemberListResponse last = answers.get(flags.getLast());
+    return !flag.equals(flags.getLast())
+        && endpoints(flag).count() == 1
+        && answer != null
+        && last != null
+        && answer.getHeader().getMemberId() == last.getHeader().getMemberId();
+  }
+
   /** Returns the last flag, and the earlier flags that are known to belong to its cluster. */
   List<String> ofLastCluster() {
     requireOneCluster();
     String last = flags.getLast();
     return isInAnsweringCluster(last)
-        ? flags.stream().filter(this::isInAnsweringCluster).toList()
+        ? flags.stream()
+            .filter(flag -> isInAnsweringCluster(flag) && !repeatsLastMember(flag))
+            .toList()
         : List.of(last);
   }
 

@@ -18,6 +18,7 @@ import io.metastore.testkit.Await;
 import io.metastore.testkit.storage.TestThreads;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -26,6 +27,7 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.server.impl.PrivateAccess;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -64,6 +66,18 @@ final class InstallationTest {
 
     Nodes.get(follower.reloaded);
     requireStoredConfiguration(10);
+  }
+
+  @Test
+  void aNoticeThatTheSnapshotHasOvertakenDoesNotDecideTheConfiguration() throws Exception {
+    LogEntryProto outdated = follower.configuration(1, 9, 1, 2);
+    assertEquals(InstallSnapshotResult.IN_PROGRESS, notice(outdated));
+    follower.fetched.complete(TermIndex.valueOf(1, 12));
+    Nodes.get(PrivateAccess.logWorkers(follower.division().getRaftLog()).drained());
+    assertEquals(InstallSnapshotResult.IN_PROGRESS, notice(outdated));
+
+    awaitNotice(InstallSnapshotResult.SNAPSHOT_INSTALLED);
+    assertEquals(List.of(1L, 2L, 4L), follower.voters());
   }
 
   @Test
@@ -134,15 +148,16 @@ final class InstallationTest {
   }
 
   private void awaitNotice(InstallSnapshotResult result) {
-    Await.until("the answer " + result, () -> assertDoesNotThrow(this::notice) == result);
+    LogEntryProto latest = follower.configuration(1, 10, 1, 2, 4);
+    Await.until("the answer " + result, () -> assertDoesNotThrow(() -> notice(latest)) == result);
   }
 
-  private InstallSnapshotResult notice() throws Exception {
+  private InstallSnapshotResult notice(LogEntryProto configuration) throws Exception {
     InstallSnapshotRequestProto.Builder notice =
         InstallSnapshotRequestProto.newBuilder()
             .setServerRequest(header(2))
             .setLeaderTerm(1)
-            .setLastRaftConfigurationLogEntryProto(follower.configuration(1, 10, 1, 2, 4));
+            .setLastRaftConfigurationLogEntryProto(configuration);
     notice.getNotificationBuilder().setFirstAvailableTermIndex(at(11));
     byte[] answer = Nodes.get(follower.handle(2, RequestKind.SNAPSHOT, notice));
     return InstallSnapshotReplyProto.parseFrom(answer).getResult();

@@ -170,9 +170,11 @@ public final class ConnectivityMonitor {
   }
 
   /** Returns true if the answers to its own requests would tell this member of its removal. */
-  private boolean asksForVotes(RaftServer.Division division) {
+  boolean asksForVotes(RaftServer.Division division) {
+    // A new voter has the role of a follower before it has its vote.
     return !division.getInfo().isListener()
-        && !peers.settings().member().identity().replica()
+        && division.getRaftConf().getCurrentPeers().stream()
+            .anyMatch(voter -> voter.getId().equals(division.getId()))
         && !peers.settings().member().incarnation().isBelowFloor(LastEntries.of(division));
   }
 

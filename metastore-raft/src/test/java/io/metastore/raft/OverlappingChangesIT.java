@@ -6,7 +6,6 @@ import static io.metastore.raft.Nodes.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberCommand;
@@ -14,6 +13,7 @@ import io.metastore.core.message.MemberListRequest;
 import io.metastore.core.message.MemberRemoveRequest;
 import io.metastore.core.message.MoveLeaderRequest;
 import io.metastore.core.message.Proposal;
+import io.metastore.raft.ratis.RatisMembership;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -54,7 +54,7 @@ class OverlappingChangesIT {
         put(heir, "without", "the removed voter");
         assertFalse(cluster.node(SLOW).ready().isDone());
       }
-      assertTrue(cluster.node(SLOW).awaitReady(TIMEOUT));
+      get(cluster.node(SLOW).ready());
       assertEquals(learner ? 2 : 3, Nodes.voters(heir));
     }
   }
@@ -98,11 +98,24 @@ class OverlappingChangesIT {
       assertThrows(ExecutionException.class, () -> get(overtaking));
       assertEquals(all, names(leader));
 
-      cluster.start(stays);
+      // The next leader may lack the last entry of the change, and then needs the old majority.
+      try (HeldMember held =
+          HeldMember.at(HeldMember.ENTRIES_TAKEN, stopped, () -> hasOnlyTwoVoters(leader))) {
+        cluster.start(stays);
+        TestCluster.until("the last entry of the change is sent", () -> held.times() > 0);
+        List<String> listed = names(leader);
+        if (!new RatisMembership(leader.replication.ratis()).configuration().settled()) {
+          assertEquals(all, listed);
+        }
+      }
       ClusterMembersIT.assertStopsAsRemoved(cluster.node(leaves));
       put(leader, "after", "the removal");
       assertEquals(all.stream().filter(name -> !name.equals(leaves)).toList(), names(leader));
     }
+  }
+
+  private static boolean hasOnlyTwoVoters(RaftNode node) {
+    return node.replication.ratis().configuration().getAllPeers().size() == 2;
   }
 
   private static long add(TestCluster cluster, boolean learner) throws Exception {

@@ -52,7 +52,7 @@ public interface ClusterLog {
   /** Returns the configuration as this member's log has it. */
   Configuration configuration();
 
-  /** Returns the voters of the configuration, before and after a change that is under way. */
+  /** Returns the voters of the configuration, before and after a change that is not committed. */
   List<Member> voters();
 
   /**

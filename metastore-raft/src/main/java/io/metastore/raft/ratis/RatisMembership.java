@@ -34,6 +34,7 @@ import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.impl.StateMachineUpdater;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,7 +67,15 @@ public final class RatisMembership implements ClusterLog {
 
   @Override
   public List<Member> voters() {
-    return ratis.configuration().getAllPeers(RaftPeerRole.FOLLOWER).stream()
+    RaftConfiguration now = ratis.configuration();
+    // The next leader may lack a configuration that is not committed.
+    Optional<RaftConfiguration> earlier =
+        isSettled(now)
+            ? Optional.empty()
+            : StateMachineUpdater.of(ratis.division()).storedConfiguration();
+    return Stream.concat(Stream.of(now), earlier.stream())
+        .flatMap(configuration -> configuration.getAllPeers(RaftPeerRole.FOLLOWER).stream())
+        .distinct()
         .map(peer -> member(peer, false))
         .toList();
   }

@@ -48,8 +48,9 @@ record NewMemberHandler(
   /** Records an announcement. The answer names the leader, which the new member may not know. */
   PeerResponse.Builder announced(long member) {
     reconfigurer.joins(member);
-    PeerResponse.Builder answer =
-        PeerResponse.newBuilder().setNumber(list.isRemoved(member) ? 1 : 0);
+    // A replica or learner may remember a removal that restored voters have lost.
+    boolean removed = !consensus.status().learner() && list.isRemoved(member);
+    PeerResponse.Builder answer = PeerResponse.newBuilder().setNumber(removed ? 1 : 0);
     if (!consensus.status().isLeader()) {
       log.configuration()
           .find(consensus.status().leaderId())

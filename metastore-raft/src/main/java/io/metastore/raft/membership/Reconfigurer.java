@@ -92,7 +92,7 @@ final class Reconfigurer {
 
   /** Runs until interrupted. */
   void run() throws InterruptedException {
-    MemberChecks.HealthCheck round = checks.beginRound();
+    Optional<MemberChecks.HealthCheck> round = Optional.empty();
     Duration pause = LOOK_INTERVAL;
     while (true) {
       if (wake.tryAcquire(Ticks.untilNext(pause), TimeUnit.NANOSECONDS)) {
@@ -101,11 +101,15 @@ final class Reconfigurer {
       try {
         // A follower looks too, because it must go on with a change as soon as it leads.
         boolean due = differs();
-        if (log.isLeaderReady()) {
-          round = round.isOver() ? checks.beginRound() : round;
-          if (due) {
-            step(round);
-          }
+        boolean leads = log.isLeaderReady();
+        if (leads && due) {
+          round = Optional.of(round.filter(begun -> !begun.isOver()).orElseGet(checks::beginRound));
+          step(round.get());
+        } else {
+          // A round from before a member's addition would ask too little of it.
+          round = Optional.empty();
+        }
+        if (leads) {
           yieldIfUnreachable();
         }
         pause = due ? LOOK_INTERVAL : IDLE_INTERVAL;

@@ -34,7 +34,6 @@ record MemberChanges(
     MemberList members,
     MemberChecks checks,
     Reconfigurer reconfigurer,
-    LeaderTransfers transfers,
     PeerClient peers,
     NodeMetrics metrics) {
   private static final Logger LOG = LoggerFactory.getLogger(MemberChanges.class);
@@ -132,7 +131,7 @@ record MemberChanges(
     }
     if (ownRemoval) {
       // A removed leader could not answer the request. The next leader checks it anew.
-      transfers.toAny(deadline);
+      reconfigurer.transfers().toAny(deadline);
       throw MetastoreException.of(ErrorCode.NO_LEADER);
     }
     return switch (deadline.await(propose(change, term, deadline.left()))) {
@@ -195,7 +194,8 @@ record MemberChanges(
       throw MetastoreException.of(ErrorCode.BAD_LEADER_TRANSFEREE);
     }
     deadline.until(() -> log.configuration().isVoter(voter));
-    boolean moved = reconfigurer.exclusively(deadline, end -> transfers.to(voter, end));
+    boolean moved =
+        reconfigurer.exclusively(deadline, end -> reconfigurer.transfers().to(voter, end));
     // A slow voter may still win its election after the transfer was given up.
     deadline.until(() -> moved || consensus.status().leaderId() == voter);
   }

@@ -32,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 public final class Membership implements AutoCloseable {
   private final PublishedViews views;
   private final MemberList members;
-  private final LeaderTransfers transfers;
   private final ChangeTasks calls = new ChangeTasks();
   private final MemberChanges changes;
   private final OwnMembership own;
@@ -66,7 +65,7 @@ public final class Membership implements AutoCloseable {
     upgrades = new UpgradeFacade(self, consensus, views, peers);
     own = new OwnMembership(options, identity, log, views, consensus, upgrades);
     members = new MemberList(views, log, own::founders);
-    transfers = new LeaderTransfers(log, options.tuning().electionTimeout());
+    LeaderTransfers transfers = new LeaderTransfers(log, options.tuning().electionTimeout());
     MemberChecks checks =
         new MemberChecks(
             log,
@@ -77,8 +76,7 @@ public final class Membership implements AutoCloseable {
             options.tuning().electionTimeout());
     reconfigurer = new Reconfigurer(log, self, members, checks, transfers);
     changes =
-        new MemberChanges(
-            consensus, log, members, checks, reconfigurer, transfers, peers, options.metrics());
+        new MemberChanges(consensus, log, members, checks, reconfigurer, peers, options.metrics());
     facade = new MemberFacade(calls, changes, Identity.TRUSTED);
     waiter = new ConfigurationWaiter(options, self, log, peers, calls);
     newMembers = new NewMemberHandler(log, consensus, facade, reconfigurer, members, timer);
@@ -165,7 +163,7 @@ public final class Membership implements AutoCloseable {
    * refused, or the time has passed.
    */
   public void transferLeadership(Duration timeout) throws InterruptedException {
-    transfers.toAny(Deadline.after(timeout));
+    reconfigurer.transfers().toAny(Deadline.after(timeout));
   }
 
   /** Accepts no more changes. */

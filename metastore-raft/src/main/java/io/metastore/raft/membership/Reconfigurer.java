@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -67,6 +68,10 @@ final class Reconfigurer {
     this.members = members;
     this.checks = checks;
     this.transfers = transfers;
+  }
+
+  LeaderTransfers transfers() {
+    return transfers;
   }
 
   /** Records that a member runs and wants to join. */
@@ -132,11 +137,13 @@ final class Reconfigurer {
     try {
       ClusterLog.Configuration now = log.configuration();
       // A removal that has timed out may still be in the log.
-      deadline.await(log.allApplied());
+      CompletableFuture<Void> applied = log.allApplied();
+      deadline.until(() -> applied.isDone() || !log.isLeaderReady());
+      boolean complete = applied.isDone();
       Optional<List<Member>> next =
           NextConfiguration.of(
               now, members.table(), announced, voter -> checks.mayVote(voter, round));
-      if (now.settled() && next.isPresent()) {
+      if (complete && now.settled() && next.isPresent()) {
         change(now, next.get());
       }
     } finally {

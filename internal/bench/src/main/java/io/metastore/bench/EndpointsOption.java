@@ -50,7 +50,7 @@ final class EndpointsOption implements CheckedOptions {
               endpoints,
               secure ? Optional.of(tls(access)) : Optional.empty(),
               access.user(checks.streams()));
-      flags.requireOneCluster(access, servers.user());
+      flags.requireOneCluster(access, servers.user().orElse(null));
     } catch (CommandFailure | IOException | TlsException e) {
       throw checks.refused(SafeText.of(String.valueOf(e.getMessage())));
     }

@@ -47,7 +47,9 @@ final class Dialer {
     TlsChoice choice = own.routes().tls();
     String address = route.to().address();
     try {
-      Greeting peer = channel.greet(own.tls().filter(tls -> choice.isUsedAt(address)), greetingMax);
+      Greeting peer =
+          channel.greet(
+              own.tls().filter(tls -> choice.isUsedAt(address)).orElse(null), greetingMax);
       own.greeting().requireSameCluster(peer);
       if (!route.to().accepts(peer)) {
         throw new ProtocolException(

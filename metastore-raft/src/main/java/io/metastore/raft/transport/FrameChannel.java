@@ -7,7 +7,6 @@ import java.net.SocketException;
 import java.net.UnixDomainSocketAddress;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** {@link PeerChannel} of the built-in transport: a {@link FrameSocket}, once it has greeted. */
@@ -39,7 +38,7 @@ final class FrameChannel implements PeerChannel {
   }
 
   @Override
-  public Greeting greet(Optional<PeerTls> tls, Duration timeout) throws IOException {
+  public Greeting greet(@Nullable PeerTls tls, Duration timeout) throws IOException {
     frames = FrameSocket.open(Objects.requireNonNull(socket), host, own.tls(tls), timeout);
     return frames().peer();
   }

@@ -33,8 +33,9 @@ public record LocalPeer(
   }
 
   /** Returns this end with or without TLS. */
-  LocalPeer tls(Optional<PeerTls> other) {
-    return new LocalPeer(greeting, transport, other, refusals, routes, handshake);
+  LocalPeer tls(@Nullable PeerTls other) {
+    return new LocalPeer(
+        greeting, transport, Optional.ofNullable(other), refusals, routes, handshake);
   }
 
   /** Returns this end with a handshake. */

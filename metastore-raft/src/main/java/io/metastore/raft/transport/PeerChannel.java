@@ -3,7 +3,7 @@ package io.metastore.raft.transport;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.time.Duration;
-import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Connection that this member opens with a {@link PeerTransport}.
@@ -28,13 +28,13 @@ public interface PeerChannel extends AutoCloseable {
   /**
    * Exchanges greetings.
    *
-   * @param tls secures the connection first; empty for one in the clear
+   * @param tls secures the connection first; null for one in the clear
    * @return greeting of the other end, unchecked
    * @throws java.net.ProtocolException if the other end speaks another protocol; see {@link
    *     Misfits}
    * @throws javax.net.ssl.SSLException if one end does not accept the other's certificate
    */
-  Greeting greet(Optional<PeerTls> tls, Duration timeout) throws IOException;
+  Greeting greet(@Nullable PeerTls tls, Duration timeout) throws IOException;
 
   /** Sets how long {@link #read} may wait; zero, the default, means without limit. */
   void setReadTimeout(Duration timeout) throws IOException;

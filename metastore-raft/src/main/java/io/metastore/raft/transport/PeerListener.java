@@ -42,7 +42,8 @@ public final class PeerListener implements AutoCloseable {
       String name, List<SocketAddress> addresses, LocalPeer own, RequestHandler handler)
       throws IOException {
     IncomingConnections callers = new IncomingConnections(own, handler);
-    LocalPeer port = own.tls(own.tls().filter(tls -> own.routes().tls().isUsedAtOwnPort()));
+    LocalPeer port =
+        own.tls(own.tls().filter(tls -> own.routes().tls().isUsedAtOwnPort()).orElse(null));
     return new PeerListener(own.transport().listen(name, addresses, port, callers), callers);
   }
 

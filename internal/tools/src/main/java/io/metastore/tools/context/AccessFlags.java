@@ -141,7 +141,7 @@ public final class AccessFlags {
   }
 
   /** Refuses several {@code --endpoints} flags if they answer for different clusters. */
-  public void requireOneCluster(ClusterAccess access, Optional<ConnectOptions.User> user) {
+  public void requireOneCluster(ClusterAccess access, ConnectOptions.@Nullable User user) {
     if (endpointFlags.size() > 1) {
       RepeatedEndpoints.ask(endpointFlags, access, user).requireOneCluster();
     }
@@ -152,7 +152,7 @@ public final class AccessFlags {
       return access;
     }
     Optional<ConnectOptions.User> user = access.connection(streams).user();
-    RepeatedEndpoints asked = RepeatedEndpoints.ask(endpointFlags, access, user);
+    RepeatedEndpoints asked = RepeatedEndpoints.ask(endpointFlags, access, user.orElse(null));
     List<String> kept = asked.ofLastCluster();
     for (String flag : endpointFlags) {
       if (!kept.contains(flag) && !asked.repeatsLastMember(flag)) {

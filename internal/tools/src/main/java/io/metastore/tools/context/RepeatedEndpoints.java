@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Values of several {@code --endpoints} flags. They may be members of one cluster. But an alias may
@@ -46,18 +47,18 @@ final class RepeatedEndpoints {
 
   /** Asks the endpoints over the network. */
   static RepeatedEndpoints ask(
-      List<String> flags, ClusterAccess access, Optional<ConnectOptions.User> user) {
+      List<String> flags, ClusterAccess access, ConnectOptions.@Nullable User user) {
     return new RepeatedEndpoints(flags, endpoint -> members(endpoint, access, user));
   }
 
   private static Optional<MemberListResponse> members(
-      String endpoint, ClusterAccess access, Optional<ConnectOptions.User> user) {
+      String endpoint, ClusterAccess access, ConnectOptions.@Nullable User user) {
     Map<String, String> settings = new HashMap<>(access.settings());
     settings.put("endpoints", endpoint);
     try {
       ConnectOptions anonymous = new ClusterAccess(settings).anonymousConnection();
       ConnectOptions options =
-          user.map(login -> anonymous.asUser(login.name(), login.password())).orElse(anonymous);
+          user == null ? anonymous : anonymous.asUser(user.name(), user.password());
       try (RemoteMember member = RemoteMember.open(options.endpoints().getFirst(), options)) {
         member.logIn();
         return Optional.of(

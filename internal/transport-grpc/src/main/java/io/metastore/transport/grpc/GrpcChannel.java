@@ -15,7 +15,6 @@ import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -79,18 +78,18 @@ final class GrpcChannel implements PeerChannel {
   }
 
   @Override
-  public Greeting greet(Optional<PeerTls> tls, Duration timeout) throws IOException {
+  public Greeting greet(@Nullable PeerTls tls, Duration timeout) throws IOException {
     Calls started = start(tls);
     Greeting peer = awaitGreeting(transport.greetingMax(timeout));
     transport.greeted();
-    if (tls.isPresent()) {
+    if (tls != null) {
       SSLSession session = started.exchange().getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-      tls.get().credentials().endWhenRevoked(Objects.requireNonNull(session), new Revocable());
+      tls.credentials().endWhenRevoked(Objects.requireNonNull(session), new Revocable());
     }
     return peer;
   }
 
-  private Calls start(Optional<PeerTls> tls) throws IOException {
+  private Calls start(@Nullable PeerTls tls) throws IOException {
     if (transport.loops().isShuttingDown()) {
       throw new IOException("this member stops");
     }
@@ -100,7 +99,7 @@ final class GrpcChannel implements PeerChannel {
         new ServerProtocol.Client(
             RaftPeer.newBuilder().setId(address).setAddress(address).build(),
             GrpcTransport.WINDOW_BYTES,
-            tls.map(used -> new ChannelTls(used.credentials(), host)).orElse(null),
+            tls == null ? null : new ChannelTls(tls.credentials(), host),
             transport.loops());
     ClientCall<byte[], byte[]> exchange =
         client

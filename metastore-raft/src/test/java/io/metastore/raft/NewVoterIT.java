@@ -69,7 +69,9 @@ class NewVoterIT {
   @ParameterizedTest(name = "after a heartbeat: {0}")
   @ValueSource(booleans = {false, true})
   void aNewMemberThatMissedItsAdditionVotes(boolean heartbeat) throws Exception {
-    try (TestCluster cluster = TestCluster.start(temp.resolve("members"), "memory", 3)) {
+    // A later leader would send its log instead of a snapshot.
+    try (TestCluster cluster =
+        TestCluster.startWithLastingLeader(temp.resolve("members"), "memory", 3)) {
       long id = add(cluster, false);
       CompletableFuture<RaftServer.Division> joined = new CompletableFuture<>();
       BooleanSupplier hasSnapshot = () -> joined.join().getRaftLog().getNextIndex() > 0;

@@ -4,7 +4,6 @@ import static io.metastore.raft.Nodes.TIMEOUT;
 import static io.metastore.raft.Nodes.get;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.message.MemberUpdateRequest;
@@ -30,7 +29,7 @@ class WrongMemberIT {
       MemberAddRequest add =
           MemberAddRequest.newBuilder().addPeerURLs(learner.toString()).setIsLearner(true).build();
       get(cluster.node("n1").cluster().memberAdd(add, TIMEOUT));
-      assertTrue(cluster.join("n4").awaitReady(TIMEOUT));
+      Nodes.get(cluster.join("n4").ready());
       String leads = cluster.leader();
       Node leader = cluster.node(leads);
       String moved = cluster.other(leads, "n4");

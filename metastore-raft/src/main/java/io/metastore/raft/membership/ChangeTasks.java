@@ -70,6 +70,7 @@ final class ChangeTasks implements AutoCloseable {
     }
   }
 
+  @SuppressWarnings("UndefinedEquals") // Futures are compared by identity.
   private void end(CompletableFuture<?> answer, ErrorCode ifUnanswered) {
     answer.completeExceptionally(MetastoreException.of(ifUnanswered));
     unanswered.remove(answer);

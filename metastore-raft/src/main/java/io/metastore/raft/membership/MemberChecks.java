@@ -102,7 +102,8 @@ final class MemberChecks {
    * quorum: two of three are easier to find than two of two.
    */
   boolean mayVote(Member voter, HealthCheck round) {
-    return !voter.getName().isEmpty() || log.voters().size() % 2 == 0
+    boolean answerSuffices = !voter.getName().isEmpty() || log.voters().size() % 2 == 0;
+    return answerSuffices
         ? log.answeredSince(round.beganNanos()).contains(voter.getID())
         : answering(round, 1).contains(voter.getID());
   }

@@ -18,20 +18,31 @@ import java.util.function.Function;
  * <p>For MetaStore's own use. Thread-safe; no method blocks.
  */
 public final class ProgramGate {
-  private static final Duration LOOK_INTERVAL = Duration.ofMillis(20);
   private static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
 
   private final RaftNode node;
-  private final LocalStore store;
+  private final PolledCondition readable;
+  private final PolledCondition followsLeader;
+  private final PolledCondition atPresent;
 
-  private ProgramGate(RaftNode node) {
+  ProgramGate(RaftNode node) {
     this.node = node;
-    this.store = node.replication.localStore();
+    LocalStore store = node.replication.localStore();
+    readable = condition(node, store::isReadable);
+    followsLeader =
+        condition(node, () -> store.hasCaughtUp() && !node.replication.replicaLag().isCutOff());
+    atPresent = condition(node, store::isAtPresent);
+  }
+
+  private static PolledCondition condition(RaftNode node, BooleanSupplier possible) {
+    // A corrupt store refuses the call by itself.
+    return new PolledCondition(
+        node.timer, () -> node.views.isDistrusted() || possible.getAsBoolean());
   }
 
   /** Returns the gate of a member that {@link Node#start} has returned. */
   public static ProgramGate of(Node node) {
-    return new ProgramGate((RaftNode) node);
+    return ((RaftNode) node).programGate;
   }
 
   /**
@@ -42,16 +53,12 @@ public final class ProgramGate {
    */
   public <T> CompletableFuture<T> pass(
       boolean local, Duration timeout, Function<Duration, CompletableFuture<T>> call) {
-    return new Call<>(local ? store::isReadable : this::followsLeader, timeout, call).start();
-  }
-
-  private boolean followsLeader() {
-    return store.hasCaughtUp() && !node.replication.replicaLag().isCutOff();
+    return new Call<>(local ? readable : followsLeader, timeout, call).start();
   }
 
   /** Waits until a watch from now on may begin. Cancelling the future ends the wait. */
   public CompletableFuture<Void> whenAtPresent() {
-    return new Call<>(store::isAtPresent, UNLIMITED, left -> CompletableFuture.allOf()).start();
+    return new Call<>(atPresent, UNLIMITED, left -> CompletableFuture.allOf()).start();
   }
 
   /** Returns the reason why calls wait, for people. */
@@ -62,14 +69,14 @@ public final class ProgramGate {
   }
 
   private final class Call<T> {
-    private final BooleanSupplier possible;
+    private final PolledCondition possible;
     private final Duration timeout;
     private final Function<Duration, CompletableFuture<T>> action;
     private final long beganNanos = System.nanoTime();
     private final CompletableFuture<T> result = new CompletableFuture<>();
 
     Call(
-        BooleanSupplier possible,
+        PolledCondition possible,
         Duration timeout,
         Function<Duration, CompletableFuture<T>> action) {
       this.possible = possible;
@@ -83,8 +90,7 @@ public final class ProgramGate {
     }
 
     private void attempt(Duration left) {
-      // A corrupt store refuses the call by itself.
-      if (node.views.isDistrusted() || possible.getAsBoolean()) {
+      if (possible.holds()) {
         var unused =
             action
                 .apply(left)
@@ -109,11 +115,16 @@ public final class ProgramGate {
       }
     }
 
+    private Duration timeLeft() {
+      return timeout.minusNanos(System.nanoTime() - beganNanos);
+    }
+
     private void attemptLater() {
+      CompletableFuture<Void> wait = possible.await(timeLeft());
+      var unusedEnd = result.whenComplete((done, failure) -> wait.cancel(false));
       var unused =
-          node.timer
-              .delay(LOOK_INTERVAL)
-              .thenRun(this::attemptAgain)
+          wait.handle((done, failure) -> failure == null)
+              .thenAccept(this::attemptAgain)
               .exceptionally(
                   failure -> {
                     result.completeExceptionally(Failures.cause(failure));
@@ -121,11 +132,11 @@ public final class ProgramGate {
                   });
     }
 
-    private void attemptAgain() {
-      Duration left = timeout.minusNanos(System.nanoTime() - beganNanos);
+    private void attemptAgain(boolean becamePossible) {
+      Duration left = timeLeft();
       if (node.lifecycle.isClosing()) {
         result.completeExceptionally(MetastoreException.of(ErrorCode.STOPPED));
-      } else if (!left.isPositive()) {
+      } else if (!becamePossible || !left.isPositive()) {
         ErrorCode code =
             node.replication.replicaLag().isCutOff() ? ErrorCode.NO_LEADER : ErrorCode.TIMEOUT;
         result.completeExceptionally(

@@ -76,6 +76,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
   private final ClientServices clients;
   private final StateMachine stateMachine;
   private final OwnReport report;
+  final ProgramGate programGate;
 
   // Only tests use these from outside.
   final ReplaceableEngine engine;
@@ -122,6 +123,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
     report = OwnReport.of(clients.store(), disks, views, timer);
     lifecycle =
         new Lifecycle(name, directory.path(), replication, applyLoop, upkeep, clients, closing);
+    programGate = new ProgramGate(this);
     var unused = timerFailure.thenAccept(lifecycle::fail);
   }
 

@@ -89,6 +89,11 @@ final class Callers {
     return currency.await(timeout);
   }
 
+  /** See {@link Currency#isStarting}. */
+  boolean memberIsStarting() {
+    return currency.isStarting();
+  }
+
   /** See {@link Currency#lags}. */
   boolean storeLags() {
     return currency.lags();

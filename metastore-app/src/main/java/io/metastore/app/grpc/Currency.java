@@ -12,6 +12,11 @@ public interface Currency {
   /** Starts to wait; must not block. Cancelling the future ends the wait. */
   CompletableFuture<Void> await(Duration timeout);
 
+  /** Returns true until the member has been ready for the first time since its start. */
+  default boolean isStarting() {
+    return false;
+  }
+
   /** Returns true for a replica that hears its leader, but is far behind it. */
   default boolean lags() {
     return false;

@@ -83,12 +83,15 @@ record ServedMethod(
 
   /**
    * Returns the status that ends a stream. Clients give up a stream at {@code no leader}, so only a
-   * client that demands a leader gets that error, and only from a member that hears none.
+   * client that demands a leader gets that error, and only from a member that has lost its leader.
+   * A starting member may not have heard it yet.
    */
   Status streamEnd(ErrorCode reason, Metadata headers) {
     boolean resumable =
         reason == ErrorCode.NO_LEADER
-            && (!RequestHeaders.demandsLeader(headers) || callers.storeLags());
+            && (!RequestHeaders.demandsLeader(headers)
+                || callers.storeLags()
+                || callers.memberIsStarting());
     return ClientRetries.status(name, resumable ? ErrorCode.TIMEOUT_WAIT_APPLIED_INDEX : reason);
   }
 

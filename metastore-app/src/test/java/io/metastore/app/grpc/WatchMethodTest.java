@@ -10,14 +10,17 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
 import io.metastore.api.error.ErrorCode;
+import io.metastore.app.FakeNode;
 import io.metastore.app.TestServer;
 import io.metastore.app.grpc.stub.MaintenanceGrpc;
 import io.metastore.app.grpc.stub.WatchGrpc;
+import io.metastore.app.server.Server;
 import io.metastore.core.message.StatusRequest;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.testkit.Await;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -129,6 +132,22 @@ final class WatchMethodTest {
       Status status = client.awaitStatus();
       assertEquals(Status.Code.UNAVAILABLE, status.getCode());
       assertEquals("etcdserver: no leader", status.getDescription());
+    }
+  }
+
+  @Test
+  void aStartingMemberThatHasNotHeardItsLeaderYetLetsTheClientResume() throws Exception {
+    FakeNode starting = new FakeNode();
+    starting.catchUpBy(new CompletableFuture<>());
+    starting.loseLeader();
+    server.close();
+    server =
+        new TestServer((config, storage, nodes) -> Server.start(config, storage, any -> starting));
+    channel = server.channel();
+    try (WatchClient client = WatchClient.open(demandingLeader())) {
+      Status status = client.awaitStatus();
+      assertEquals(Status.Code.UNAVAILABLE, status.getCode());
+      assertEquals(ErrorCode.TIMEOUT_WAIT_APPLIED_INDEX.text(), status.getDescription());
     }
   }
 

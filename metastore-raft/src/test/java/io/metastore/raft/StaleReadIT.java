@@ -1,5 +1,6 @@
 package io.metastore.raft;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -162,7 +163,10 @@ class StaleReadIT {
         () -> {
           nodes.stream()
               .filter(node -> node.consensus().isLeader() && node.consensus().term() <= term)
-              .forEach(node -> node.replication.membership().transferLeadership(Nodes.TIMEOUT));
+              .forEach(
+                  node ->
+                      assertDoesNotThrow(
+                          () -> node.replication.membership().transferLeadership(Nodes.TIMEOUT)));
           return hasWinnerAfter(nodes, term);
         });
   }

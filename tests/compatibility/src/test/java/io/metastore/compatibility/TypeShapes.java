@@ -66,7 +66,7 @@ final class TypeShapes {
     for (CompilationUnitTree file : parse(sources)) {
       for (ClassTree type : only(ClassTree.class, file.getTypeDecls()).toList()) {
         if (has(type, Modifier.PUBLIC)) {
-          add(shapes, file.getPackageName().toString(), type, file);
+          add(shapes, String.valueOf(file.getPackageName()), type, file);
         }
       }
     }

@@ -8,9 +8,11 @@ import io.metastore.raft.options.StartException;
 import io.metastore.raft.transport.PeerAddress;
 import io.metastore.raft.transport.SerialConnection;
 import java.io.IOException;
-import java.util.List;
+import java.util.Collection;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,19 +65,27 @@ final class HistoryCheck {
     if (own.getLeads() || own.getBlank()) {
       return false;
     }
-    List<OtherHistoryException> refusals = new CopyOnWriteArrayList<>();
+    Map<MemberAddress, OtherHistoryException> refusals = new ConcurrentHashMap<>();
     try (TaskScope scope = TaskScope.open(identity.name() + "/history")) {
-      for (MemberAddress voter : own.getAddressesList()) {
+      for (MemberAddress voter : Set.copyOf(own.getAddressesList())) {
         if (voter.getMember() != identity.memberId()) {
-          scope.fork(voter.getAddress(), () -> ask(voter).ifPresent(refusals::add));
+          scope.fork(
+              voter.getAddress(),
+              () -> ask(voter).ifPresent(refusal -> refusals.put(voter, refusal)));
         }
       }
       scope.join();
     } catch (ExecutionException e) {
       throw new IllegalStateException("the voters were not asked", e.getCause());
     }
-    return 2 * refusals.size() > own.getAddressesCount()
-        && refusals.stream().anyMatch(OtherHistoryException::isLeader);
+    return areMost(refusals.keySet(), own.getAddressesList())
+        && refusals.values().stream().anyMatch(OtherHistoryException::isLeader);
+  }
+
+  /** Returns true if some addresses belong to most voters. A voter that has moved has two. */
+  static boolean areMost(Collection<MemberAddress> some, Collection<MemberAddress> all) {
+    return 2 * some.stream().map(MemberAddress::getMember).distinct().count()
+        > all.stream().map(MemberAddress::getMember).distinct().count();
   }
 
   private Optional<OtherHistoryException> ask(MemberAddress voter) {

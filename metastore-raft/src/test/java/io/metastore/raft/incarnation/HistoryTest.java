@@ -1,11 +1,15 @@
 package io.metastore.raft.incarnation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.core.message.LastEntry;
 import io.metastore.core.message.Leadership;
 import io.metastore.core.message.LogStanding;
+import io.metastore.core.message.MemberAddress;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,5 +66,17 @@ class HistoryTest {
   @Test
   void anUnknownLeadershipProvesNothing() {
     assertContradict(false, leader(entry(4, 10)), follower(entry(5, 30), entry(5, 30)));
+  }
+
+  private static List<MemberAddress> addressesOf(long... voters) {
+    return LongStream.of(voters)
+        .mapToObj(voter -> MemberAddress.newBuilder().setMember(voter).build())
+        .toList();
+  }
+
+  @Test
+  void aVoterWithTwoAddressesCountsOnce() {
+    assertFalse(HistoryCheck.areMost(addressesOf(1, 1, 2, 2), addressesOf(1, 1, 2, 2, 3, 4, 5)));
+    assertTrue(HistoryCheck.areMost(addressesOf(1, 2), addressesOf(1, 1, 2, 2, 3)));
   }
 }

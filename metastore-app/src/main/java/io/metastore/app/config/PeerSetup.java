@@ -46,10 +46,11 @@ record PeerSetup(
     URI modelUrl = (listens ? used : own.urls()).getFirst();
     PeerSecurity.check(found.value(advertised), own.urls(), model, modelUrl);
     InitialCluster cluster = InitialCluster.of(found, own, dataDirectory, hosts);
-    // With a certificate, this member can reach both kinds of ports.
-    if (security.port().options().isEmpty()) {
-      for (List<URI> urls : cluster.members().values()) {
-        PeerSecurity.check(found.value(Settings.INITIAL_CLUSTER), urls, model, modelUrl);
+    for (Map.Entry<String, List<URI>> member : cluster.members().entrySet()) {
+      // With a certificate, this member can reach both kinds of ports of the others.
+      if (security.port().options().isEmpty() || member.getKey().equals(found.get(Settings.NAME))) {
+        PeerSecurity.check(
+            found.value(Settings.INITIAL_CLUSTER), member.getValue(), model, modelUrl);
       }
     }
     warnings.addAll(cluster.own().warnings());

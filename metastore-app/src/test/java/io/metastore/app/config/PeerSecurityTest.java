@@ -115,4 +115,20 @@ final class PeerSecurityTest {
     ConfigException refused = assertThrows(ConfigException.class, () -> security(flag));
     assertEquals("--" + flag + ": " + reason, refused.getMessage());
   }
+
+  @ParameterizedTest
+  @CsvSource({"https,http,new", "http,https,existing"})
+  void theOwnEntryInTheListMustHaveTheSchemeOfThePort(String port, String entry, String state) {
+    String list = "initial-cluster=default=" + entry + "://localhost:2380";
+    String[] flags = {
+      "listen-peer-urls=" + port + "://127.0.0.1:2380",
+      "peer-cert-file=/c",
+      "peer-key-file=/k",
+      "initial-cluster-state=" + state,
+      list
+    };
+    assertEquals(
+        "--" + list + ": must have " + port + ":// like --listen-peer-urls",
+        assertThrows(ConfigException.class, () -> security(flags)).getMessage());
+  }
 }

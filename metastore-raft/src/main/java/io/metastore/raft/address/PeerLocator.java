@@ -1,5 +1,6 @@
 package io.metastore.raft.address;
 
+import io.metastore.api.net.Urls;
 import io.metastore.core.message.AddressQuestion;
 import io.metastore.core.message.MemberAddress;
 import io.metastore.core.message.PeerRequest;
@@ -94,14 +95,14 @@ public final class PeerLocator {
       @Override
       public void answered(long member, byte[] answer) throws IOException {
         introduction.answered(member, answer);
-        heard(member, PeerResponse.parseFrom(answer).getPeerUrlsList());
+        heard(member, PeerResponse.parseFrom(answer).getPeerUrlsList(), /* atOwnPort= */ false);
       }
     };
   }
 
   /** Records the peer URLs in an introduction. Returns the answer with those of this member. */
   public byte[] introduced(long member, PeerRequest question, byte[] answer) throws IOException {
-    heard(member, question.getPeerUrlsList());
+    heard(member, question.getPeerUrlsList(), /* atOwnPort= */ true);
     return PeerResponse.newBuilder()
         .mergeFrom(answer)
         .addAllPeerUrls(ownUrls())
@@ -111,7 +112,7 @@ public final class PeerLocator {
 
   /** Answers an {@link AddressQuestion}. Blocks during a probe. */
   public byte[] answer(long member, PeerRequest question) {
-    heard(member, question.getPeerUrlsList());
+    heard(member, question.getPeerUrlsList(), /* atOwnPort= */ true);
     String probe = question.getAddresses().getProbe();
     PeerResponse.Builder answer =
         PeerResponse.newBuilder()
@@ -131,11 +132,14 @@ public final class PeerLocator {
     return own.routes().advertised().stream().map(URI::toString).toList();
   }
 
-  private void heard(long member, List<String> texts) {
+  private void heard(long member, List<String> texts, boolean atOwnPort) {
     List<URI> urls = texts.stream().filter(PeerLocator::isAddress).map(PeerUrls::url).toList();
     if (!urls.isEmpty()) {
       own.routes().announce(member, urls);
-      addresses(member).forEach(address -> own.routes().tls().announce(address, urls));
+      // An answer may have come in the clear, so it must not turn TLS off.
+      if (atOwnPort || urls.stream().anyMatch(Urls::isSecure)) {
+        addresses(member).forEach(address -> own.routes().tls().announce(address, urls));
+      }
     }
   }
 
@@ -294,7 +298,7 @@ public final class PeerLocator {
       }
       PeerResponse answer =
           PeerResponse.parseFrom(connection.ask(RequestKind.QUESTION, question.toByteArray()));
-      heard(peer.member(), answer.getPeerUrlsList());
+      heard(peer.member(), answer.getPeerUrlsList(), /* atOwnPort= */ false);
       return answer.getError().isEmpty() ? Optional.of(answer) : Optional.empty();
     } catch (IOException e) {
       LOG.debug("no addresses from {}", to, e);

@@ -67,7 +67,10 @@ final class Dialer {
       }
       return peer;
     } catch (IOException e) {
-      choice.failed(address, e);
+      // A new node must not bring a port in the clear into a cluster with TLS.
+      if (!own.greeting().equals(Greeting.STRANGER)) {
+        choice.failed(address, e);
+      }
       own.refusals().add(route.socket(), true, e);
       throw e;
     }

@@ -12,8 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * cluster switches to TLS or back (ADR 36).
  *
  * <p>A member expects the other ports to be like its own. <b>If its own port has TLS, it connects
- * in the clear only to a member that has announced such a URL.</b> The first such announcement must
- * come over TLS. So neither a failed handshake nor an outdated URL can turn TLS off.
+ * in the clear only to a member that has announced such a URL.</b> That announcement must come over
+ * TLS. So neither a failed handshake nor an outdated URL can turn TLS off.
  *
  * <p>Thread-safe.
  */

@@ -12,6 +12,7 @@ import io.metastore.core.tls.TrustOptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -113,6 +115,19 @@ final class PeerTlsTest {
     try (PeerTls tls = PeerTls.open(mutual(own))) {
       assertArrayEquals(new byte[] {1}, send(kind, LocalPeer.secured(CLIENT, tls)));
       assertEquals(kind, SERVED.getFirst());
+    } finally {
+      SERVED.clear();
+    }
+  }
+
+  @Test
+  void aNewNodeWithAPortInTheClearDoesNotGetIn() throws Exception {
+    try (PeerTls tls = PeerTls.open(mutual(own))) {
+      LocalPeer node = LocalPeer.secured(Greeting.STRANGER, tls);
+      node.routes().advertise(List.of(URI.create("http://127.0.0.1:1")));
+      for (int attempt = 0; attempt < 3; attempt++) {
+        assertThrows(IOException.class, () -> send(RequestKind.QUESTION, node));
+      }
     } finally {
       SERVED.clear();
     }

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.message.MemberListRequest;
+import io.metastore.core.message.MemberUpdateRequest;
 import io.metastore.raft.address.PeerUrlUpdate;
 import io.metastore.raft.options.MemberOptions;
 import io.metastore.raft.options.PeerUrls;
@@ -111,20 +112,32 @@ class MovedMembersIT {
   }
 
   @Test
-  void aListedUrlThatStillLeadsToItsMemberStays() throws Exception {
+  void aListedUrlThatMayStillLeadToItsMemberStays() throws Exception {
     try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 1)) {
       cluster.awaitPublished();
       RaftNode node = (RaftNode) cluster.node("n1");
       URI alias = URI.create("http://localhost:" + cluster.listenPort("n1"));
       MemberOptions options =
           MemberOptions.of("n1", temp, new InetSocketAddress(0), List.of(alias), List.of());
-      new PeerUrlUpdate(
+      PeerUrlUpdate task =
+          new PeerUrlUpdate(
               node.consensus().memberId(),
               options,
               node.cluster(),
-              node.replication.ratis().peers().locator())
-          .run(node.ready());
+              node.replication.ratis().peers().locator());
+      task.run(node.ready());
       assertEquals(List.of(cluster.peerUrl("n1")), listed(node).get("n1"));
+
+      // It stands for a URL that only other machines can reach.
+      URI outside = URI.create("http://0.0.0.0:" + cluster.reserve("outside").getPort());
+      MemberUpdateRequest update =
+          MemberUpdateRequest.newBuilder()
+              .setID(task.self())
+              .addPeerURLs(outside.toString())
+              .build();
+      get(node.cluster().memberUpdate(update, TIMEOUT));
+      task.run(node.ready());
+      assertEquals(List.of(outside), listed(node).get("n1"));
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.metastore.raft.address;
 
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.net.HostPort;
 import io.metastore.api.net.Urls;
 import io.metastore.core.member.ClusterStore;
 import io.metastore.core.message.Member;
@@ -95,7 +96,8 @@ public record PeerUrlUpdate(
                 url -> !advertised.contains(url) && !MemberIds.hex(self).equals(url.getFragment()))
             .filter(url -> Urls.isSecure(url) == Urls.isSecure(advertised.getFirst()))
             .toList();
-    if (anyLeadsHere(former, others)) {
+    // Loopback is the default. It must not replace a URL that other machines may reach.
+    if ((areLocal(advertised) && !areLocal(former)) || anyLeadsHere(former, others)) {
       return true;
     }
     if (!anyLeadsHere(advertised, others)) {
@@ -110,6 +112,14 @@ public record PeerUrlUpdate(
         .addKeyValue("to", wanted)
         .log("this member has new peer URLs, and has updated the member list");
     return wanted.equals(advertised);
+  }
+
+  private static boolean areLocal(List<URI> urls) {
+    return urls.stream()
+        .allMatch(
+            url ->
+                Urls.isSocketFile(url)
+                    || HostPort.in(url).filter(HostPort::isLoopback).isPresent());
   }
 
   private URI distinctFrom(List<Member> others, URI url) {

@@ -4,18 +4,14 @@ import io.metastore.api.Metastore;
 import io.metastore.spring.lock.MetastoreLockRegistry;
 import io.metastore.spring.shedlock.MetastoreLockProvider;
 import io.metastore.spring.store.EarlyStore;
+import io.metastore.spring.store.LibrariesFirst;
 import io.metastore.spring.store.MetastoreProperties;
 import io.metastore.spring.store.ShedLockProperties;
 import io.metastore.spring.store.StarterEnabled;
 import io.metastore.spring.store.StoreDecorator;
 import io.metastore.spring.store.StoreOpener;
 import net.javacrumbs.shedlock.core.LockProvider;
-import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.config.AutowireCapableBeanFactory;
-import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
-import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -64,34 +60,11 @@ public final class MetastoreAutoConfiguration {
 
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(LockProvider.class)
+  @Conditional(LibrariesFirst.class)
+  @ConditionalOnMissingBean(LockProvider.class)
   static final class ShedLock {
-    ShedLock() {}
-
-    /**
-     * Adds the provider after all configurations have been read. With a condition on a bean, ours
-     * would displace that of any library whose auto-configuration comes later.
-     */
     @Bean
-    static BeanDefinitionRegistryPostProcessor metastoreLockProviderFallback(
-        ConfigurableApplicationContext context) {
-      return registry -> {
-        String[] others =
-            BeanFactoryUtils.beanNamesForTypeIncludingAncestors(
-                context.getBeanFactory(), LockProvider.class, true, false);
-        if (others.length == 0) {
-          RootBeanDefinition provider = new RootBeanDefinition(ShedLock.class);
-          provider.setUniqueFactoryMethodName("metastoreLockProvider");
-          provider.setAutowireMode(AutowireCapableBeanFactory.AUTOWIRE_CONSTRUCTOR);
-          registry.registerBeanDefinition("metastoreLockProvider", provider);
-        } else {
-          LoggerFactory.getLogger(MetastoreAutoConfiguration.class)
-              .info(
-                  "The starter adds no LockProvider, because ShedLock has the bean {}", others[0]);
-        }
-      };
-    }
-
-    static MetastoreLockProvider metastoreLockProvider(
+    MetastoreLockProvider metastoreLockProvider(
         Metastore store, ConfigurableEnvironment environment) {
       return new MetastoreLockProvider(store, ShedLockProperties.of(environment).prefix());
     }

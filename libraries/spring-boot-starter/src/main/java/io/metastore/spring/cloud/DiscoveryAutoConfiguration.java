@@ -3,6 +3,7 @@ package io.metastore.spring.cloud;
 import io.metastore.api.Metastore;
 import io.metastore.spring.store.DiscoveryProperties;
 import io.metastore.spring.store.InstanceProperties;
+import io.metastore.spring.store.LibrariesFirst;
 import io.metastore.spring.store.StarterEnabled;
 import java.util.Map;
 import java.util.Set;
@@ -10,7 +11,7 @@ import java.util.stream.Stream;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.AutoConfigureOrder;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -23,6 +24,7 @@ import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
+import org.springframework.cloud.client.serviceregistry.ServiceRegistryAutoConfiguration;
 import org.springframework.cloud.client.serviceregistry.endpoint.ServiceRegistryEndpoint;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -30,25 +32,27 @@ import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.core.Ordered;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
  * Beans for registration and discovery, if the application has Spring Cloud. An application with
- * another registry gets none, because Spring Cloud does not start with two. This auto-configuration
- * comes last, so that it sees the registries of all libraries.
+ * another registry gets none, because Spring Cloud does not start with two.
  */
 @AutoConfiguration(
     afterName = {
       "io.metastore.spring.MetastoreAutoConfiguration",
-      "org.springframework.cloud.client.serviceregistry.ServiceRegistryAutoConfiguration"
-    })
-@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
+      "com.alibaba.cloud.nacos.registry.NacosServiceRegistryAutoConfiguration",
+      "org.springframework.cloud.consul.serviceregistry.ConsulServiceRegistryAutoConfiguration",
+      "org.springframework.cloud.netflix.eureka.EurekaClientAutoConfiguration",
+      "org.springframework.cloud.zookeeper.serviceregistry.ZookeeperServiceRegistryAutoConfiguration"
+    },
+    beforeName =
+        "org.springframework.cloud.client.serviceregistry.ServiceRegistryAutoConfiguration")
 @ConditionalOnClass(ServiceRegistry.class)
 @ConditionalOnDiscoveryEnabled
-@Conditional({StarterEnabled.class, DiscoveryAutoConfiguration.Enabled.class})
+@Conditional({StarterEnabled.class, DiscoveryAutoConfiguration.Enabled.class, LibrariesFirst.class})
 @ConditionalOnSingleCandidate(Metastore.class)
 @ConditionalOnMissingBean({
   ServiceRegistry.class,
@@ -149,9 +153,12 @@ public final class DiscoveryAutoConfiguration {
     }
   }
 
-  /** Actuator's endpoint, which Spring Cloud adds only for registries that it has seen by then. */
+  /**
+   * Actuator's endpoint, if this configuration has waited and Spring Cloud has seen no registry.
+   */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(ConditionalOnAvailableEndpoint.class)
+  @ConditionalOnBean(ServiceRegistryAutoConfiguration.class)
   static final class Actuator {
     @Bean
     @ConditionalOnMissingBean

@@ -1,5 +1,6 @@
 /**
- * The properties {@code metastore.*}, their checks, and the store that they describe.
+ * The properties {@code metastore.*}, their checks, and the store that they describe. Also the
+ * conditions under which the starter adds its beans.
  *
  * <p>Everything here runs on the thread that starts the application. No message contains a
  * password. This package uses no other package of the starter.

@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Task that stops this member if the cluster goes on with another {@link History}. It also saves
+ * Task that stops this member if the cluster goes on with another {@link LogHistory}. It also saves
  * the {@link Leaderships}.
  *
  * <p>Two members with different histories refuse each other, but cannot tell who is right. So a

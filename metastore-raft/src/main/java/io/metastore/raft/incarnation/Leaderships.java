@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * The latest leaderships that this member knows, by which it refuses a leader with another {@link
- * History}. A leader adds its own, and the others learn them only from their leader.
+ * LogHistory}. A leader adds its own, and the others learn them only from their leader.
  *
  * <p>Thread-safe. Only {@link HistoryCheck} writes them to the disk, so no election waits for that.
  */
@@ -46,12 +46,12 @@ public final class Leaderships {
   }
 
   /** Returns the history of this member. If it has begun to lead, its leadership gets an id. */
-  History own() throws IOException {
+  LogHistory own() throws IOException {
     LogStanding now = log.standing();
     if (now.getLeads() && now.getTerm() > ledTerm) {
       log.entryBeforeLeadership(now.getTerm()).ifPresent(previous -> lead(now.getTerm(), previous));
     }
-    return new History(now, known);
+    return new LogHistory(now, known);
   }
 
   private void lead(long term, LastEntry previous) {
@@ -101,14 +101,14 @@ public final class Leaderships {
             .setLast(LastEntry.newBuilder().setTerm(term))
             .build();
     List<Leadership> theirs = LeaderHistory.parseFrom(announcement).getLeadershipsList();
-    if (!accept(member, new History(leads, theirs))) {
+    if (!accept(member, new LogHistory(leads, theirs))) {
       throw new OtherHistoryException(member, /* leader= */ true);
     }
   }
 
   /** Returns false if a member has another history. Otherwise learns from it, if it leads. */
-  boolean accept(long member, History theirs) throws IOException {
-    History own = own();
+  boolean accept(long member, LogHistory theirs) throws IOException {
+    LogHistory own = own();
     boolean same = !own.contradicts(theirs);
     if (same && theirs.isLeaderFor(own)) {
       add(theirs.leaderships());

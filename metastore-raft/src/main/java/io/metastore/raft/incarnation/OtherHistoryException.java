@@ -3,7 +3,7 @@ package io.metastore.raft.incarnation;
 import io.metastore.raft.directory.MemberIds;
 import java.net.ProtocolException;
 
-/** Refusal of a member whose {@link History} contradicts that of this member. */
+/** Refusal of a member whose {@link LogHistory} contradicts that of this member. */
 final class OtherHistoryException extends ProtocolException {
   private static final long serialVersionUID = 1L;
 

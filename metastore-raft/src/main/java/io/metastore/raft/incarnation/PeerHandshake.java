@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * their log, and both draw the same conclusions:
  *
  * <ul>
- *   <li>Members of different foundings, or with different {@linkplain History histories}, refuse
+ *   <li>Members of different foundings, or with different {@linkplain LogHistory histories}, refuse
  *       each other.
  *   <li>A member that does not support the cluster version stops.
  *   <li>A member that does not know one of its own runs, or lacks entries that it has confirmed,
@@ -90,7 +90,7 @@ public final class PeerHandshake implements Handshake {
       throw new IOException("this member stops");
     }
     IncarnationState state = incarnation.state();
-    History history = leaderships.own();
+    LogHistory history = leaderships.own();
     Introduction.Builder own =
         Introduction.newBuilder()
             .setState(state.toBuilder().clearLeaderships())
@@ -186,7 +186,7 @@ public final class PeerHandshake implements Handshake {
     LogStanding own = log.standing();
     boolean voter = States.mayBeVoter(member, theirs.getLog(), own);
     boolean same =
-        !isDisputed(member, theirs, own) && leaderships.accept(member, History.of(theirs));
+        !isDisputed(member, theirs, own) && leaderships.accept(member, LogHistory.of(theirs));
     if (same) {
       versions.requireSupported(support, voter);
     }

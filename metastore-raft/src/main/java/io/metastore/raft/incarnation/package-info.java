@@ -9,7 +9,7 @@
  *   Incarnation      this member's durable record: its runs, its admission, whom it has met
  *   PeerHandshake    the first exchange on each connection; finds old copies and other foundings
  *   ForkGuard        keeps an old copy of an only voter from leading a second history
- *   History          the origin of a log; tells logs apart that have equal terms and indexes
+ *   LogHistory          the origin of a log; tells logs apart that have equal terms and indexes
  *   Leaderships      this member's part of that; refuses a leader with another history
  *   HistoryCheck     the task that stops this member if most voters have another history
  *   PeerVersions     the cluster versions in that exchange

@@ -12,6 +12,7 @@ import io.metastore.api.WatchOptions;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +29,7 @@ final class WaitingWatchTest {
     OpenOptions server =
         OpenOptions.inMemory()
             .withRequestTimeout(patience)
-            .servingClients(new InetSocketAddress("127.0.0.1", port));
+            .servingClients(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
     try (Metastore client =
             Metastore.connect("http://127.0.0.1:" + port).withTimeout(Duration.ofMillis(50));
         Watch watch = client.namespace("/app/").watchWhenAvailable(all);

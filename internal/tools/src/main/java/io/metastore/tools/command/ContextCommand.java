@@ -47,7 +47,7 @@ final class ContextCommand extends ClientCommand {
           }
           access()
               .requireOneCluster(
-                  context, context.hasPassword() ? context.user(streams()) : Optional.empty());
+                  context, context.hasPassword() ? context.user(streams()).orElse(null) : null);
           ContextFile.read(streams()).set(name, context);
           return done("Saved. `metastore context use " + name + "` makes it the default.");
         });

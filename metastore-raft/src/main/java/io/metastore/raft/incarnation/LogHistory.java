@@ -23,17 +23,17 @@ import java.util.Map;
  *
  * <p>A leadership that is not known proves nothing.
  */
-record History(LogStanding log, List<Leadership> leaderships) {
-  static History of(Introduction member) {
-    return new History(member.getLog(), member.getLeadershipsList());
+record LogHistory(LogStanding log, List<Leadership> leaderships) {
+  static LogHistory of(Introduction member) {
+    return new LogHistory(member.getLog(), member.getLeadershipsList());
   }
 
   /** Returns true if the two logs cannot both stem from one cluster that has kept its data. */
-  boolean contradicts(History other) {
+  boolean contradicts(LogHistory other) {
     return hasOtherIdThan(other) || lacksCommitOf(other) || other.lacksCommitOf(this);
   }
 
-  private boolean hasOtherIdThan(History other) {
+  private boolean hasOtherIdThan(LogHistory other) {
     long sharedTerm = Math.min(log.getLast().getTerm(), other.log.getLast().getTerm());
     Map<Long, Leadership> theirs = other.byTerm();
     return leaderships.stream()
@@ -42,7 +42,7 @@ record History(LogStanding log, List<Leadership> leaderships) {
   }
 
   /** Follows the leaderships of this log back to the other member's last committed entry. */
-  private boolean lacksCommitOf(History other) {
+  private boolean lacksCommitOf(LogHistory other) {
     LastEntry wanted = other.log.getCommitted();
     // A leader has all committed entries from its election on, unless it has been deposed.
     long term = isLeaderFor(other) ? log.getTerm() : log.getCommitted().getTerm();
@@ -61,7 +61,7 @@ record History(LogStanding log, List<Leadership> leaderships) {
   }
 
   /** Returns true if this member leads, and the other one knows no later term. */
-  boolean isLeaderFor(History other) {
+  boolean isLeaderFor(LogHistory other) {
     return log.getLeads() && log.getTerm() >= other.log.getTerm();
   }
 

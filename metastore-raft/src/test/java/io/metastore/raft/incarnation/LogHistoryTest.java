@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Members beside a leader whose log is 1:0 … 1:5, 3:6 … 3:9, 4:10 … 4:20. */
-class HistoryTest {
+class LogHistoryTest {
   private static LastEntry entry(long term, long index) {
     return LastEntry.newBuilder().setTerm(term).setIndex(index).build();
   }
@@ -24,19 +24,19 @@ class HistoryTest {
     return Leadership.newBuilder().setTerm(term).setId(id).setPrevious(previous).build();
   }
 
-  private static History leader(LastEntry committed) {
+  private static LogHistory leader(LastEntry committed) {
     var log = LogStanding.newBuilder().setTerm(4).setLeads(true).setLast(entry(4, 20));
-    return new History(
+    return new LogHistory(
         log.setCommitted(committed).build(),
         List.of(leadership(3, 33, entry(1, 5)), leadership(4, 44, entry(3, 9))));
   }
 
-  private static History follower(LastEntry last, LastEntry committed, Leadership... known) {
+  private static LogHistory follower(LastEntry last, LastEntry committed, Leadership... known) {
     var log = LogStanding.newBuilder().setTerm(last.getTerm()).setLast(last);
-    return new History(log.setCommitted(committed).build(), List.of(known));
+    return new LogHistory(log.setCommitted(committed).build(), List.of(known));
   }
 
-  private static void assertContradict(boolean expected, History one, History other) {
+  private static void assertContradict(boolean expected, LogHistory one, LogHistory other) {
     assertEquals(expected, one.contradicts(other));
     assertEquals(expected, other.contradicts(one));
   }
@@ -44,7 +44,7 @@ class HistoryTest {
   @ParameterizedTest
   @CsvSource({"0,0,false", "1,5,false", "1,6,true", "2,5,true", "3,9,false", "3,10,true"})
   void aNewLeaderMustHaveEachCommittedEntry(long term, long index, boolean lacks) {
-    History leader = leader(entry(1, 2));
+    LogHistory leader = leader(entry(1, 2));
     assertContradict(lacks, leader, follower(entry(term, index), entry(term, index)));
     assertContradict(false, leader, follower(entry(term, index), entry(0, 0)));
   }
@@ -52,13 +52,13 @@ class HistoryTest {
   @ParameterizedTest
   @CsvSource({"3,33,false", "3,34,true", "1,34,false"})
   void anotherIdCountsIfTheLogReachesItsTerm(long lastTerm, long id, boolean other) {
-    History member = follower(entry(lastTerm, 7), entry(1, 5), leadership(3, id, entry(1, 5)));
+    LogHistory member = follower(entry(lastTerm, 7), entry(1, 5), leadership(3, id, entry(1, 5)));
     assertContradict(other, leader(entry(4, 20)), member);
   }
 
   @Test
   void aLaterTermContradictsALeaderOnlyIfItSkipsACommittedEntry() {
-    History later = follower(entry(5, 30), entry(5, 30), leadership(5, 55, entry(3, 12)));
+    LogHistory later = follower(entry(5, 30), entry(5, 30), leadership(5, 55, entry(3, 12)));
     assertContradict(false, leader(entry(3, 9)), later);
     assertContradict(true, leader(entry(4, 10)), later);
   }

@@ -44,12 +44,14 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Many clients ask for large values at one moment, together for more than their member's memory.
  */
+@Tag("loads")
 final class CrowdsIT {
   private static final int CLIENTS = 200;
   private static final ByteString VALUE = ByteString.copyFromUtf8("abcd".repeat(1 << 18));

@@ -28,10 +28,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a member with few resources survives clients that use up as much as they can. */
+@Tag("loads")
 final class ExhaustionIT {
   private static final int VALUE_BYTES = 1_000_000;
 

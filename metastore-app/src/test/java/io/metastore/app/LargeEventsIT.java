@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Several watchers get a revision that just fits into one response of their member. */
+@Tag("loads")
 final class LargeEventsIT {
   private static final int WATCHERS = 6;
   private static final int VALUES = 18;

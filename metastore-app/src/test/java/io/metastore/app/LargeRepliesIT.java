@@ -47,10 +47,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests of replies that are larger than the heap and the direct memory of their member. */
+@Tag("loads")
 final class LargeRepliesIT {
   private static final int HEAP_MIB = 128;
   private static final int KEYS = 150;

@@ -15,6 +15,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * -Dmetastore.it.puts=N} sets the number of puts after which the server is ended.
  */
 @Order(0)
+@Tag("loads")
 final class LoadIT {
   private static final int PUTS = Sizes.of("metastore.it.puts", 2_000, 4_000);
 

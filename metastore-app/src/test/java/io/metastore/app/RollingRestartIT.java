@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Restart of all members of a cluster, one after the other, as for an update. The next one follows
  * when the last one says that it is ready. {@code -Dmetastore.it.restarts=20} does it 20 times.
  */
+@Tag("loads")
 final class RollingRestartIT {
   private static final int ROUNDS = Integer.getInteger("metastore.it.restarts", 1);
   private static final int MEMBERS = 5;

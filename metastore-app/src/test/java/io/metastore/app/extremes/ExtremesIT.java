@@ -10,12 +10,14 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Rounds of legal extremes, drawn from a seed. The package's description has the checks. */
 @Isolated
+@Tag("loads")
 final class ExtremesIT {
   private static final String PROPERTY = "metastore.extremes.";
 

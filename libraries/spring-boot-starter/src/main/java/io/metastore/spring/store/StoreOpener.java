@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 
@@ -34,6 +35,21 @@ public final class StoreOpener {
    *     cannot be opened
    */
   public static Metastore open(
+      MetastoreProperties properties, ConfigurableApplicationContext context) {
+    if (properties.embedded() == null
+        || properties.remote() != null
+        || !TestEnvironment.isMarked(context.getEnvironment())) {
+      return openNew(properties, context);
+    }
+    if (TestEnvironment.replacesCluster(context.getEnvironment())) {
+      LoggerFactory.getLogger(StoreOpener.class)
+          .info(
+              "This test gets an empty store in memory. Set metastore.test.join-cluster=true to use the configured cluster");
+    }
+    return SharedStores.open(properties.embedded(), () -> openNew(properties, context));
+  }
+
+  private static Metastore openNew(
       MetastoreProperties properties, ConfigurableApplicationContext context) {
     Remote remote = properties.remote();
     MetastoreProperties.Embedded embedded = properties.embedded();

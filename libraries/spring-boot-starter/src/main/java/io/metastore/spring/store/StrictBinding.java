@@ -43,7 +43,8 @@ final class StrictBinding implements BindHandler, PlaceholdersResolver {
           MetastoreProperties.class,
           DiscoveryProperties.class,
           InstanceProperties.class,
-          ShedLockProperties.class);
+          ShedLockProperties.class,
+          TestRunProperties.class);
 
   private final PlaceholdersResolver placeholders;
   // The property that is being bound; used by one thread.
@@ -58,6 +59,9 @@ final class StrictBinding implements BindHandler, PlaceholdersResolver {
     Iterable<ConfigurationPropertySource> sources =
         ConfigurationPropertySources.from(environment.getPropertySources());
     sources.forEach(StrictBinding::refuseUnknown);
+    if (type != TestRunProperties.class && TestEnvironment.replacesCluster(environment)) {
+      sources = TestEnvironment.inMemory(sources);
+    }
     StrictBinding binding = new StrictBinding(environment);
     try {
       return new Binder(sources, binding).bindOrCreate(prefix(type), Bindable.of(type), binding);

@@ -2,7 +2,6 @@ package io.metastore.spring.test;
 
 import io.metastore.junit.ClassStore;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.springframework.test.annotation.DirtiesContext.HierarchyMode;
 import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
@@ -13,7 +12,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Entry of Spring's test framework to {@code @MetastoreTest}. A context gets the store of its test
- * class, and leaves the cache before that store closes. Other tests are not affected.
+ * class, and leaves the cache before that store closes. Other contexts are marked as tests.
  */
 final class TestStoreSupport implements ContextCustomizerFactory, TestExecutionListener {
   private static final boolean INSTALLED =
@@ -21,10 +20,10 @@ final class TestStoreSupport implements ContextCustomizerFactory, TestExecutionL
           "io.metastore.junit.ClassStore", TestStoreSupport.class.getClassLoader());
 
   @Override
-  public @Nullable ContextCustomizer createContextCustomizer(
+  public ContextCustomizer createContextCustomizer(
       Class<?> testClass, List<ContextConfigurationAttributes> attributes) {
     ClassStore owner = INSTALLED ? ClassStore.of(testClass).orElse(null) : null;
-    return owner == null ? null : new TestStoreCustomizer(owner);
+    return owner == null ? new TestMarkCustomizer() : new TestStoreCustomizer(owner);
   }
 
   @Override

@@ -1,6 +1,6 @@
 /**
- * Support for {@code @MetastoreTest} in Spring's tests. Only Spring's test framework loads this
- * package.
+ * Support for Spring's tests, with or without {@code @MetastoreTest}. Only Spring's test framework
+ * loads this package.
  *
  * <p>It runs on the threads of the tests, and may use {@code store}.
  */

@@ -19,17 +19,24 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * What the event bus needs to send a message: the consumers of an address, and the host and port of
- * their nodes. During an outage of the store, the answers come from the cache. Thread-safe.
+ * their nodes. During an outage of the store, the answers come from the cache. Local consumers are
+ * not in the store. Thread-safe.
  */
 final class Subscriptions implements PrefixCache.Listener {
+  /** Value with which nodes of 0.3.0 store their local consumers. */
   private static final String LOCAL = "local";
+
   private static final Duration CONTACT_CHECK = Duration.ofSeconds(1);
   private static final Pattern CONSUMER =
       Pattern.compile(KeyLayout.CONSUMERS + "(?<address>[^/]*)/(?<node>[^/]+)/(?<seq>-?\\d+)");
@@ -39,6 +46,10 @@ final class Subscriptions implements PrefixCache.Listener {
   private final String nodeId;
   private final NodeKeys own;
   private final Supplier<RegistrationListener> listener;
+  // Held while Vert.x gets an update, so that an older list never replaces a newer one.
+  private final ReentrantLock updating = new ReentrantLock();
+  // This node's local consumers by their addresses.
+  private final Map<String, Set<RegistrationInfo>> locals = new ConcurrentHashMap<>();
 
   Subscriptions(
       Metastore store,
@@ -75,15 +86,46 @@ final class Subscriptions implements PrefixCache.Listener {
   }
 
   void add(String address, RegistrationInfo consumer, Completable<Void> done) {
-    own.put(key(address, consumer), consumer.localOnly() ? LOCAL : "", done);
+    if (consumer.localOnly()) {
+      changeLocals(address, present -> present.add(consumer));
+      done.succeed();
+    } else {
+      own.put(key(address, consumer), "", done);
+    }
   }
 
   void remove(String address, RegistrationInfo consumer, Completable<Void> done) {
-    own.remove(key(address, consumer), done);
+    if (consumer.localOnly()) {
+      changeLocals(address, present -> present.remove(consumer));
+      done.succeed();
+    } else {
+      own.remove(key(address, consumer), done);
+    }
+  }
+
+  private void changeLocals(String address, Consumer<Set<RegistrationInfo>> change) {
+    locals.compute(
+        address,
+        (same, former) -> {
+          Set<RegistrationInfo> present = former == null ? ConcurrentHashMap.newKeySet() : former;
+          change.accept(present);
+          return present.isEmpty() ? null : present;
+        });
+    update(address);
   }
 
   /** Reads the consumers of an address, and blocks for that. */
   List<RegistrationInfo> consumers(String address) throws InterruptedException {
+    return withLocals(address, stored(address));
+  }
+
+  private List<RegistrationInfo> withLocals(String address, List<RegistrationInfo> stored) {
+    List<RegistrationInfo> all = new ArrayList<>(stored);
+    all.addAll(locals.getOrDefault(address, Set.of()));
+    return all;
+  }
+
+  private List<RegistrationInfo> stored(String address) throws InterruptedException {
     String prefix = prefix(address);
     if (!live.isInTouch()) {
       return parse(live.entries(prefix));
@@ -125,12 +167,21 @@ final class Subscriptions implements PrefixCache.Listener {
         own.observed(key, event instanceof WatchEvent.Stored);
       }
     }
+    addresses.forEach(this::update);
+  }
+
+  /** Tells Vert.x the consumers of an address, if Vert.x has asked for them before. */
+  private void update(String address) {
     RegistrationListener bus = listener.get();
-    for (String address : addresses) {
+    updating.lock();
+    try {
       if (bus.wantsUpdatesFor(address)) {
         bus.registrationsUpdated(
-            new RegistrationUpdateEvent(address, parse(live.entries(prefix(address)))));
+            new RegistrationUpdateEvent(
+                address, withLocals(address, parse(live.entries(prefix(address))))));
       }
+    } finally {
+      updating.unlock();
     }
   }
 

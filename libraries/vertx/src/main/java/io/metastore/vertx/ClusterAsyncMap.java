@@ -23,15 +23,18 @@ import org.jspecify.annotations.Nullable;
 final class ClusterAsyncMap<K, V> implements AsyncMap<K, V> {
   private final StoredMap<K, V> map;
   private final StoreCalls calls;
+  private final CallOrder.Target whole;
 
-  ClusterAsyncMap(StoredMap<K, V> map, StoreCalls calls) {
+  ClusterAsyncMap(StoredMap<K, V> map, StoreCalls calls, String name) {
+    whole = new CallOrder.Target(KeyLayout.MAPS + name, null);
     this.map = map;
     this.calls = calls;
   }
 
   @Override
   public Future<@Nullable V> get(K key) {
-    return orNull(call(key, map::get));
+    Bytes encoded = encode(key);
+    return orNull(calls.read(target(encoded), () -> map.get(encoded)));
   }
 
   @Override
@@ -88,32 +91,36 @@ final class ClusterAsyncMap<K, V> implements AsyncMap<K, V> {
 
   @Override
   public Future<Void> clear() {
-    return calls.future(map::clear).mapEmpty();
+    return calls.write(whole, map::clear).mapEmpty();
   }
 
   @Override
   public Future<Integer> size() {
-    return calls.future(map::size);
+    return calls.read(whole, map::size);
   }
 
   @Override
   public Future<Set<K>> keys() {
-    return calls.future(map::keys);
+    return calls.read(whole, map::keys);
   }
 
   @Override
   public Future<List<V>> values() {
-    return calls.future(() -> new ArrayList<>(map.entries(0).values()));
+    return calls.read(whole, () -> new ArrayList<>(map.entries(0).values()));
   }
 
   @Override
   public Future<Map<K, V>> entries() {
-    return calls.future(() -> map.entries(0));
+    return calls.read(whole, () -> map.entries(0));
   }
 
   private <T> Future<T> call(K key, Function<Bytes, T> call) {
     Bytes encoded = encode(key);
-    return calls.future(() -> call.apply(encoded));
+    return calls.write(target(encoded), () -> call.apply(encoded));
+  }
+
+  private CallOrder.Target target(Bytes key) {
+    return new CallOrder.Target(whole.name(), key);
   }
 
   private <T> Future<T> call(K key, V value, BiFunction<Bytes, Bytes, T> call) {

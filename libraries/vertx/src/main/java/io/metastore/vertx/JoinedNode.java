@@ -15,17 +15,12 @@ import io.vertx.core.spi.cluster.RegistrationListener;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** The parts of a node from its join until it leaves. Thread-safe. */
 final class JoinedNode implements AutoCloseable {
   /** Synchronous map in which Vert.x keeps the verticles that fail over, by their nodes. */
   private static final String FAILOVER_MAP = "__vertx.haInfo";
-
-  /** Number of queues for changes of counters. Counters share them by the hash of their names. */
-  private static final int COUNTER_QUEUES = 64;
 
   private final Metastore store;
   private final NodeKeys keys;
@@ -35,8 +30,6 @@ final class JoinedNode implements AutoCloseable {
   private final Subscriptions subscriptions;
   private final StoreCalls calls;
   private final ClusterLocks locks;
-  private final List<Semaphore> counterTurns =
-      Stream.generate(() -> new Semaphore(1, true)).limit(COUNTER_QUEUES).toList();
 
   /** Joins, and blocks for that. After a failure, nothing is left running. */
   JoinedNode(
@@ -85,7 +78,7 @@ final class JoinedNode implements AutoCloseable {
   }
 
   <K, V> AsyncMap<K, V> asyncMap(String name) {
-    return new ClusterAsyncMap<>(new StoredMap<>(store, KeyLayout.MAPS, name), calls);
+    return new ClusterAsyncMap<>(new StoredMap<>(store, KeyLayout.MAPS, name), calls, name);
   }
 
   <K, V> Map<K, V> syncMap(String name) {
@@ -98,9 +91,7 @@ final class JoinedNode implements AutoCloseable {
 
   Counter counter(String name) {
     return new ClusterCounter(
-        store.counter(KeyLayout.COUNTERS + KeyLayout.escape(name)),
-        calls,
-        counterTurns.get(Math.floorMod(name.hashCode(), COUNTER_QUEUES)));
+        store.counter(KeyLayout.COUNTERS + KeyLayout.escape(name)), calls, name);
   }
 
   /** Leaves, and blocks for that. If the store does not answer, the keys end by their TTL. */

@@ -10,11 +10,13 @@ import io.vertx.core.VertxException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** Runner of blocking calls for callers that must not block. Thread-safe. */
 final class StoreCalls implements AutoCloseable {
@@ -27,6 +29,7 @@ final class StoreCalls implements AutoCloseable {
   private static final Duration CLOSE_MAX = Duration.ofSeconds(10);
 
   private final Vertx vertx;
+  private final CallOrder order = new CallOrder();
   private final Semaphore inFlight = new Semaphore(IN_FLIGHT_MAX, true);
   // Not Vert.x's worker threads, which a few waiters for a lock would use up.
   private final ExecutorService threads =
@@ -64,29 +67,47 @@ final class StoreCalls implements AutoCloseable {
     done.succeed(result);
   }
 
-  /** Starts a call whose future completes on the caller's context. */
-  <T> Future<T> future(Callable<T> call) {
-    return future(inFlight, call);
+  /** Starts a read in its {@link CallOrder}. Its future completes on the caller's context. */
+  <T> Future<T> read(CallOrder.Target target, Callable<T> call) {
+    return future(target, false, call);
   }
 
-  /** Like {@link #future(Callable)}, for a call that needs one of these permits. */
-  <T> Future<T> future(Semaphore turns, Callable<T> call) {
+  /** Like {@link #read}, for a call that may change its target. */
+  <T> Future<T> write(CallOrder.Target target, Callable<T> call) {
+    return future(target, true, call);
+  }
+
+  private <T> Future<T> future(CallOrder.Target target, boolean writes, Callable<T> call) {
     CompletableFuture<T> result = new CompletableFuture<>();
     Future<T> future = Future.fromCompletionStage(result, vertx.getOrCreateContext());
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    CompletableFuture<Void> earlier = order.add(target, writes, ended);
     start(
-        () -> inTurn(turns, call),
+        () -> inTurn(earlier, call),
         (value, failure) -> {
           if (failure == null) {
             result.complete(value);
           } else {
             result.completeExceptionally(failure);
           }
+          ended.complete(null);
         });
     return future;
   }
 
-  private static <T> T inTurn(Semaphore turns, Callable<T> call) throws Exception {
-    if (!turns.tryAcquire(TURN_MAX.toSeconds(), TimeUnit.SECONDS)) {
+  private boolean awaitTurn(CompletableFuture<Void> earlier)
+      throws InterruptedException, ExecutionException {
+    long deadline = System.nanoTime() + TURN_MAX.toNanos();
+    try {
+      earlier.get(TURN_MAX.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException e) {
+      return false;
+    }
+    return inFlight.tryAcquire(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+  }
+
+  private <T> T inTurn(CompletableFuture<Void> earlier, Callable<T> call) throws Exception {
+    if (!awaitTurn(earlier)) {
       throw new UnavailableException(
           ErrorCode.REQUEST_TOO_MANY_REQUESTS,
           "the call was not sent: it has waited " + TURN_MAX.toSeconds() + " s for earlier calls");
@@ -94,7 +115,7 @@ final class StoreCalls implements AutoCloseable {
     try {
       return call.call();
     } finally {
-      turns.release();
+      inFlight.release();
     }
   }
 

@@ -48,6 +48,7 @@ final class ClusterConnection implements AutoCloseable {
   private final List<ManagedChannel> channels = new CopyOnWriteArrayList<>();
   private final EndpointList endpoints;
   private final EndpointFailover failover;
+  private final SharedStreams streams = new SharedStreams(this);
   private final @Nullable Session session;
   private final @Nullable NewestSslContext tls;
 
@@ -123,6 +124,10 @@ final class ClusterConnection implements AutoCloseable {
   /** Returns true if there are several endpoints, or if more may be found. */
   boolean hasAlternatives() {
     return alternatives;
+  }
+
+  SharedStreams streams() {
+    return streams;
   }
 
   EndpointFailover failover() {

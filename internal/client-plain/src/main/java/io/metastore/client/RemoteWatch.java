@@ -1,8 +1,6 @@
 package io.metastore.client;
 
 import com.google.common.collect.Comparators;
-import io.grpc.ClientCall;
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.metastore.api.Watch;
 import io.metastore.api.error.ErrorCode;
@@ -11,7 +9,6 @@ import io.metastore.core.message.Event;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.message.WatchCreateRequest;
-import io.metastore.core.message.WatchProgressRequest;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
 import io.metastore.protocol.typed.WatchFeed;
@@ -26,28 +23,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watch on a server. When its stream breaks, or another endpoint becomes the current one, it opens
- * a new stream and continues after the last revision that it received. It requires a leader: a
- * member that is cut off from its cluster would never send an event.
+ * Watch on a server. When its stream breaks, or another endpoint becomes the current one, it joins
+ * another stream and continues after the last revision that it received.
  *
  * <p>If the new stream is from another cluster, or the store's revision has gone back, the watch
  * ends as after a compaction: the reader must read the keys again.
  *
- * <p>It requests one response at a time, and only when the receiver is ready, so gRPC's flow
- * control slows down the server. Thread-safe; all work is done on the event loop.
+ * <p>If events find no room in the receiver, the watch pauses, and later reads them from the
+ * store's history. Thread-safe; all work is done on the event loop.
  */
 final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
   private static final Duration RETRY_FIRST = Duration.ofMillis(20);
   private static final Duration RETRY_MAX = Duration.ofSeconds(1);
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
-
-  private static final WatchRequest PROGRESS =
-      WatchRequest.newBuilder()
-          .setProgressRequest(WatchProgressRequest.getDefaultInstance())
-          .build();
-
-  /** Id in the answer to a progress request. */
-  private static final long ALL_WATCHES = -1;
 
   private final ClusterConnection connection;
   private final EndpointFailover failover;
@@ -61,7 +49,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
 
   // The fields below belong to the event loop.
   private WatchCreateRequest create = WatchCreateRequest.getDefaultInstance();
-  private @Nullable OpenStream stream;
+  private @Nullable StreamUse stream;
   private Duration retry = RETRY_FIRST;
   private WatchPosition position = new WatchPosition(0);
   // True from the failure or the move of a stream until the next stream is accepted.
@@ -79,7 +67,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
   @Override
   public void request(WatchRequest request) {
     if (request.hasProgressRequest()) {
-      onStream(OpenStream::requestProgress);
+      onStream(StreamUse::requestProgress);
     } else if (!connection.execute(() -> begin(request.getCreateRequest()))) {
       receiver.end(ErrorCode.STOPPED);
     }
@@ -87,7 +75,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
 
   @Override
   public void ready() {
-    onStream(OpenStream::requestIfReady);
+    onStream(StreamUse::resume);
   }
 
   @Override
@@ -106,7 +94,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
     connection.execute(this::stop);
   }
 
-  private void onStream(Consumer<OpenStream> action) {
+  private void onStream(Consumer<StreamUse> action) {
     connection.execute(() -> Optional.ofNullable(stream).ifPresent(action));
   }
 
@@ -158,14 +146,11 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
 
   private void open(String token, boolean afterRefusal) {
     if (!ended && stream == null) {
-      OpenStream opened = new OpenStream(failover.pick(), token, afterRefusal);
-      stream = opened;
-      create = create.toBuilder().setStartRevision(position.startRevision()).build();
+      SharedStream shared = connection.streams().pick(token, create);
       // The reader may have read its keys over a connection that is lost now.
-      broken |= create.getStartRevision() > 0 && !opened.endpoint.isConnected();
-      opened.call.start(opened, CallHeaders.of(token, true));
-      opened.call.sendMessage(WatchRequest.newBuilder().setCreateRequest(create).build());
-      opened.call.request(1);
+      broken |= position.startRevision() > 0 && !shared.endpoint().isConnected();
+      stream = new StreamUse(shared, afterRefusal);
+      stream.subscribe(position.startRevision());
     }
   }
 
@@ -182,7 +167,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
   private void dropStream() {
     timer.cancel();
     if (stream != null) {
-      stream.call.cancel("the watch has left this stream", null);
+      stream.shared.leave(stream);
       stream = null;
     }
   }
@@ -212,14 +197,15 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
         WatchResponse.newBuilder().setCanceled(true).setCompactRevision(now.getRevision()).build());
   }
 
-  /** One gRPC call at one endpoint. It is ignored once the watch has dropped it. */
-  private final class OpenStream extends ClientCall.Listener<WatchResponse> {
-    private final EndpointChannel endpoint;
-    private final String token;
-    private final ClientCall<WatchRequest, WatchResponse> call;
+  /** The watch's use of one stream. */
+  private final class StreamUse implements SharedStream.Subscriber {
+    private final SharedStream shared;
 
     // Events of an incomplete response. If the stream breaks, the next one brings them again.
     private final List<Event> fragments = new ArrayList<>();
+    // The subscription begins at the first revision, and the reader wants events from the second.
+    private long subscribedFrom;
+    private long wantedFrom;
     private boolean awaitingReceiver;
     private boolean readerWantsProgress;
 
@@ -227,32 +213,34 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
     private boolean afterRefusal;
     private boolean accepted;
 
-    OpenStream(EndpointChannel endpoint, String token, boolean afterRefusal) {
-      this.endpoint = endpoint;
-      this.token = token;
+    StreamUse(SharedStream shared, boolean afterRefusal) {
+      this.shared = shared;
       this.afterRefusal = afterRefusal;
-      // The call does not wait for a connection, so that the watch learns why there is none.
-      call = endpoint.channel().newCall(EtcdMethods.WATCH, connection.callOptions());
+    }
+
+    void subscribe(long revision) {
+      subscribedFrom = revision;
+      wantedFrom = position.startRevision();
+      fragments.clear();
+      shared.subscribe(this, create.toBuilder().setStartRevision(revision).build());
     }
 
     @Override
-    public void onMessage(WatchResponse response) {
-      if (!equals(stream)) {
-        return;
-      }
+    public boolean isReady() {
+      return receiver.isReady();
+    }
+
+    @Override
+    public void receive(WatchResponse response) {
       if (response.getCanceled()) {
-        if (!reopensWithNewToken(StatusErrors.ofCanceledWatch(response))) {
-          stop();
-          receiver.send(response);
-        }
+        canceled(response);
       } else if (response.getCreated()) {
         checkHistory(response);
-      } else if (response.getWatchId() == ALL_WATCHES && !readerWantsProgress) {
-        position.progress(response.getHeader(), System.nanoTime());
-        call.request(1);
+      } else if (response.getEventsCount() > 0 && !receiver.isReady()) {
+        awaitingReceiver = true;
+        shared.pause(this);
       } else if (response.getFragment() && !receiver.takesFragments()) {
         fragments.addAll(response.getEventsList());
-        call.request(1);
       } else if (fragments.isEmpty()) {
         deliver(response);
       } else {
@@ -262,17 +250,28 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
       }
     }
 
-    /** Opens another stream after a login and returns true, if a new token may mend a refusal. */
-    private boolean reopensWithNewToken(Status refusal) {
+    private void canceled(WatchResponse response) {
+      long compacted = response.getCompactRevision();
+      if (subscribedFrom < compacted && compacted <= wantedFrom) {
+        subscribe(position.startRevision());
+      } else if (!reopensWithNewToken(
+          StatusErrors.ofCanceledWatch(response), response.getCreated())) {
+        stop();
+        receiver.send(response);
+      }
+    }
+
+    /** Joins another stream after a login and returns true, if a new token may mend a refusal. */
+    private boolean reopensWithNewToken(Status refusal, boolean atCreation) {
       // Servers deny a new watch with the same text for an outdated token as for a missing right.
-      boolean ambiguous = !accepted && StatusErrors.code(refusal) == ErrorCode.PERMISSION_DENIED;
+      boolean ambiguous = atCreation && StatusErrors.code(refusal) == ErrorCode.PERMISSION_DENIED;
       if (afterRefusal
           || connection.session().isEmpty()
-          || !(ambiguous || Session.needsLogin(token, refusal))) {
+          || !(ambiguous || Session.needsLogin(shared.token(), refusal))) {
         return false;
       }
       dropStream();
-      openWith(connection.session().get().tokenAfter(token), true);
+      openWith(connection.session().get().tokenAfter(shared.token()), true);
       return true;
     }
 
@@ -280,10 +279,15 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
       ResponseHeader now = created.getHeader();
       if (position.isForeign(now)) {
         endInOtherHistory(now);
-      } else if (position.isAheadOf(now)) {
+      } else if (!accepted && position.isAheadOf(now)) {
+        shared.pause(this);
         checkRevision(created);
       } else {
         accept(created);
+        // While one watch waits for its start revision, a server reports no progress on the stream.
+        if (subscribedFrom > now.getRevision() && now.getRevision() > 0 && !create.getFragment()) {
+          subscribe(now.getRevision());
+        }
       }
     }
 
@@ -304,6 +308,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
                       endInOtherHistory(now.getHeader());
                     } else {
                       accept(created);
+                      subscribe(position.startRevision());
                     }
                   });
     }
@@ -316,51 +321,62 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
         reconnections.incrementAndGet();
       }
       deliver(created);
-      if (connection.hasAlternatives()) {
-        timer.set(WatchPosition.PROGRESS_INTERVAL, this::refreshPosition);
+      if (readerWantsProgress) {
+        shared.requestProgress();
       }
-    }
-
-    /** Without this, a watch of quiet keys could not move after a compaction. */
-    private void refreshPosition() {
-      if (!awaitingReceiver) {
-        call.sendMessage(PROGRESS);
-      }
-      timer.set(WatchPosition.PROGRESS_INTERVAL, this::refreshPosition);
     }
 
     void requestProgress() {
       readerWantsProgress = true;
-      call.sendMessage(PROGRESS);
+      shared.requestProgress();
+    }
+
+    @Override
+    public void progress(WatchResponse response, boolean covered) {
+      if (!readerWantsProgress) {
+        position.progress(response.getHeader(), System.nanoTime());
+      } else if (covered) {
+        readerWantsProgress = false;
+        deliver(response);
+      } else {
+        shared.requestProgress();
+      }
     }
 
     private void deliver(WatchResponse response) {
       retry = RETRY_FIRST;
       withinResponse = response.getFragment();
-      position.advance(response);
-      receiver.send(response);
-      awaitingReceiver = true;
-      requestIfReady();
+      WatchPosition.withoutEventsBefore(wantedFrom, response)
+          .ifPresent(
+              wanted -> {
+                position.advance(wanted);
+                receiver.send(wanted);
+              });
     }
 
-    void requestIfReady() {
+    void resume() {
       if (awaitingReceiver && receiver.isReady()) {
         awaitingReceiver = false;
-        call.request(1);
+        subscribe(position.startRevision());
       }
+      shared.read();
     }
 
     @Override
-    public void onClose(Status status, Metadata trailers) {
-      if (!equals(stream)) {
-        return;
-      }
+    public void evicted() {
+      move();
+    }
+
+    @Override
+    public void closed(Status status) {
       if (status.isOk()
           || StatusErrors.canReopen(status)
+          // The server had no room for a request, which may be that of another watch.
+          || StatusErrors.code(status) == ErrorCode.REQUEST_TOO_MANY_REQUESTS
           || (connection.hasAlternatives() && StatusErrors.isTurnedAway(status))) {
-        failover.suspect(endpoint);
-        reopenLater(endpoint.describe(status));
-      } else if (!reopensWithNewToken(status)) {
+        failover.suspect(shared.endpoint());
+        reopenLater(shared.endpoint().describe(status));
+      } else if (!reopensWithNewToken(status, !accepted)) {
         end(StatusErrors.code(status));
       }
     }

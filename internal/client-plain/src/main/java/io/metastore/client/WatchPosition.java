@@ -1,8 +1,11 @@
 package io.metastore.client;
 
+import io.metastore.core.message.Event;
 import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.message.WatchResponse;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 
 /** Point in the store's history at which the next stream of a watch starts. Not thread-safe. */
 final class WatchPosition {
@@ -21,6 +24,21 @@ final class WatchPosition {
 
   long startRevision() {
     return startRevision;
+  }
+
+  /** Drops the events before a revision. Returns empty if the response had only such events. */
+  static Optional<WatchResponse> withoutEventsBefore(long revision, WatchResponse response) {
+    if (response.getEventsCount() == 0
+        || response.getEvents(0).getKv().getModRevision() >= revision) {
+      return Optional.of(response);
+    }
+    List<Event> later =
+        response.getEventsList().stream()
+            .filter(event -> event.getKv().getModRevision() >= revision)
+            .toList();
+    return later.isEmpty()
+        ? Optional.empty()
+        : Optional.of(response.toBuilder().clearEvents().addAllEvents(later).build());
   }
 
   /** Moves past a response that the watch delivers. */
@@ -42,7 +60,11 @@ final class WatchPosition {
    */
   void progress(ResponseHeader header, long nowNanos) {
     see(header);
-    if (quietRevision > 0 && nowNanos - quietNanos > PROGRESS_INTERVAL.toNanos() / 2) {
+    if (quietRevision > 0) {
+      if (nowNanos - quietNanos <= PROGRESS_INTERVAL.toNanos() / 2) {
+        // Another watch of the stream has asked.
+        return;
+      }
       pass(quietRevision);
     }
     quietRevision = header.getRevision();

@@ -19,6 +19,10 @@ public interface EmbeddedProvider {
 
   /** Opens the store with all options. The default supports only those of {@link OpenOptions}. */
   default Metastore openWith(EmbeddedSetup setup) {
+    if (setup.cluster().isPresent()) {
+      throw new RefusedException(
+          ErrorCode.NOT_CAPABLE, getClass().getName() + " has no automatic membership");
+    }
     return open(setup.options());
   }
 

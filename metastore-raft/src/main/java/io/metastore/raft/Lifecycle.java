@@ -4,8 +4,10 @@ import io.metastore.core.task.Carriers;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.apply.ApplyLoop;
+import io.metastore.raft.autopilot.Autopilot;
 import io.metastore.raft.lifecycle.CloseSequence;
 import io.metastore.raft.lifecycle.EndReason;
+import io.metastore.raft.options.MisplacedException;
 import io.metastore.raft.options.RemovedException;
 import io.metastore.raft.options.StartException;
 import java.io.IOException;
@@ -13,6 +15,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +48,8 @@ final class Lifecycle {
   private final AtomicBoolean outcomeDecided = new AtomicBoolean();
   private final CompletableFuture<Void> outcome = new CompletableFuture<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
+  // Changes once, before any call fails for that reason.
+  private volatile boolean restarts;
 
   /**
    * Opens the scope.
@@ -72,15 +77,17 @@ final class Lifecycle {
   /**
    * Starts the log and the stages. If this throws, the caller runs the close sequence.
    *
+   * @param autopilot hands over the vote before the shutdown; null with a fixed list of members
    * @param forkTasks forks the tasks that are not on the way of a write
    * @param running called when all run, and before a failure can close them
    */
-  void start(NodeLogListener listener, Runnable forkTasks, Runnable running)
+  void start(
+      NodeLogListener listener, @Nullable Autopilot autopilot, Runnable forkTasks, Runnable running)
       throws IOException, StartException {
     planShutdown(listener);
     CompletableFuture<Boolean> started = new CompletableFuture<>();
     try {
-      scope.fork("shutdown", () -> shutdown(started));
+      scope.fork("shutdown", () -> shutdown(started, autopilot));
       scope.fork("commit", applyLoop::run);
       replication.startLog(applyLoop, upkeep.flusher(), listener);
       try {
@@ -130,6 +137,9 @@ final class Lifecycle {
     // it.
     Throwable cause = scope.failure().orElse(reported);
     boolean first = outcomeDecided.compareAndSet(false, true);
+    if (first) {
+      restarts = cause instanceof MisplacedException;
+    }
     try {
       EndReason reason = EndReason.of(cause, directory);
       if (!(cause instanceof RemovedException)) {
@@ -147,12 +157,15 @@ final class Lifecycle {
   }
 
   /** Runs the shutdown stage. Its waits ignore interrupts, so it outlasts a cancelled scope. */
-  private void shutdown(CompletableFuture<Boolean> started) {
+  private void shutdown(CompletableFuture<Boolean> started, @Nullable Autopilot autopilot) {
     if (!started.join()) {
       return;
     }
     stopRequested.join();
     try {
+      if (autopilot != null) {
+        autopilot.leave(outcome::isDone);
+      }
       Optional<Exception> failure = closing.run();
       LogLine.info(LOG)
           .addKeyValue("name", name)
@@ -184,6 +197,11 @@ final class Lifecycle {
       throw new IllegalStateException("member " + name + " did not close cleanly", failure);
     }
     scope.close(); // only the shutdown stage is left
+  }
+
+  /** Returns true if the member has stopped in order to be started again. */
+  boolean restarts() {
+    return restarts;
   }
 
   boolean isClosing() {

@@ -1,5 +1,6 @@
 package io.metastore.raft;
 
+import io.metastore.api.AutoCluster;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.memory.MemoryBudget;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -39,7 +41,22 @@ public interface Node extends AutoCloseable {
    */
   static Node start(NodeOptions options) throws StartException, InterruptedException {
     RatisClassPathCheck.check();
-    return RaftNode.start(options);
+    return NodeStart.run(options, null);
+  }
+
+  /**
+   * Starts an instance of a cluster that looks after its own members. The settings replace the
+   * name, the peer addresses and the cluster in the options. Returns when the instance has a place.
+   *
+   * <p>If the node ends with a {@link io.metastore.raft.options.MisplacedException}, the caller
+   * closes it and starts it again. It then joins as a new member.
+   *
+   * @throws StartException as for {@link #start}, and if the instance gets no place in time
+   */
+  static Node startInstance(NodeOptions options, AutoCluster settings)
+      throws StartException, InterruptedException {
+    RatisClassPathCheck.check();
+    return NodeStart.run(options, Objects.requireNonNull(settings, "settings"));
   }
 
   /** Returns true if a directory has the data of a member. */
@@ -109,7 +126,7 @@ public interface Node extends AutoCloseable {
 
   /**
    * Returns true if this member knows that it is a learner until an operator promotes it. It is
-   * false for a replica, and for a new voter that has no vote yet.
+   * false for a replica, with automatic membership, and for a new voter that has no vote yet.
    */
   default boolean staysLearner() {
     return !isReplica() && consensus().learner();

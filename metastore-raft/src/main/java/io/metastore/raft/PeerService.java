@@ -126,8 +126,12 @@ final class PeerService {
       case DIGESTS ->
           CompletableFuture.completedFuture(
               DivergenceCheck.answer(store.digests(), hashes, tables, request.getDigests()));
+      case CALL_NOT_SET ->
+          request.hasInstance()
+              ? CompletableFuture.completedFuture(membership.answer(request.getInstance()))
+              : CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NOT_CAPABLE));
       // The transport answers an introduction itself.
-      case INTRODUCTION, CALL_NOT_SET ->
+      case INTRODUCTION ->
           CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NOT_CAPABLE));
     };
   }

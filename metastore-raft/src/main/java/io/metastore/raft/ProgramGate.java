@@ -3,6 +3,7 @@ package io.metastore.raft;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
+import io.metastore.api.error.UnknownOutcomeException;
 import io.metastore.core.task.Failures;
 import io.metastore.raft.lifecycle.LocalStore;
 import java.time.Duration;
@@ -61,6 +62,17 @@ public final class ProgramGate {
     return new Call<>(atPresent, UNLIMITED, left -> CompletableFuture.allOf()).start();
   }
 
+  /** Returns true if the member has stopped in order to be started again. */
+  public boolean restarts() {
+    return node.lifecycle.restarts();
+  }
+
+  /** Returns the failure of a call during such a restart. Unlike a stop, it is not final. */
+  public static MetastoreException restarting() {
+    return new UnavailableException(
+        ErrorCode.NO_LEADER, ErrorCode.NO_LEADER.text() + ": this member joins its cluster again");
+  }
+
   /** Returns the reason why calls wait, for people. */
   public String obstacle() {
     return node.consensus().hasLeader()
@@ -90,7 +102,9 @@ public final class ProgramGate {
     }
 
     private void attempt(Duration left) {
-      if (possible.holds()) {
+      if (restarts()) {
+        end(restarting());
+      } else if (possible.holds()) {
         var unused =
             action
                 .apply(left)
@@ -111,8 +125,16 @@ public final class ProgramGate {
           && node.isReplica()) {
         attemptLater(); // it was cut off during the call, which has had no effect
       } else {
-        result.completeExceptionally(cause);
+        end(cause);
       }
+    }
+
+    private void end(Throwable cause) {
+      boolean stopped =
+          cause instanceof MetastoreException known
+              && known.code() == ErrorCode.STOPPED
+              && !(cause instanceof UnknownOutcomeException);
+      result.completeExceptionally(stopped && restarts() ? restarting() : cause);
     }
 
     private Duration timeLeft() {
@@ -127,7 +149,7 @@ public final class ProgramGate {
               .thenAccept(this::attemptAgain)
               .exceptionally(
                   failure -> {
-                    result.completeExceptionally(Failures.cause(failure));
+                    end(Failures.cause(failure));
                     return null;
                   });
     }
@@ -135,12 +157,11 @@ public final class ProgramGate {
     private void attemptAgain(boolean becamePossible) {
       Duration left = timeLeft();
       if (node.lifecycle.isClosing()) {
-        result.completeExceptionally(MetastoreException.of(ErrorCode.STOPPED));
+        end(MetastoreException.of(ErrorCode.STOPPED));
       } else if (!becamePossible || !left.isPositive()) {
         ErrorCode code =
             node.replication.replicaLag().isCutOff() ? ErrorCode.NO_LEADER : ErrorCode.TIMEOUT;
-        result.completeExceptionally(
-            new UnavailableException(code, code.text() + ": " + obstacle()));
+        end(new UnavailableException(code, code.text() + ": " + obstacle()));
       } else if (!result.isDone()) {
         attempt(left);
       }

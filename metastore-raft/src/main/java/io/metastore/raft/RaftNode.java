@@ -1,5 +1,6 @@
 package io.metastore.raft;
 
+import io.metastore.api.AutoCluster;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryPool;
 import io.metastore.api.storage.StorageEngine;
@@ -25,8 +26,7 @@ import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.apply.ApplyLoop;
 import io.metastore.raft.apply.LogRetention;
 import io.metastore.raft.apply.ReplaceableEngine;
-import io.metastore.raft.bootstrap.LocalPeers;
-import io.metastore.raft.bootstrap.StartingDirectory;
+import io.metastore.raft.autopilot.Autopilot;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.directory.NodeStorage;
@@ -36,12 +36,9 @@ import io.metastore.raft.lifecycle.CloseSequence;
 import io.metastore.raft.lifecycle.ReplayReport;
 import io.metastore.raft.maintenance.VersionGuard;
 import io.metastore.raft.options.NodeOptions;
-import io.metastore.raft.options.NodeOptionsCheck;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.snapshot.StoreReplacement;
 import io.metastore.raft.testing.TestHooks;
-import io.metastore.raft.transport.Greeting;
-import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.PeerTls;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -53,7 +50,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,9 +63,6 @@ import org.slf4j.LoggerFactory;
 final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
   private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
 
-  // Far longer than any step takes, even on an overloaded machine. A longer step hangs.
-  private static final Duration CLOSE_STEP_MAX = Duration.ofSeconds(10);
-
   private final NodeOptions options;
   private final DataDirectory directory;
   private final MemoryBudget memory;
@@ -76,6 +70,8 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
   private final ClientServices clients;
   private final StateMachine stateMachine;
   private final OwnReport report;
+  // Null with a fixed list of members.
+  private final @Nullable Autopilot autopilot;
   final ProgramGate programGate;
 
   // Only tests use these from outside.
@@ -89,11 +85,10 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
   final Lifecycle lifecycle;
 
   /** Opens the store. The sequence gets a step for each part that is open, also if this fails. */
-  private RaftNode(
-      NodeOptions options, DataDirectory directory, LocalPeer localPeer, CloseSequence closing)
-      throws IOException, StartException {
-    this.options = options;
-    this.directory = directory;
+  RaftNode(NodeStart start) throws IOException, StartException {
+    options = start.options();
+    directory = start.directory();
+    CloseSequence closing = start.closing();
     String name = options.member().name();
     memory = new MemoryBudget(options.tuning().memoryBytes());
     disks = MemberDisks.of(directory);
@@ -110,7 +105,8 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
     closing.add("timer", timerScope);
     timer = ScopeTimer.start(timerScope);
 
-    replication = new Replication(options, directory, localPeer, memory, disks, views, timer);
+    replication =
+        new Replication(options, directory, start.localPeer(), memory, disks, views, timer);
     upkeep = new StoreUpkeep(options, directory, memory, engine, views, readers.replies);
     clients =
         new ClientServices(
@@ -123,45 +119,16 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
     report = OwnReport.of(clients.store(), disks, views, timer);
     lifecycle =
         new Lifecycle(name, directory.path(), replication, applyLoop, upkeep, clients, closing);
+    AutoCluster automatic = start.automatic();
+    autopilot =
+        automatic == null
+            ? null
+            : new Autopilot(automatic, replication.piloted(), start.stranger());
     programGate = new ProgramGate(this);
     var unused = timerFailure.thenAccept(lifecycle::fail);
   }
 
-  /**
-   * Starts a member.
-   *
-   * @throws StartException if the options or the data cannot be used; nothing is left running
-   */
-  static RaftNode start(NodeOptions options) throws StartException, InterruptedException {
-    NodeOptionsCheck.check(options);
-    CloseSequence closing = new CloseSequence(options.member().name(), CLOSE_STEP_MAX);
-    BiConsumer<String, AutoCloseable> opened = (name, part) -> closing.add(name, part::close);
-    LocalPeer unidentified;
-    DataDirectory directory;
-    try {
-      unidentified = LocalPeers.open(options, opened);
-      directory = StartingDirectory.open(options, unidentified, opened);
-    } catch (StartException | InterruptedException | RuntimeException | Error e) {
-      closing.abandon(e);
-      throw e;
-    }
-    Greeting greeting =
-        new Greeting(directory.identity().clusterId(), directory.identity().memberId());
-    try {
-      RaftNode node = new RaftNode(options, directory, unidentified.greeting(greeting), closing);
-      node.run(new ClusterProbe(unidentified), closing);
-      return node;
-    } catch (IOException | RuntimeException | StartException | Error e) {
-      directory.abandon();
-      closing.abandon(e);
-      if (e instanceof Error error) {
-        throw error;
-      }
-      throw NodeStorage.refusal(options.member().dataDirectory(), (Exception) e);
-    }
-  }
-
-  private void run(ClusterProbe probe, CloseSequence closing) throws IOException, StartException {
+  void run(ClusterProbe probe, CloseSequence closing) throws IOException, StartException {
     long storedRevision = views.state().revision();
     VersionGuard.start(views, directory);
     TaskScope scope = lifecycle.scope();
@@ -184,8 +151,11 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
           upkeep.start(scope, applyLoop, retention, clients.store(), replication.log());
           guards.start(scope, engine, upkeep.flusher(), replacement, lifecycle::fail);
           replication.membership().startProbing(scope, probe);
+          if (autopilot != null) {
+            autopilot.start(scope, lifecycle::fail);
+          }
         };
-    lifecycle.start(listener, forkTasks, () -> logStart(storedRevision));
+    lifecycle.start(listener, autopilot, forkTasks, () -> logStart(storedRevision));
   }
 
   private PeerService newPeerService() {
@@ -269,7 +239,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
 
   @Override
   public boolean staysLearner() {
-    return replication.staysLearner();
+    return autopilot == null && replication.staysLearner();
   }
 
   @Override
@@ -360,7 +330,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
 
   @Override
   public CompletableFuture<Void> ready() {
-    return replication.ready();
+    return autopilot == null ? replication.ready() : autopilot.ready();
   }
 
   @Override

@@ -20,6 +20,7 @@ import io.metastore.raft.apply.ApplyLoop;
 import io.metastore.raft.apply.Flusher;
 import io.metastore.raft.apply.LogRetention;
 import io.metastore.raft.archive.Archiver;
+import io.metastore.raft.autopilot.PilotedMember;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.disk.MemberDisks;
 import io.metastore.raft.lifecycle.CatchUpGate;
@@ -300,6 +301,19 @@ final class Replication {
   /** See {@link Node#ready}. */
   CompletableFuture<Void> ready() {
     return startup.ready();
+  }
+
+  PilotedMember piloted() {
+    CompletableFuture<Void> started = startup.ready();
+    BooleanSupplier fit =
+        () ->
+            started.isDone()
+                && localStore.hasCaughtUp()
+                && !isStalled()
+                && disks.work()
+                && !views.isDistrusted();
+    return new PilotedMember(
+        options, membership, new RatisMembership(ratis), log::status, peers, fit, log::lastEntry);
   }
 
   /** Keeps this member from being elected, and transfers its leadership. */

@@ -56,7 +56,8 @@ public record HostPort(String host, int port) {
     return (isIpAddress() ? Resolver.SYSTEM : resolver).addresses(host);
   }
 
-  private boolean isIpAddress() {
+  /** Returns true if the host is no name. */
+  public boolean isIpAddress() {
     return IP_ADDRESS.matcher(host).matches();
   }
 

@@ -168,7 +168,7 @@ public final class PeerLocator {
   /** Includes the listed address of this member, which another one may have taken. */
   private Stream<String> knownAddresses() {
     return Stream.concat(
-        members.seeds().stream(),
+        Stream.concat(members.seeds().stream(), own.routes().found().stream()),
         othersAnd(own.greeting().member()).stream().flatMap(this::addresses));
   }
 

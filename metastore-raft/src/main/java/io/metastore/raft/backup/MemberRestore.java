@@ -85,7 +85,21 @@ public record MemberRestore(
    * @throws BackupException if the backup is damaged
    */
   public Restored run(BackupSource backup, long bump) throws StartException, BackupException {
-    return run(directory -> fill(directory, backup, bump));
+    return run(directory -> fill(directory, backup, header(backup.header(), bump)));
+  }
+
+  /**
+   * Restores a backup for the cluster that replaces the backup's. The old cluster's id counts as
+   * that of a removed member, by which its instances learn that they must join the new one.
+   */
+  public Restored runAsSuccessor(BackupSource backup, long bump)
+      throws StartException, BackupException {
+    BackupHeader header =
+        header(backup.header(), bump).toBuilder()
+            .addAllRemovedMembers(backup.header().getRemovedMembersList())
+            .addRemovedMembers(backup.header().getClusterId())
+            .build();
+    return run(directory -> fill(directory, backup, header));
   }
 
   /**
@@ -104,7 +118,8 @@ public record MemberRestore(
           // A store of its own, because the members in it are those of the old cluster.
           try (StorageEngine old = engine.open(Files.createDirectory(directory.temporary()));
               ArchivedStore archived = ArchivedStore.open(series, point, old)) {
-            return fill(directory, archived.contents(), bump);
+            BackupSource contents = archived.contents();
+            return fill(directory, contents, header(contents.header(), bump));
           }
         });
   }
@@ -124,13 +139,12 @@ public record MemberRestore(
     }
   }
 
-  private Filled fill(RestoredDirectory directory, BackupSource backup, long bump)
+  private Filled fill(RestoredDirectory directory, BackupSource backup, BackupHeader header)
       throws IOException, StartException {
     Path store = Files.createDirectory(directory.store());
     DataDirectory.Identity founder =
         MemberIdentity.ofNewCluster(name, engine.provider().name(), cluster);
     StoreWriter.requireSupported(backup.header());
-    BackupHeader header = header(backup.header(), bump);
     ContentHash hash;
     StoreState state;
     try (StorageEngine opened = engine.open(store);

@@ -70,20 +70,32 @@ public final class StoppedMember implements AutoCloseable {
    */
   public static StoppedMember open(Path dataDirectory, EngineOptions options)
       throws StartException, IOException {
+    return open(dataDirectory, options, /* wholeLog= */ false);
+  }
+
+  /** Opens the store with all entries of the log, which lost members may have acknowledged. */
+  public static StoppedMember openWithWholeLog(Path dataDirectory, EngineOptions options)
+      throws StartException, IOException {
+    return open(dataDirectory, options, /* wholeLog= */ true);
+  }
+
+  private static StoppedMember open(Path dataDirectory, EngineOptions options, boolean wholeLog)
+      throws StartException, IOException {
     DataDirectory directory = DataDirectory.open(dataDirectory, owner(dataDirectory));
     try {
-      return open(directory, NodeStorage.open(options, directory, MemoryBudget.ofHeap().bytes()));
+      return open(
+          directory, NodeStorage.open(options, directory, MemoryBudget.ofHeap().bytes()), wholeLog);
     } catch (IOException | RuntimeException | StartException e) {
       directory.close();
       throw NodeStorage.refusal(dataDirectory, e);
     }
   }
 
-  private static StoppedMember open(DataDirectory directory, StorageEngine engine)
+  private static StoppedMember open(DataDirectory directory, StorageEngine engine, boolean wholeLog)
       throws StartException, IOException {
     try {
       StateMachine store = StateMachine.open(engine, LocalProposals.NONE);
-      long committed = lastCommitted(directory, store);
+      long committed = wholeLog ? Long.MAX_VALUE : lastCommitted(directory, store);
       if (committed == LogMark.NONE
           && LogReplay.hasCommandsAfter(directory, store.state().appliedIndex())) {
         throw new StartException(

@@ -26,12 +26,11 @@ public final class StartingDirectory {
    * @param closing gets the step that closes the directory
    */
   public static DataDirectory open(
-      NodeOptions options, LocalPeer unidentified, BiConsumer<String, AutoCloseable> closing)
-      throws StartException, InterruptedException {
-    MemberIdentity.requireNotOfAnother(options);
-    FormatMigration.run(options);
-    SoleMember.prepare(options);
-    DataDirectory.Identity identity = identity(options, new ClusterProbe(unidentified));
+      NodeOptions options,
+      DataDirectory.Identity identity,
+      LocalPeer unidentified,
+      BiConsumer<String, AutoCloseable> closing)
+      throws StartException {
     MemberIdentity.requireRole(options, identity);
     DataDirectory directory =
         DataDirectory.open(options.member().dataDirectory(), options.member().log(), identity);
@@ -41,15 +40,18 @@ public final class StartingDirectory {
   }
 
   /** Returns the stored identity, unless there is none, or it is provisional and proves wrong. */
-  private static DataDirectory.Identity identity(NodeOptions options, ClusterProbe probe)
+  public static DataDirectory.Identity identity(NodeOptions options, LocalPeer unidentified)
       throws StartException, InterruptedException {
+    MemberIdentity.requireNotOfAnother(options);
+    FormatMigration.run(options);
+    SoleMember.prepare(options);
     Path path = options.member().dataDirectory();
     ClusterEntry way = options.cluster().entry();
     DataDirectory.Identity stored = MemberIdentity.stored(options).orElse(null);
     if (stored != null && !(way.foundsProvisionally() && BlankDirectory.isOfFounder(path))) {
       return stored;
     }
-    ClusterDiscovery discovery = new ClusterDiscovery(options, probe);
+    ClusterDiscovery discovery = new ClusterDiscovery(options, new ClusterProbe(unidentified));
     if (stored == null && way.addsItself()) {
       requireUsable(options, discovery.founder());
     }
@@ -64,7 +66,7 @@ public final class StartingDirectory {
   }
 
   /** Tries the directory, because a learner that cannot start would keep other nodes out. */
-  private static void requireUsable(NodeOptions options, DataDirectory.Identity any)
+  public static void requireUsable(NodeOptions options, DataDirectory.Identity any)
       throws StartException {
     Path path = options.member().dataDirectory();
     try (DataDirectory trial = DataDirectory.open(path, options.member().log(), any)) {

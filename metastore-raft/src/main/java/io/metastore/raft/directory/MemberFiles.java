@@ -106,7 +106,7 @@ public final class MemberFiles {
   }
 
   /** Returns the entries with a member's data, except the identity and the log. */
-  private static List<Path> data(Path directory) throws IOException {
+  static List<Path> data(Path directory) throws IOException {
     List<Path> data = new ArrayList<>(new StoreFolders(directory).all());
     OF_MEMBER.stream()
         .map(directory::resolve)

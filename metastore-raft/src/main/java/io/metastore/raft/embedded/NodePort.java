@@ -1,6 +1,5 @@
 package io.metastore.raft.embedded;
 
-import io.metastore.api.error.ErrorCode;
 import io.metastore.core.KeyStream;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.message.CompactionRequest;
@@ -29,38 +28,31 @@ import io.metastore.core.message.RevisionAtResponse;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
-import io.metastore.core.message.WatchRequest;
-import io.metastore.core.message.WatchResponse;
 import io.metastore.core.txn.Txns;
-import io.metastore.core.watch.WatchReceiver;
-import io.metastore.core.watch.WatchStream;
 import io.metastore.protocol.typed.AdminPort;
 import io.metastore.protocol.typed.RangePieces;
 import io.metastore.protocol.typed.StorePort;
 import io.metastore.protocol.typed.WatchFeed;
 import io.metastore.protocol.typed.WatchSink;
-import io.metastore.raft.Node;
 import io.metastore.raft.ProgramGate;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Access to a node in this JVM.
  *
- * @param node returns the present node
+ * @param embedded has the present node
  * @param admin the node's administration
  */
-record NodePort(Supplier<Node> node, AdminPort admin) implements StorePort {
+record NodePort(EmbeddedNode embedded, AdminPort admin) implements StorePort {
   private MetadataStore store() {
-    return node.get().store();
+    return embedded.node().store();
   }
 
   private ProgramGate gate() {
-    return ProgramGate.of(node.get());
+    return ProgramGate.of(embedded.node());
   }
 
   private <T> CompletableFuture<T> withLeader(
@@ -70,7 +62,7 @@ record NodePort(Supplier<Node> node, AdminPort admin) implements StorePort {
 
   @Override
   public boolean isLocalCopy() {
-    return node.get().isReplica();
+    return embedded.node().isReplica();
   }
 
   @Override
@@ -165,74 +157,13 @@ record NodePort(Supplier<Node> node, AdminPort admin) implements StorePort {
 
   @Override
   public CompletableFuture<StatusResponse> status(Duration timeout) {
-    return CompletableFuture.completedFuture(store().status());
+    return gate().restarts()
+        ? CompletableFuture.failedFuture(ProgramGate.restarting())
+        : CompletableFuture.completedFuture(store().status());
   }
 
   @Override
   public WatchFeed watch(WatchSink sink) {
-    Node present = node.get();
-    ProgramGate gate = ProgramGate.of(present);
-    return new Feed(present.store().watch(new Receiver(sink)), gate);
-  }
-
-  /** Stream of the node with one watch. */
-  private static final class Feed implements WatchFeed {
-    private final WatchStream stream;
-    private final ProgramGate gate;
-    // Set by the request that creates the watch, which comes before all other calls.
-    private volatile CompletableFuture<Void> mayBegin = CompletableFuture.allOf();
-
-    Feed(WatchStream stream, ProgramGate gate) {
-      this.stream = stream;
-      this.gate = gate;
-    }
-
-    @Override
-    public void request(WatchRequest request) {
-      if (request.hasCreateRequest() && request.getCreateRequest().getStartRevision() == 0) {
-        mayBegin = gate.whenAtPresent();
-      }
-      // The wait fails only if the watch or the node closes, which ends the stream.
-      var unused = mayBegin.thenRun(() -> stream.request(request));
-    }
-
-    @Override
-    public Optional<String> obstacle() {
-      return mayBegin.isDone() ? Optional.empty() : Optional.of(gate.obstacle());
-    }
-
-    @Override
-    public void ready() {
-      stream.ready();
-    }
-
-    @Override
-    public void close() {
-      mayBegin.cancel(false);
-      stream.close();
-    }
-  }
-
-  /** Receiver of the node's responses for a watch of the typed API. */
-  private record Receiver(WatchSink sink) implements WatchReceiver {
-    @Override
-    public boolean isReady() {
-      return sink.isReady();
-    }
-
-    @Override
-    public void send(WatchResponse response) {
-      sink.send(response);
-    }
-
-    @Override
-    public void readyForRequest() {
-      // The only request of this stream has been sent.
-    }
-
-    @Override
-    public void end(ErrorCode reason) {
-      sink.end(reason);
-    }
+    return new NodeFeed(embedded, sink);
   }
 }

@@ -1,7 +1,9 @@
 package io.metastore.raft.embedded;
 
+import io.metastore.api.AutoCluster;
 import io.metastore.api.Bootstrap;
 import io.metastore.api.EmbeddedProvider;
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
 import io.metastore.api.OpenOptions;
 import io.metastore.api.error.ErrorCode;
@@ -37,6 +39,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Provider of embedded stores: each is a node in this JVM. */
@@ -71,6 +74,11 @@ public final class NodeProvider implements EmbeddedProvider {
   }
 
   @Override
+  public Metastore openWith(EmbeddedSetup setup) {
+    return openMemberWith(setup).store();
+  }
+
+  @Override
   public void restore(Path file, OpenOptions member, long revisionBump) {
     Path directory =
         member
@@ -84,7 +92,7 @@ public final class NodeProvider implements EmbeddedProvider {
     }
     StorageEngineProvider engine = engine(member.storage());
     try (SnapshotFile snapshot = SnapshotFile.open(file, true)) {
-      NodeOptions options = nodeOptions(member, engine, directory, List.of());
+      NodeOptions options = nodeOptions(EmbeddedSetup.of(member), engine, directory, List.of());
       var unused =
           new MemberRestore(options.member().name(), directory, options.engine(), options.cluster())
               .run(snapshot.contents(), revisionBump);
@@ -101,12 +109,18 @@ public final class NodeProvider implements EmbeddedProvider {
    * @throws RefusedException if the store cannot be opened; nothing is left running
    */
   public static Member openMember(OpenOptions options) {
+    return openMemberWith(EmbeddedSetup.of(options));
+  }
+
+  /** Like {@link #openMember}, with all options. */
+  public static Member openMemberWith(EmbeddedSetup setup) {
+    OpenOptions options = setup.options();
     StorageEngineProvider engine = engine(options.storage());
     PlannedFrontEnd frontEnd = options.clients().map(PlannedFrontEnd::at).orElse(null);
     try {
       EmbeddedDirectory directory = EmbeddedDirectory.of(options);
       try {
-        return open(options, engine, directory, frontEnd);
+        return open(setup, engine, directory, frontEnd);
       } catch (StartException | InterruptedException | RuntimeException | Error e) {
         directory.close();
         throw e;
@@ -122,18 +136,19 @@ public final class NodeProvider implements EmbeddedProvider {
   }
 
   private static Member open(
-      OpenOptions options,
+      EmbeddedSetup setup,
       StorageEngineProvider engine,
       EmbeddedDirectory directory,
       @Nullable PlannedFrontEnd planned)
       throws StartException, InterruptedException {
+    OpenOptions options = setup.options();
     List<URI> endpoints = planned == null ? List.of() : List.of(planned.url(options));
-    NodeOptions ofNode = nodeOptions(options, engine, directory.path(), endpoints);
-    EmbeddedNode embedded = EmbeddedNode.start(ofNode, () -> start(ofNode, options, planned));
+    NodeOptions ofNode = nodeOptions(setup, engine, directory.path(), endpoints);
+    EmbeddedNode embedded = EmbeddedNode.start(ofNode, () -> start(ofNode, setup, planned));
     try {
       Metastore store =
           new TypedMetastore(
-              new NodePort(embedded::node, new NodeAdminPort(embedded::node)),
+              new NodePort(embedded, new NodeAdminPort(embedded::node)),
               options.requestTimeout(),
               endpoints,
               embedded.failure(),
@@ -146,11 +161,14 @@ public final class NodeProvider implements EmbeddedProvider {
   }
 
   private static EmbeddedNode.Run start(
-      NodeOptions ofNode, OpenOptions options, @Nullable PlannedFrontEnd planned)
+      NodeOptions ofNode, EmbeddedSetup setup, @Nullable PlannedFrontEnd planned)
       throws StartException, InterruptedException {
-    Node node = Node.start(ofNode);
+    OpenOptions options = setup.options();
+    Optional<AutoCluster> automatic = setup.cluster();
+    Node node =
+        automatic.isPresent() ? InstanceStart.run(ofNode, automatic.get()) : Node.start(ofNode);
     try {
-      if (isAlone(node, options.requestTimeout())) {
+      if (automatic.isEmpty() && isAlone(node, options.requestTimeout())) {
         awaitReady(node);
       }
       return new EmbeddedNode.Run(
@@ -190,9 +208,11 @@ public final class NodeProvider implements EmbeddedProvider {
   }
 
   private static NodeOptions nodeOptions(
-      OpenOptions options, StorageEngineProvider engine, Path directory, List<URI> endpoints)
+      EmbeddedSetup setup, StorageEngineProvider engine, Path directory, List<URI> endpoints)
       throws StartException {
     SystemText.check(directory);
+    OpenOptions options = setup.options();
+    boolean fixed = setup.cluster().isEmpty();
     OpenOptions.Member member = options.member();
     // Only a running cluster that switches to TLS has a use for a port in the clear.
     if (member.tls().isPresent()
@@ -205,7 +225,8 @@ public final class NodeProvider implements EmbeddedProvider {
               + " must begin with https:// because this member has a certificate for the others");
     }
     String token = member.clusterToken();
-    if (member.equals(OpenOptions.Member.alone().withPeerTransport(member.peerTransport()))) {
+    if (fixed
+        && member.equals(OpenOptions.Member.alone().withPeerTransport(member.peerTransport()))) {
       try {
         token = ClusterToken.of(directory, token);
       } catch (IOException e) {
@@ -217,7 +238,7 @@ public final class NodeProvider implements EmbeddedProvider {
                 member.name(), directory, member.peerListen(), List.of(member.peerUrl()), endpoints)
             .withPeerTransport(member.peerTransport());
     return new NodeOptions(
-        member.peerListen().getPort() == 0
+        fixed && member.peerListen().getPort() == 0
             ? withPeers.withoutPeers()
             : member.tls().map(tls -> withPeers.withPeerTls(peerTls(tls))).orElse(withPeers),
         new EngineOptions(engine, options.storageSettings()),

@@ -189,6 +189,7 @@ public final class AdmissionRounds {
     long number = incarnation.state().getIncarnation();
     LogStanding standing = log.standing();
     learn(standing);
+    addresses.addAll(network.own().routes().found());
     Set<String> asked = Set.copyOf(addresses);
     Map<Long, Introduction> answers = new ConcurrentHashMap<>();
     try (TaskScope scope = TaskScope.open(identity.name() + "/admission")) {

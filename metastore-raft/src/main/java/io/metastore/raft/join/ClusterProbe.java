@@ -76,9 +76,14 @@ public final class ClusterProbe {
 
   /** Sends a join request. Blocks. */
   PeerResponse requestJoin(String address, Enrolment node, Duration timeout) throws IOException {
+    return send(address, PeerRequest.newBuilder().setEnrol(node), timeout);
+  }
+
+  /** Sends a question on a connection of its own. Blocks. */
+  public PeerResponse send(String address, PeerRequest.Builder question, Duration timeout)
+      throws IOException {
     byte[] request =
-        PeerRequest.newBuilder()
-            .setEnrol(node)
+        question
             .setSupport(ClusterVersion.support(VersionRecord.getDefaultInstance()))
             .build()
             .toByteArray();

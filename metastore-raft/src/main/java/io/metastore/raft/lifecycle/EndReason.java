@@ -3,6 +3,7 @@ package io.metastore.raft.lifecycle;
 import io.metastore.api.storage.StorageException;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.options.FileErrors;
+import io.metastore.raft.options.MisplacedException;
 import io.metastore.raft.options.StartException;
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -39,7 +40,7 @@ public record EndReason(Throwable cause, String description, Optional<Disk> disk
 
   /** Describes a failure of the member in a directory. */
   public static EndReason of(Throwable cause, Path dataDirectory) {
-    if (cause instanceof StartException) {
+    if (cause instanceof StartException || cause instanceof MisplacedException) {
       return new EndReason(cause, String.valueOf(cause.getMessage()), Optional.empty());
     }
     if (!(cause instanceof StorageException || cause instanceof IOException)) {

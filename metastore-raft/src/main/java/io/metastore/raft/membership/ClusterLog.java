@@ -37,13 +37,13 @@ public interface ClusterLog {
     }
 
     /** Returns true for a voter of the table that this configuration has without a vote. */
-    boolean lacksVoteOf(Member listed) {
+    public boolean lacksVoteOf(Member listed) {
       return !listed.getIsLearner()
           && find(listed.getID()).filter(Member::getIsLearner).isPresent();
     }
 
     /** Returns true if this configuration is settled, and a table has each of its members. */
-    boolean agreesWith(List<Member> table) {
+    public boolean agreesWith(List<Member> table) {
       List<Long> listed = table.stream().map(Member::getID).toList();
       return settled && members.stream().map(Member::getID).allMatch(listed::contains);
     }

@@ -158,6 +158,9 @@ final class JoinRequestHandler {
     } catch (ExecutionException | TimeoutException e) {
       return unknown("it has no leader");
     }
+    if (node.getInstance() && node.getListener() != 0) {
+      return placeInstance(node, list.getMembersList());
+    }
     if (node.getReplica()) {
       return list.getPartial()
           ? unknown("it has no leader")
@@ -227,6 +230,27 @@ final class JoinRequestHandler {
     }
   }
 
+  /** Adds an instance as a learner. A stopped member may have its URL; see PeerUrlUpdate. */
+  private PeerResponse.Builder placeInstance(Enrolment node, List<Member> members)
+      throws InterruptedException {
+    String url = node.getPeerUrls(0);
+    boolean taken = members.stream().anyMatch(member -> member.getPeerURLsList().contains(url));
+    Member learner =
+        Member.newBuilder()
+            .setID(node.getListener())
+            .setName(node.getName())
+            .addPeerURLs(taken ? url + "#" + MemberIds.hex(node.getListener()) : url)
+            .setIsLearner(true)
+            .build();
+    if (members.stream().anyMatch(member -> member.getID() == learner.getID())) {
+      return accepted(learner);
+    }
+    Optional<PeerResponse.Builder> forbidden = whyNoChange();
+    return forbidden.isPresent()
+        ? forbidden.get()
+        : replace(List.of(), learner, /* listed= */ false);
+  }
+
   private PeerResponse.Builder placeReplica(Enrolment node, String address, List<Member> members)
       throws InterruptedException {
     if (version.getAsInt() < ClusterVersion.V5.number()) {
@@ -285,17 +309,22 @@ final class JoinRequestHandler {
             .setIsLearner(true)
             .setMetastoreReplica(true)
             .build();
+    return replace(replaced, replica, invited != null);
+  }
+
+  private PeerResponse.Builder replace(List<Member> replaced, Member entry, boolean listed)
+      throws InterruptedException {
     try {
       for (Member earlier : replaced) {
         var unused =
             await(facade.change(MemberCommand.newBuilder().setRemove(earlier.getID()), STEP_MAX));
       }
       MemberCommand.Builder command =
-          invited == null
-              ? MemberCommand.newBuilder().setAdd(replica)
-              : MemberCommand.newBuilder().setPublish(replica);
+          listed
+              ? MemberCommand.newBuilder().setPublish(entry)
+              : MemberCommand.newBuilder().setAdd(entry);
       return await(facade.change(command, STEP_MAX)).stream()
-          .filter(member -> member.getID() == replica.getID())
+          .filter(member -> member.getID() == entry.getID())
           .findFirst()
           .map(JoinRequestHandler::accepted)
           .orElseThrow();

@@ -247,7 +247,10 @@ final class MemberChecks {
     boolean strict =
         options.strictReconfiguration()
             || (change.hasRemove() && members.stream().anyMatch(now::lacksVoteOf));
-    if (!strict || change.getAdd().getMetastoreReplica()) {
+    // Only a replica or an instance has a name before its start. No quorum waits for either.
+    if (!strict
+        || change.getAdd().getMetastoreReplica()
+        || (change.getAdd().getIsLearner() && !change.getAdd().getName().isEmpty())) {
       return true;
     }
     List<Long> voters = members.stream().filter(m -> !m.getIsLearner()).map(Member::getID).toList();

@@ -1,10 +1,13 @@
 package io.metastore.raft.membership;
 
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.consensus.Consensus;
 import io.metastore.core.member.ClusterStore;
 import io.metastore.core.member.Upgrades;
+import io.metastore.core.message.InstanceState;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberCommand;
 import io.metastore.core.message.PeerRequest;
@@ -16,10 +19,12 @@ import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.join.ClusterProbe;
 import io.metastore.raft.join.FounderCheck;
 import io.metastore.raft.options.NodeOptions;
+import io.metastore.raft.options.RemovedException;
 import io.metastore.raft.peer.PeerClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +49,9 @@ public final class Membership implements AutoCloseable {
   private final DataDirectory.Identity identity;
   // Null until the member has started.
   private volatile @Nullable JoinRequestHandler joinRequests;
+  // Null with a fixed list of members.
+  private volatile @Nullable Function<InstanceState, PeerResponse.Builder> instances;
+  private final CompletableFuture<Void> removed = new CompletableFuture<>();
 
   /**
    * Creates the membership without starting it.
@@ -87,7 +95,48 @@ public final class Membership implements AutoCloseable {
     calls.start(scope);
     scope.fork("reconfigurer", reconfigurer::run);
     scope.fork("arrival", waiter::awaitAdded);
-    scope.fork("own-membership", () -> own.run(waiter, facade));
+    scope.fork("own-membership", this::runUntilRemoved);
+  }
+
+  private void runUntilRemoved() throws InterruptedException, RemovedException {
+    try {
+      own.run(waiter, facade);
+    } catch (RemovedException e) {
+      if (instances == null) {
+        throw e;
+      }
+      removed.complete(null);
+    }
+  }
+
+  /**
+   * Turns on automatic membership, before the start.
+   *
+   * @param answers answers other instances, and does not block
+   * @return completes when this member was removed, which is then no failure
+   */
+  public CompletableFuture<Void> automate(Function<InstanceState, PeerResponse.Builder> answers) {
+    instances = answers;
+    return removed.copy();
+  }
+
+  /** Answers another instance. Fails with {@code NOT_CAPABLE} without automatic membership. */
+  public PeerResponse.Builder answer(InstanceState asker) {
+    Function<InstanceState, PeerResponse.Builder> answers = instances;
+    if (answers == null) {
+      throw MetastoreException.of(ErrorCode.NOT_CAPABLE);
+    }
+    return answers.apply(asker);
+  }
+
+  /** Returns the table of members, as far as this member has applied the log. */
+  public List<Member> table() {
+    return members.table();
+  }
+
+  /** Returns true if this run of the member has founded the cluster. */
+  public boolean hasFounded() {
+    return !identity.founders().isEmpty() && changes.log().isNew();
   }
 
   /** Starts the tasks that deal with nodes outside the cluster. */

@@ -110,6 +110,10 @@ final class OwnMembership {
         .initialCluster()
         .forEach(
             (name, urls) -> names.put(MemberIds.memberId(urls, options.cluster().token()), name));
+    // The id of an instance is random.
+    if (options.cluster().joining()) {
+      names.put(identity.memberId(), options.member().name());
+    }
     return names;
   }
 

@@ -2,10 +2,15 @@ package io.metastore.raft.options;
 
 /**
  * Failure of a member without data that waited to found a cluster with members that are in another
- * one. Its next start looks for its place there.
+ * one, or of an instance that has lost its place. Its next start looks for a new place.
  */
 public final class MisplacedException extends Exception {
   private static final long serialVersionUID = 1L;
+
+  /** Creates the failure with a message of its own. */
+  public MisplacedException(String message) {
+    super(message, null, false, false);
+  }
 
   /**
    * Creates the failure.

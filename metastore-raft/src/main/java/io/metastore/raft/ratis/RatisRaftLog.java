@@ -1,6 +1,7 @@
 package io.metastore.raft.ratis;
 
 import io.metastore.core.consensus.ConsensusStatus;
+import io.metastore.core.message.LastEntry;
 import io.metastore.core.task.Failures;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.raft.log.Followers;
@@ -247,6 +248,11 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
     return ratis.division().getRaftLog().getNextIndex() - 1;
   }
 
+  /** Returns the term and index of the last entry of this member's log. */
+  public LastEntry lastEntry() {
+    return LastEntries.of(ratis.division());
+  }
+
   /** Waits until the store has all entries up to an index. Fails if the node stops before. */
   public CompletableFuture<Void> applied(long index) {
     return ratis.applied().await(index);
@@ -313,9 +319,11 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
   @Override
   public ConsensusStatus status() {
     DivisionInfo info = info();
-    boolean replica = ratis.identity().replica();
-    // Ratis forgets a silent leader only in an election, which a replica never begins.
-    boolean cutOff = replica && ratis.peers().requests().isLeaderSilent();
+    // A new voter that restarts before it has its vote is a listener too.
+    boolean learner =
+        ratis.identity().replica() || (ratis.identity().learner() && info.isListener());
+    // Ratis forgets a silent leader only in an election, which a learner never begins.
+    boolean cutOff = learner && ratis.peers().requests().isLeaderSilent();
     return new ConsensusStatus(
         ratis.identity().clusterId(),
         ratis.identity().memberId(),
@@ -323,8 +331,7 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
         info.getCurrentTerm(),
         ratis.division().getRaftLog().getLastCommittedIndex(),
         info.getLastAppliedIndex(),
-        // A new voter that restarts before it has its vote is a listener too.
-        replica || (ratis.identity().learner() && info.isListener()));
+        learner);
   }
 
   private DivisionInfo info() {

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Choice of the socket address for a connection to another member.
@@ -59,6 +60,8 @@ public final class PeerRoutes {
   private final TlsChoice tls = new TlsChoice();
   // Set once, before the first connection.
   private volatile List<URI> advertised = List.of();
+  private volatile @Nullable String certifiedName;
+  private volatile List<String> found = List.of();
   // The newest is first.
   private final Deque<Caller> callers = new ConcurrentLinkedDeque<>();
 
@@ -81,6 +84,21 @@ public final class PeerRoutes {
   public void advertise(List<URI> own) {
     advertised = List.copyOf(own);
     tls.advertise(own);
+  }
+
+  /** Sets the name for which the certificate at an IP address must be valid. */
+  public void setCertifiedName(String name) {
+    certifiedName = name;
+  }
+
+  /** Records the addresses at which automatic membership has found members. */
+  public void setFound(List<String> addresses) {
+    found = List.copyOf(addresses);
+  }
+
+  /** Returns the addresses of {@link #setFound}. */
+  public List<String> found() {
+    return found;
   }
 
   /** Returns the choice of the ports with TLS. */
@@ -178,8 +196,10 @@ public final class PeerRoutes {
         .toList();
   }
 
-  private static Route route(InetAddress ip, HostPort target, PeerAddress to, int turn) {
-    return new Route(new InetSocketAddress(ip, target.port()), target.host(), to, turn);
+  private Route route(InetAddress ip, HostPort target, PeerAddress to, int turn) {
+    String shared = certifiedName;
+    String name = shared != null && target.isIpAddress() ? shared : target.host();
+    return new Route(new InetSocketAddress(ip, target.port()), name, to, turn);
   }
 
   private Optional<Caller> caller(PeerAddress to) {

@@ -2,6 +2,7 @@ package io.metastore.raft.ratis.file;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.apache.ratis.util.AtomicFileOutputStream;
@@ -32,5 +33,16 @@ public final class SealedFile {
     try (OutputStream out = new AtomicFileOutputStream(file.toFile())) {
       out.write(content);
     }
+  }
+
+  /** Like {@link #write}, for a text. */
+  public static void writeText(Path file, String text) throws IOException {
+    write(file, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Returns the text of a file, and fails if the file is damaged. */
+  public static String readText(Path file) throws IOException {
+    byte[] content = read(file).orElseThrow(() -> new IOException(file + " is damaged"));
+    return new String(content, StandardCharsets.UTF_8);
   }
 }

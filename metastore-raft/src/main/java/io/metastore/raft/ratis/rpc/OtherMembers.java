@@ -14,7 +14,7 @@ import org.apache.ratis.server.RaftServer;
 
 /**
  * The other voters and learners in the log's configuration. Replicas are left out, because only a
- * leader calls them. Thread-safe.
+ * leader calls them. For a learner, other learners are left out too. Thread-safe.
  */
 record OtherMembers(PeerServer peers) {
   /** Returns the targets of connections to them; none while this member stops. */
@@ -27,6 +27,7 @@ record OtherMembers(PeerServer peers) {
     }
     RaftConfiguration configuration = division.getRaftConf();
     return Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
+        .filter(role -> role == RaftPeerRole.FOLLOWER || !division.getInfo().isListener())
         .flatMap(role -> configuration.getAllPeers(role).stream())
         .map(RaftPeer::getId)
         .filter(id -> !id.equals(division.getId()) && !peers.senders().isReplica(id))

@@ -22,7 +22,7 @@ import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
  *
  * <pre>
  *   sender                      may send
- *   in no cluster yet           the question for the members; an enrolment
+ *   in no cluster yet           the question for the members; an enrolment; an instance's state
  *   this member itself          an introduction
  *   a removed member            an introduction; what tells it that it was removed
  *   any other, also unknown     everything; only questions until this member is admitted
@@ -66,6 +66,9 @@ final class PeerGate {
     }
     if (question.hasMembers()
         || question.hasEnrol()
+        || (question.hasInstance()
+            && !question.hasAddresses()
+            && question.getCallCase() == PeerRequest.CallCase.CALL_NOT_SET)
         || (question.hasIntroduction() && from.equals(self))) {
       return;
     }

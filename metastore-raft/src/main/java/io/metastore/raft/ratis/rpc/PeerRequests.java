@@ -52,7 +52,7 @@ public final class PeerRequests {
   private final PeerGate gate;
   private final FollowerAppends appends = new FollowerAppends();
   private volatile boolean retired;
-  // Only on a replica: arrival of the last request of a leader that is not known to be deposed.
+  // Only on a learner: arrival of the last request of a leader that is not known to be deposed.
   private volatile long leaderHeardNanos = System.nanoTime();
 
   PeerRequests(
@@ -134,7 +134,7 @@ public final class PeerRequests {
     retired = true;
   }
 
-  /** Returns true if no leader has called this replica for too long. */
+  /** Returns true if no leader has called this learner or replica for too long. */
   public boolean isLeaderSilent() {
     return System.nanoTime() - leaderHeardNanos > settings.silenceMax().toNanos();
   }
@@ -229,7 +229,7 @@ public final class PeerRequests {
     }
     if (term >= division.getInfo().getCurrentTerm()) {
       peers.leaderships().heard(leader);
-      if (settings.member().identity().replica()) {
+      if (settings.member().identity().learner()) {
         leaderHeardNanos = System.nanoTime();
       }
     }

@@ -1,0 +1,90 @@
+package io.metastore.raft;
+
+import io.metastore.api.AutoCluster;
+import io.metastore.raft.autopilot.Entrance;
+import io.metastore.raft.autopilot.InstanceAddress;
+import io.metastore.raft.bootstrap.LocalPeers;
+import io.metastore.raft.bootstrap.StartingDirectory;
+import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.directory.NodeStorage;
+import io.metastore.raft.join.ClusterProbe;
+import io.metastore.raft.lifecycle.CloseSequence;
+import io.metastore.raft.options.NodeOptions;
+import io.metastore.raft.options.NodeOptionsCheck;
+import io.metastore.raft.options.StartException;
+import io.metastore.raft.transport.Greeting;
+import io.metastore.raft.transport.LocalPeer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a member has before it opens its store.
+ *
+ * @param stranger its end of connections, without its ids
+ * @param automatic settings of automatic membership; null for a fixed list of members
+ * @param closing has a step for each part that is open
+ */
+record NodeStart(
+    NodeOptions options,
+    LocalPeer stranger,
+    DataDirectory directory,
+    @Nullable AutoCluster automatic,
+    CloseSequence closing) {
+  // Far longer than any step takes, even on an overloaded machine. A longer step hangs.
+  private static final Duration CLOSE_STEP_MAX = Duration.ofSeconds(10);
+
+  /**
+   * Starts a member.
+   *
+   * @throws StartException if the options or the data cannot be used; nothing is left running
+   */
+  static RaftNode run(NodeOptions options, @Nullable AutoCluster automatic)
+      throws StartException, InterruptedException {
+    NodeStart start = prepare(options, automatic);
+    try {
+      RaftNode node = new RaftNode(start);
+      node.run(new ClusterProbe(start.stranger), start.closing);
+      return node;
+    } catch (IOException | RuntimeException | StartException | Error e) {
+      start.directory.abandon();
+      start.closing.abandon(e);
+      if (e instanceof Error error) {
+        throw error;
+      }
+      throw NodeStorage.refusal(options.member().dataDirectory(), (Exception) e);
+    }
+  }
+
+  private static NodeStart prepare(NodeOptions given, @Nullable AutoCluster automatic)
+      throws StartException, InterruptedException {
+    Map<String, AutoCloseable> reserved = new HashMap<>();
+    NodeOptions options =
+        automatic == null ? given : InstanceAddress.choose(given, automatic, reserved::put);
+    CloseSequence closing = new CloseSequence(options.member().name(), CLOSE_STEP_MAX);
+    BiConsumer<String, AutoCloseable> opened = (name, part) -> closing.add(name, part::close);
+    reserved.forEach(opened);
+    try {
+      NodeOptionsCheck.check(options);
+      LocalPeer stranger = LocalPeers.open(options, opened);
+      DataDirectory.Identity identity =
+          automatic == null
+              ? StartingDirectory.identity(options, stranger)
+              : new Entrance(options, automatic, stranger).identity();
+      DataDirectory directory = StartingDirectory.open(options, identity, stranger, opened);
+      return new NodeStart(options, stranger, directory, automatic, closing);
+    } catch (StartException | InterruptedException | RuntimeException | Error e) {
+      closing.abandon(e);
+      throw e;
+    }
+  }
+
+  /** Returns the member's end of connections. */
+  LocalPeer localPeer() {
+    DataDirectory.Identity identity = directory.identity();
+    return stranger.greeting(new Greeting(identity.clusterId(), identity.memberId()));
+  }
+}

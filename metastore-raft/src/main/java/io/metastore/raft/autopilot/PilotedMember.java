@@ -1,0 +1,29 @@
+package io.metastore.raft.autopilot;
+
+import io.metastore.core.consensus.ConsensusStatus;
+import io.metastore.core.message.LastEntry;
+import io.metastore.raft.membership.ClusterLog;
+import io.metastore.raft.membership.Membership;
+import io.metastore.raft.options.NodeOptions;
+import io.metastore.raft.peer.PeerClient;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Parts of a running member that automatic membership uses. Thread-safe.
+ *
+ * @param fit returns true while the member keeps up with its leader, and its disks and store work
+ * @param lastEntry returns the end of the member's log
+ */
+public record PilotedMember(
+    NodeOptions options,
+    Membership membership,
+    ClusterLog log,
+    Supplier<ConsensusStatus> status,
+    PeerClient peers,
+    BooleanSupplier fit,
+    Supplier<LastEntry> lastEntry) {
+  String name() {
+    return options.member().name();
+  }
+}

@@ -1,0 +1,67 @@
+package io.metastore.raft.directory;
+
+import io.metastore.api.file.DurableFiles;
+import io.metastore.api.file.FileTrees;
+import io.metastore.api.file.LockFile;
+import io.metastore.raft.options.StartException;
+import io.metastore.raft.ratis.file.SealedFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * Data of a former member, in the folder {@code set-aside/<member id>} of a data directory that
+ * goes to a new member. That folder is a data directory itself. Stateless.
+ */
+public final class SetAside {
+  private static final String FOLDER = "set-aside";
+
+  /** File with the member's id, which exists while its data move. */
+  private static final String MOVING = "moving";
+
+  private SetAside() {}
+
+  /** Returns the folder with the data of a former member. */
+  public static Path folder(Path directory, long member) {
+    return directory.resolve(FOLDER).resolve(MemberIds.hex(member));
+  }
+
+  /** Moves the data of a directory's owner away. After a crash, {@link #resume} completes that. */
+  @SuppressWarnings("try") // The lock is only held.
+  public static void move(Path directory, long member) throws IOException, StartException {
+    try (LockFile lock = MemberFiles.lock(directory)) {
+      Path target = Files.createDirectories(folder(directory, member));
+      Path mark = target.resolveSibling(MOVING);
+      DurableFiles.syncDirectory(directory);
+      SealedFile.writeText(mark, MemberIds.hex(member));
+      List<Path> entries = MemberFiles.data(directory);
+      entries.add(directory.resolve(DataDirectory.LOG));
+      entries.add(directory.resolve(DataDirectory.IDENTITY_FILE));
+      for (Path entry : entries) {
+        if (Files.exists(entry, LinkOption.NOFOLLOW_LINKS)) {
+          DurableFiles.rename(entry, target.resolve(entry.getFileName()));
+        }
+      }
+      DurableFiles.syncDirectory(target);
+      DurableFiles.syncDirectory(directory);
+      Files.delete(mark);
+      DurableFiles.syncName(mark);
+    }
+  }
+
+  /** Completes a move that a crash has interrupted, if there is one. */
+  public static void resume(Path directory) throws IOException, StartException {
+    Path mark = directory.resolve(FOLDER).resolve(MOVING);
+    if (Files.exists(mark)) {
+      move(directory, Long.parseUnsignedLong(SealedFile.readText(mark), 16));
+    }
+  }
+
+  /** Deletes the data of a former member, also a log in another directory. */
+  public static void delete(Path directory, long member) throws IOException {
+    MemberFiles.removeData(folder(directory, member));
+    FileTrees.delete(folder(directory, member));
+  }
+}

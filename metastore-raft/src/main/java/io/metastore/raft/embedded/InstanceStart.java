@@ -1,0 +1,51 @@
+package io.metastore.raft.embedded;
+
+import io.metastore.api.AutoCluster;
+import io.metastore.core.task.Failures;
+import io.metastore.raft.Node;
+import io.metastore.raft.ProgramGate;
+import io.metastore.raft.options.NodeOptions;
+import io.metastore.raft.options.StartException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Start of an embedded instance, which returns when the instance is ready. Stateless. */
+final class InstanceStart {
+  private InstanceStart() {}
+
+  /** Leaves nothing running if it fails. */
+  static Node run(NodeOptions options, AutoCluster settings)
+      throws StartException, InterruptedException {
+    long began = System.nanoTime();
+    while (true) {
+      Node node = Node.startInstance(options, settings);
+      boolean ready = false;
+      try {
+        long left = settings.startTimeout().toNanos() - (System.nanoTime() - began);
+        node.ready().get(left, TimeUnit.NANOSECONDS);
+        ready = true;
+        return node;
+      } catch (TimeoutException e) {
+        throw StartException.unavailable(
+            "this instance was not ready within %d s, because %s; see its log"
+                .formatted(
+                    settings.startTimeout().toSeconds(),
+                    node.consensus().hasLeader()
+                        ? "it or a voter has not caught up"
+                        : "the cluster has no leader"));
+      } catch (ExecutionException e) {
+        if (!ProgramGate.of(node).restarts()) {
+          Throwable cause = node.terminated().handle((done, end) -> end == null ? e : end).join();
+          throw new StartException(
+              "this instance stopped during its start: " + Failures.cause(cause).getMessage(),
+              cause);
+        }
+      } finally {
+        if (!ready) {
+          node.close();
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,144 @@
+package io.metastore.raft.embedded;
+
+import io.metastore.api.error.ErrorCode;
+import io.metastore.core.message.WatchCreateRequest;
+import io.metastore.core.message.WatchRequest;
+import io.metastore.core.message.WatchResponse;
+import io.metastore.core.watch.WatchReceiver;
+import io.metastore.core.watch.WatchStream;
+import io.metastore.protocol.typed.WatchFeed;
+import io.metastore.protocol.typed.WatchSink;
+import io.metastore.raft.Node;
+import io.metastore.raft.ProgramGate;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stream of an embedded node with one watch. If the node starts again, the watch goes on at the
+ * next node, after the last revision that it has delivered. Thread-safe.
+ */
+final class NodeFeed implements WatchFeed, WatchReceiver {
+  private record Attached(Node node, WatchStream stream, CompletableFuture<Void> mayBegin) {}
+
+  private final EmbeddedNode embedded;
+  private final WatchSink sink;
+  // The request that creates the watch comes before all other calls.
+  private volatile WatchCreateRequest create = WatchCreateRequest.getDefaultInstance();
+  private volatile Node node;
+  // Null before the first stream.
+  private volatile @Nullable Attached attached;
+  // One stream at a time writes these two. The revision is 0 for a watch from now on.
+  private volatile long nextRevision;
+  private volatile boolean withinRevision;
+  private volatile boolean closed;
+
+  NodeFeed(EmbeddedNode embedded, WatchSink sink) {
+    this.embedded = embedded;
+    this.sink = sink;
+    node = embedded.node();
+  }
+
+  @Override
+  public void request(WatchRequest request) {
+    Attached now = attached;
+    if (request.hasCreateRequest()) {
+      create = request.getCreateRequest();
+      nextRevision = create.getStartRevision();
+      attach(node);
+    } else if (now != null) {
+      forward(now, request);
+    }
+  }
+
+  private void attach(Node next) {
+    node = next;
+    ProgramGate gate = ProgramGate.of(next);
+    if (gate.restarts()) {
+      end(ErrorCode.STOPPED);
+      return;
+    }
+    var now =
+        new Attached(
+            next,
+            next.store().watch(this),
+            nextRevision == 0 ? gate.whenAtPresent() : CompletableFuture.allOf());
+    attached = now;
+    forward(
+        now,
+        WatchRequest.newBuilder()
+            .setCreateRequest(create.toBuilder().setStartRevision(nextRevision))
+            .build());
+    if (closed) {
+      close();
+    }
+  }
+
+  private static void forward(Attached to, WatchRequest request) {
+    // The wait fails only if the watch or the node closes, which ends the stream.
+    var unused = to.mayBegin().thenRun(() -> to.stream().request(request));
+  }
+
+  @Override
+  public Optional<String> obstacle() {
+    return Optional.ofNullable(attached)
+        .filter(now -> !now.mayBegin().isDone())
+        .map(now -> ProgramGate.of(now.node()).obstacle());
+  }
+
+  @Override
+  public void ready() {
+    Attached now = attached;
+    if (now != null) {
+      now.stream().ready();
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    Attached now = attached;
+    if (now != null) {
+      now.mayBegin().cancel(false);
+      now.stream().close();
+    }
+  }
+
+  @Override
+  public boolean isReady() {
+    return sink.isReady();
+  }
+
+  @Override
+  public void send(WatchResponse response) {
+    withinRevision = response.getFragment();
+    if (response.getEventsCount() > 0) {
+      nextRevision = response.getEventsList().getLast().getKv().getModRevision() + 1;
+    } else if (!response.getCreated() || nextRevision == 0) {
+      nextRevision = Math.max(nextRevision, response.getHeader().getRevision() + 1);
+    }
+    sink.send(response);
+  }
+
+  @Override
+  public void readyForRequest() {
+    // The only request of this stream has been sent.
+  }
+
+  @Override
+  public void end(ErrorCode reason) {
+    if (withinRevision || !ProgramGate.of(node).restarts()) {
+      sink.end(reason);
+      return;
+    }
+    var unused =
+        embedded
+            .successorOf(node)
+            .thenAccept(this::attach)
+            .exceptionally(
+                failure -> {
+                  sink.end(reason);
+                  return null;
+                });
+  }
+}

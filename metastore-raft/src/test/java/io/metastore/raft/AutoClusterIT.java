@@ -1,0 +1,182 @@
+package io.metastore.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.api.AutoCluster;
+import io.metastore.api.Keys;
+import io.metastore.api.Metastore;
+import io.metastore.api.Watch;
+import io.metastore.api.WatchOptions;
+import io.metastore.api.error.RefusedException;
+import io.metastore.raft.ratis.file.SealedFile;
+import io.metastore.testkit.Await;
+import io.metastore.testkit.network.FreePorts;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Clusters that look after their own members. */
+@Tag("deployments")
+@Timeout(300)
+final class AutoClusterIT {
+  @TempDir private Path temp;
+  private Instances all;
+
+  @BeforeEach
+  void create() {
+    all = new Instances(temp);
+  }
+
+  @AfterEach
+  void close() {
+    all.close();
+  }
+
+  private void assertAllHave(String key) {
+    for (String name : all.names()) {
+      assertTrue(Await.answer(key, () -> all.store(name).get(key)).isPresent(), name);
+    }
+  }
+
+  @Test
+  void oneClusterIsFoundedAndOutlivesAllOfItsFounders() throws Exception {
+    all.start("a", "b", "c", "d", "e", "f");
+    all.awaitMembers(3, 3);
+    all.store("a").put("first", "v");
+    all.stop(all.voters());
+    all.awaitMembers(3, 0);
+    all.stop(all.names().subList(0, 2));
+    all.awaitMembers(1, 0);
+    List<String> last = all.names();
+    all.start("g");
+    assertEquals(2, all.voters().size(), "a new instance is ready only with its vote");
+    all.stop(last);
+    all.start("h", "i");
+    all.awaitMembers(3, 0);
+    assertAllHave("first");
+  }
+
+  @Test
+  void aSilentVoterIsReplacedOnlyWhenThereIsASuccessor() throws Exception {
+    all.start("a", "b", "c");
+    all.crash(List.of("a"));
+    all.store("b").put("kept", "v");
+    all.crash(List.of("b"));
+    all.start("b"); // ready when the leader has given up on the first one
+    all.awaitMembers(3, 0);
+    all.start("d");
+    all.awaitMembers(3, 0);
+    all.crash(List.of("c"));
+    all.stop(List.of("b"));
+    all.awaitMembers(1, 0);
+    all.start("a", "b");
+    assertAllHave("kept");
+  }
+
+  @Test
+  void anInstanceThatWasCutOffJoinsAgainAndItsWatchGoesOn() throws Exception {
+    all.start("a", "b", "c");
+    all.start("d");
+    RaftNode cut = all.node("a");
+    List<RaftNode> others = Stream.of("b", "c", "d").map(all::node).toList();
+    long id = cut.consensus().memberId();
+    try (Watch watch = all.store("a").watch(WatchOptions.of(Keys.prefix("k")))) {
+      long before = all.store("a").put("k1", "v").revision();
+      cut.ignore(others.stream().map(n -> n.consensus().memberId()).collect(Collectors.toSet()));
+      others.forEach(node -> node.ignore(Set.of(id)));
+      long missed = all.store("b").put("k2", "v").revision();
+      assertEquals(before, watch.next().revision());
+      assertEquals(missed, watch.next().revision());
+    }
+    all.awaitMembers(3, 1);
+    assertTrue(all.store("a").admin().members().stream().noneMatch(member -> member.id() == id));
+  }
+
+  @Test
+  void allReturnAtNewAddressesInAnyOrder() throws Exception {
+    all.start("a", "b", "c", "d");
+    all.crash(all.names());
+    all.settings = Instances.atNewAddresses();
+    all.start("a", "b", "c", "d");
+    all.stop(List.of("a", "b", "c"));
+    all.store("d").put("last", "v");
+    all.stop(List.of("d"));
+
+    all.settings = Instances.atNewAddresses();
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      List<Future<Metastore>> early =
+          Stream.of("a", "b", "c")
+              .map(name -> threads.submit(() -> all.open(name, all.settings)))
+              .toList();
+      assertThrows(TimeoutException.class, () -> early.getFirst().get(2, TimeUnit.SECONDS));
+      all.start("d");
+    }
+    all.awaitMembers(3, 1);
+    assertAllHave("last");
+  }
+
+  @Test
+  void aNewInstanceBringsTheCodeThatRecoversALostMajority() throws Exception {
+    all.start("a", "b", "c");
+    long before = all.store("a").put("kept", "v").revision();
+    all.crash(List.of("b", "c"));
+    Path codeFile = temp.resolve("a/recovery-code");
+    Await.until("a code", () -> Files.exists(codeFile));
+    String code = SealedFile.readText(codeFile);
+    AutoCluster impatient = all.settings.withFounders(1).withStartTimeout(Duration.ofSeconds(1));
+    assertRefused(code, impatient.withRecoveryCode("r0123456789abcdef"));
+
+    Metastore added = all.open("d", all.settings.withRecoveryCode(code));
+    assertTrue(added.put("new", "v").revision() > before + 1_000_000);
+    all.start("b", "c");
+    all.awaitMembers(3, 1);
+    assertAllHave("kept");
+    assertAllHave("new");
+    assertFalse(Files.exists(codeFile));
+    try (Stream<Path> former = Files.list(temp.resolve("b/set-aside"))) {
+      assertEquals(1, former.filter(Node::hasData).count());
+    }
+  }
+
+  @Test
+  void noClusterIsFoundedByTooFewNorBesideAnythingThatMayBeOne() throws Exception {
+    Duration brief = Duration.ofSeconds(1);
+    assertRefused("1 of the 3 instances", all.settings.withStartTimeout(brief));
+    try (ServerSocket mute = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      List<String> addresses =
+          List.of("127.0.0.1:" + FreePorts.next(), "127.0.0.1:" + mute.getLocalPort());
+      assertRefused(
+          "a cluster may run at",
+          AutoCluster.of("test", addresses).withFounders(1).withStartTimeout(brief));
+    }
+    all.open("new", all.settings.withFounders(1)).close();
+    all.open("a", all.settings.withFounders(1));
+    assertRefused("two clusters have the same token", all.settings);
+    assertRefused("another cluster token", AutoCluster.of("other", all.settings.addresses()));
+  }
+
+  private void assertRefused(String reason, AutoCluster settings) {
+    var refusal = assertThrows(RefusedException.class, () -> all.open("new", settings));
+    assertTrue(refusal.getMessage().contains(reason), refusal::getMessage);
+  }
+}

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -24,11 +25,23 @@ import org.jspecify.annotations.Nullable;
 public final class ListeningWatch implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(ListeningWatch.class.getName());
 
+  /** Number of polls in a row, of a second each, that find nothing before the thread ends. */
+  private static final int IDLE_POLLS_MAX = 30;
+
   private final Watch watch;
   private final Keys keys;
   private final WatchListener listener;
   private final CountDownLatch ended = new CountDownLatch(1);
-  // Both are written by the watch's thread, once that runs.
+  private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
+  private final ReentrantLock lock = new ReentrantLock();
+  // Guarded by lock: true while a thread reads the watch, and after the end.
+  private boolean running;
+  // Set under the lock if the watch has something new. The thread clears it before each poll.
+  private volatile boolean woken;
+  // Set at the start if the watch cannot wake its reader.
+  private volatile boolean keepsThread;
+  // The fields below are written by the watch's present thread, or before that starts.
+  private long reconnections;
   private volatile long revision;
   private volatile @Nullable WatchOutcome outcome;
 
@@ -36,7 +49,6 @@ public final class ListeningWatch implements AutoCloseable {
     this.watch = watch;
     this.keys = keys;
     this.listener = listener;
-    revision = watch.revision();
   }
 
   /**
@@ -47,28 +59,58 @@ public final class ListeningWatch implements AutoCloseable {
     Arguments.present(listener, "listener");
     Keys keys = Arguments.present(options, "options").keys();
     ListeningWatch started = new ListeningWatch(open.apply(options), keys, listener);
-    Background.start("watch-listener", started::run);
+    if (!started.watch.onActivity(started::wake)) {
+      started.keepsThread = true;
+      started.wake();
+    }
     return started;
   }
 
+  private void wake() {
+    lock.lock();
+    try {
+      woken = true;
+      if (!running) {
+        revision = watch.revision();
+        Background.start("watch-listener", this::run);
+        running = true;
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Returns true if the thread may end, because the next activity will start another one. */
+  private boolean retire() {
+    lock.lock();
+    try {
+      running = woken || keepsThread;
+      return !running;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   private void run() {
-    WatchOutcome reason;
-    try (watch) {
-      reason = deliver();
+    Thread.currentThread().setContextClassLoader(loader);
+    try {
+      deliver().ifPresent(this::end);
     } catch (RuntimeException | Error e) {
-      reason =
+      end(
           new WatchOutcome.Failed(
               e instanceof MetastoreException failure
                   ? failure
-                  : new UnavailableException(ErrorCode.OTHER, "failed unexpectedly: " + e));
+                  : new UnavailableException(ErrorCode.OTHER, "failed unexpectedly: " + e)));
     }
-    end(reason);
   }
 
-  private WatchOutcome deliver() {
-    long reconnections = 0;
-    while (true) {
+  /** Returns the reason of the watch's end; empty if the watch is only quiet. */
+  private Optional<WatchOutcome> deliver() {
+    int idlePolls = 0;
+    while (idlePolls < IDLE_POLLS_MAX || !retire()) {
+      woken = false;
       Optional<WatchEvent> event = poll();
+      idlePolls = event.isPresent() ? 0 : idlePolls + 1;
       if (watch.reconnections() != reconnections) {
         reconnections = watch.reconnections();
         call(listener::reconnected);
@@ -77,9 +119,10 @@ public final class ListeningWatch implements AutoCloseable {
       revision = watch.revision();
       Optional<WatchOutcome> reason = watch.outcome();
       if (reason.isPresent()) {
-        return reason.get();
+        return reason;
       }
     }
+    return Optional.empty();
   }
 
   private Optional<WatchEvent> poll() {
@@ -88,6 +131,7 @@ public final class ListeningWatch implements AutoCloseable {
     } catch (MetastoreException e) {
       // An interrupt that a listener has left behind does not end the watch.
       if (Thread.interrupted()) {
+        woken = true;
         return Optional.empty();
       }
       throw e;
@@ -95,6 +139,7 @@ public final class ListeningWatch implements AutoCloseable {
   }
 
   private void end(WatchOutcome reason) {
+    call(watch::close);
     outcome = reason;
     switch (reason) {
       case WatchOutcome.Closed closed -> {}
@@ -124,7 +169,12 @@ public final class ListeningWatch implements AutoCloseable {
    * that starts at the next revision misses nothing.
    */
   public long revision() {
-    return revision;
+    lock.lock();
+    try {
+      return running ? revision : watch.revision();
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** Returns the reason why the watch has ended; empty while the listener may get changes. */

@@ -191,6 +191,11 @@ final class Namespace implements Metastore {
     }
 
     @Override
+    public boolean onActivity(Runnable action) {
+      return watch.onActivity(action);
+    }
+
+    @Override
     public long reconnections() {
       return watch.reconnections();
     }

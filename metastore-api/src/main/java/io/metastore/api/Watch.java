@@ -64,6 +64,18 @@ public interface Watch extends Iterator<WatchEvent>, AutoCloseable {
     return 0;
   }
 
+  /**
+   * Sets the action that tells a reader when to {@linkplain #poll poll}, so that no thread needs to
+   * wait. The action runs when events have arrived, after a reconnection, and at the watch's end;
+   * at once if one of these has happened already. It may also run without a reason. It runs on the
+   * store's threads, so it must neither block nor throw.
+   *
+   * @return false if this watch never runs the action, as by default
+   */
+  default boolean onActivity(Runnable action) {
+    return false;
+  }
+
   /** Returns the reason why the watch ended; empty while there may be more events. */
   Optional<WatchOutcome> outcome();
 

@@ -6,8 +6,10 @@ package io.metastore.api;
  * <p><b>Order.</b> The listener gets every change once, in the order of the revisions. The changes
  * of one transaction come one after the other. {@link #ended} is the last call.
  *
- * <p><b>Thread.</b> Each watch has a thread of its own, which makes all calls, one at a time. A
- * listener may block, and may call the store. A slow listener delays only its own watch.
+ * <p><b>Thread.</b> A watch starts a thread of its own for the first call, and ends that thread
+ * after half a minute without a change. Calls come one at a time, and each sees the effects of the
+ * earlier ones. A listener may block, and may call the store. A slow listener delays only its own
+ * watch.
  *
  * <p><b>Errors.</b> Whatever a listener throws is logged, and the watch continues with the next
  * change. The change is not delivered again.

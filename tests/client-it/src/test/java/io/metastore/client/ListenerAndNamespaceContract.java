@@ -124,6 +124,32 @@ abstract class ListenerAndNamespaceContract extends LockAndElectionContract {
   }
 
   @Test
+  void quietListenerHasNoThreadAndLaterHasTheClassLoaderOfItsCreator() throws Exception {
+    Thread creator = Thread.currentThread();
+    ClassLoader former = creator.getContextClassLoader();
+    ClassLoader own = new ClassLoader(former) {};
+    CompletableFuture<ClassLoader> used = new CompletableFuture<>();
+    creator.setContextClassLoader(own);
+    try (ListeningWatch watch =
+        store
+            .namespace(below)
+            .watch(
+                Keys.all(),
+                event -> used.complete(Thread.currentThread().getContextClassLoader()))) {
+      creator.setContextClassLoader(former);
+      assertFalse(
+          Thread.getAllStackTraces().keySet().stream()
+              .anyMatch(
+                  thread ->
+                      thread.getName().endsWith("watch-listener")
+                          && own.equals(thread.getContextClassLoader())));
+      assertTrue(watch.revision() > 0);
+      store.put(below + "a", "");
+      assertEquals(own, used.get());
+    }
+  }
+
+  @Test
   void listenerIsToldOfACompaction() throws Exception {
     long first = store.put(root, "1").revision();
     store.put(root, "2");

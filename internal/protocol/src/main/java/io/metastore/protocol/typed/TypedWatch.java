@@ -14,6 +14,7 @@ import io.metastore.core.message.WatchResponse;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -23,7 +24,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watch with a stream of its own. Responses arrive on the stream's threads and wait in a bounded
+ * Watch over a {@link WatchFeed}. Responses arrive on the stream's threads and wait in a bounded
  * queue. While the queue is full, this class is not ready, and the stream keeps further events.
  */
 final class TypedWatch implements Watch {
@@ -51,6 +52,9 @@ final class TypedWatch implements Watch {
   private long arrivedBytes;
   // True once the store has confirmed the watch.
   private boolean created;
+
+  // Set by the reader. It runs without the lock.
+  private volatile Runnable onActivity = () -> {};
 
   private final boolean fromNow;
   private final boolean fragments;
@@ -187,6 +191,22 @@ final class TypedWatch implements Watch {
   }
 
   @Override
+  public boolean onActivity(Runnable action) {
+    onActivity = Objects.requireNonNull(action, "action");
+    boolean happened;
+    lock.lock();
+    try {
+      happened = !waiting.isEmpty() || outcome != null;
+    } finally {
+      lock.unlock();
+    }
+    if (happened || reconnections() > 0) {
+      action.run();
+    }
+    return true;
+  }
+
+  @Override
   public void requestProgress() {
     stream.request(
         WatchRequest.newBuilder()
@@ -229,6 +249,7 @@ final class TypedWatch implements Watch {
       lock.unlock();
     }
     onEnd.accept(this);
+    onActivity.run();
   }
 
   private void receive(WatchResponse response) {
@@ -305,6 +326,9 @@ final class TypedWatch implements Watch {
         TypedWatch.this.end(outcomeOf(response));
       } else {
         receive(response);
+        if (response.getEventsCount() > 0 || (response.getCreated() && reconnections() > 0)) {
+          onActivity.run();
+        }
       }
     }
 

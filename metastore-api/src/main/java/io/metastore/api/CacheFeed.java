@@ -148,7 +148,9 @@ final class CacheFeed {
           }
           mustList = true;
           confirmedNanos = System.nanoTime() - stalenessNanos;
-          recover(new UnavailableException(ErrorCode.OTHER, "failed unexpectedly: " + e));
+          recover(
+              Causes.with(
+                  new UnavailableException(ErrorCode.OTHER, "failed unexpectedly: " + e), e));
         }
       }
     } finally {

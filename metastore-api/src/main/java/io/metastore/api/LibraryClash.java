@@ -66,8 +66,10 @@ final class LibraryClash {
             .orElse(
                 "a class is missing or does not fit: give all of MetaStore's artifacts"
                     + " one version with metastore-bom, and exclude none of their dependencies");
-    return new RefusedException(
-        ErrorCode.OTHER,
-        explanation + "; " + (error.getMessage() == null ? causes.getLast() : error));
+    return Causes.with(
+        new RefusedException(
+            ErrorCode.OTHER,
+            explanation + "; " + (error.getMessage() == null ? causes.getLast() : error)),
+        error);
   }
 }

@@ -100,7 +100,8 @@ public final class ListeningWatch implements AutoCloseable {
           new WatchOutcome.Failed(
               e instanceof MetastoreException failure
                   ? failure
-                  : new UnavailableException(ErrorCode.OTHER, "failed unexpectedly: " + e)));
+                  : Causes.with(
+                      new UnavailableException(ErrorCode.OTHER, "failed unexpectedly: " + e), e)));
     }
   }
 

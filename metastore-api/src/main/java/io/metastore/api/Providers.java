@@ -83,8 +83,11 @@ final class Providers {
       if (e.getCause() instanceof LinkageError cause) {
         throw cause;
       }
-      throw new RefusedException(
-          ErrorCode.OTHER, module + " cannot be loaded from the module path or class path: " + e);
+      throw Causes.with(
+          new RefusedException(
+              ErrorCode.OTHER,
+              module + " cannot be loaded from the module path or class path: " + e),
+          e);
     }
   }
 

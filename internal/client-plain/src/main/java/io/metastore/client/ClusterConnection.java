@@ -9,6 +9,7 @@ import io.grpc.netty.NettySslContextChannelCredentials;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
+import io.metastore.core.task.Failures;
 import io.metastore.core.tls.TlsException;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -102,7 +103,8 @@ final class ClusterConnection implements AutoCloseable {
     try {
       return NewestSslContext.open(files);
     } catch (TlsException e) {
-      throw new RefusedException(ErrorCode.OTHER, String.valueOf(e.getMessage()));
+      throw Failures.withCause(
+          new RefusedException(ErrorCode.OTHER, String.valueOf(e.getMessage())), e);
     }
   }
 

@@ -79,6 +79,11 @@ final class EndpointFailover {
     return outage.reason();
   }
 
+  /** Returns the exception behind the {@link #obstacle()}, if there is one. For any thread. */
+  Optional<Throwable> obstacleCause() {
+    return outage.cause();
+  }
+
   void add(Traffic begun) {
     traffic.add(begun);
   }
@@ -176,7 +181,7 @@ final class EndpointFailover {
   }
 
   private void failed(EndpointChannel endpoint, Status status) {
-    outage.failed(endpoint.describe(status));
+    outage.failed(endpoint.describe(status), status.getCause());
     if (status.getCode() == Status.Code.DEADLINE_EXCEEDED
         && endpoint.isTrusted()
         && endpoint.isConnected()

@@ -12,6 +12,7 @@ import io.metastore.core.message.Member;
 import io.metastore.core.message.SnapshotResponse;
 import io.metastore.core.message.StatusRequest;
 import io.metastore.core.message.StatusResponse;
+import io.metastore.core.task.Failures;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
@@ -141,7 +142,8 @@ record MemberCalls(ClusterConnection store, ConnectOptions options) {
           new ConnectOptions(
               options.endpoints(), timeout, options.tls(), store.session().map(Session::user)));
     } catch (IOException e) {
-      throw new RefusedException(ErrorCode.OTHER, String.valueOf(e.getMessage()));
+      throw Failures.withCause(
+          new RefusedException(ErrorCode.OTHER, String.valueOf(e.getMessage())), e);
     }
   }
 }

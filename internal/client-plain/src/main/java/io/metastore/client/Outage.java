@@ -19,6 +19,7 @@ final class Outage {
   private boolean warned;
   // Read by any thread.
   private volatile @Nullable String reason;
+  private volatile @Nullable Throwable cause;
 
   /**
    * Creates the log of one connection.
@@ -34,8 +35,13 @@ final class Outage {
     beginNanos = System.nanoTime();
   }
 
-  void failed(String why) {
+  void failed(String why, @Nullable Throwable exception) {
     reason = why;
+    cause = exception;
+  }
+
+  Optional<Throwable> cause() {
+    return Optional.ofNullable(cause);
   }
 
   Optional<String> reason() {
@@ -56,6 +62,7 @@ final class Outage {
 
   void end(EndpointChannel serving) {
     reason = null;
+    cause = null;
     if (warned) {
       warned = false;
       LogLine.info(LOG).addKeyValue("endpoint", serving).log("a server is available again");

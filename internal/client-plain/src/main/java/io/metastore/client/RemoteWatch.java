@@ -89,6 +89,11 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
   }
 
   @Override
+  public Optional<Throwable> obstacleCause() {
+    return failover.obstacleCause();
+  }
+
+  @Override
   public void close() {
     ended = true;
     connection.execute(this::stop);

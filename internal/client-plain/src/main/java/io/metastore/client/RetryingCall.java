@@ -12,6 +12,7 @@ import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
+import io.metastore.core.task.Failures;
 import io.metastore.protocol.typed.RestoreHeader;
 import java.time.Duration;
 import java.util.HashMap;
@@ -172,10 +173,12 @@ final class RetryingCall<Q, R> implements EndpointFailover.Traffic {
       answer.completeExceptionally(MetastoreException.of(ErrorCode.NOT_CAPABLE));
     } else if (attempts.isEmpty() || !memberFailed) {
       ErrorCode code = StatusErrors.code(status);
+      // gRPC tells only a probe why there is no connection, not a call that waits for one.
+      Throwable obstacle = failed.sent ? null : failover.obstacleCause().orElse(null);
       answer.completeExceptionally(
           turnedAway
               ? new UnavailableException(code, code.text())
-              : StatusErrors.of(status, failed.sent));
+              : Failures.withCause(StatusErrors.of(status, failed.sent), obstacle));
     }
   }
 

@@ -6,6 +6,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.api.error.UnknownOutcomeException;
 import io.metastore.core.message.WatchResponse;
+import io.metastore.core.task.Failures;
 import java.nio.channels.ClosedChannelException;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -32,6 +33,10 @@ final class StatusErrors {
    * @param sent whether the request was sent and may have been executed
    */
   static MetastoreException of(Status status, boolean sent) {
+    return Failures.withCause(classify(status, sent), status.getCause());
+  }
+
+  private static MetastoreException classify(Status status, boolean sent) {
     ErrorCode code = code(status);
     String message = message(status);
     MetastoreException failure = MetastoreException.of(code, message);

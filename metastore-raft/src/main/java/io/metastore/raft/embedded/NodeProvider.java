@@ -14,6 +14,7 @@ import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.backup.snapshot.SnapshotFile;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.message.MemberListRequest;
+import io.metastore.core.task.Failures;
 import io.metastore.core.tls.KeyFiles;
 import io.metastore.core.tls.TlsOptions;
 import io.metastore.core.tls.TrustOptions;
@@ -97,9 +98,10 @@ public final class NodeProvider implements EmbeddedProvider {
           new MemberRestore(options.member().name(), directory, options.engine(), options.cluster())
               .run(snapshot.contents(), revisionBump);
     } catch (StartException e) {
-      throw refused(String.valueOf(e.getMessage()));
+      throw Failures.withCause(refused(String.valueOf(e.getMessage())), e);
     } catch (IOException e) {
-      throw refused("file: " + file + " cannot be restored: " + FileErrors.describe(e));
+      throw Failures.withCause(
+          refused("file: " + file + " cannot be restored: " + FileErrors.describe(e)), e);
     }
   }
 
@@ -126,9 +128,9 @@ public final class NodeProvider implements EmbeddedProvider {
         throw e;
       }
     } catch (StartException e) {
-      throw refused(String.valueOf(e.getMessage()));
+      throw Failures.withCause(refused(String.valueOf(e.getMessage())), e);
     } catch (IOException e) {
-      throw refused("no temporary directory: " + e.getMessage());
+      throw Failures.withCause(refused("no temporary directory: " + e.getMessage()), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw MetastoreException.of(ErrorCode.CANCELED);

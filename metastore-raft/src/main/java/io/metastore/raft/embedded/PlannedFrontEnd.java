@@ -3,6 +3,7 @@ package io.metastore.raft.embedded;
 import io.metastore.api.OpenOptions;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
+import io.metastore.core.task.Failures;
 import io.metastore.raft.InstalledEngines;
 import io.metastore.raft.Node;
 import io.metastore.raft.embedded.FrontEndProvider.FrontEnd;
@@ -52,7 +53,8 @@ record PlannedFrontEnd(FrontEndProvider provider, InetSocketAddress address) {
                           + " needs the artifact metastore-embedded in place of metastore-raft,"
                           + " or metastore-app beside it"));
     } catch (ServiceConfigurationError e) {
-      throw refused(need + " needs code that cannot be loaded: " + InstalledEngines.reason(e));
+      throw Failures.withCause(
+          refused(need + " needs code that cannot be loaded: " + InstalledEngines.reason(e)), e);
     }
   }
 

@@ -21,7 +21,9 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -92,6 +94,20 @@ final class WrongTlsTest {
         int unused = client.getInputStream().read();
       } catch (IOException e) {
         // The test has ended, or the client has left.
+      }
+    }
+  }
+
+  @Test
+  void failedHandshakeIsTheCause() {
+    try (Metastore store = connect("https")) {
+      for (Executable call :
+          List.<Executable>of(
+              () -> store.get("k"), () -> store.put("k", ""), () -> store.watch(Keys.all()))) {
+        Await.until(
+            "the cause",
+            () ->
+                assertThrows(UnavailableException.class, call).getCause() instanceof SSLException);
       }
     }
   }

@@ -5,6 +5,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.api.error.UnknownOutcomeException;
 import io.metastore.api.storage.StorageException;
+import io.metastore.core.task.Failures;
 import io.metastore.protocol.logging.LogLine;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -38,14 +39,14 @@ final class Responses {
       return answer.get(timeout.plus(GRACE).toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof MetastoreException failure) {
-        throw failure.withCallerTrace();
+        throw Failures.withCause(failure.withCallerTrace(), failure.getCause());
       }
-      throw unexpected(e.getCause());
+      throw Failures.withCause(unexpected(e.getCause()), e.getCause());
     } catch (TimeoutException e) {
       throw MetastoreException.of(ErrorCode.TIMEOUT);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw MetastoreException.of(ErrorCode.CANCELED);
+      throw Failures.withCause(MetastoreException.of(ErrorCode.CANCELED), e);
     }
   }
 
@@ -71,7 +72,8 @@ final class Responses {
     } catch (UnknownOutcomeException e) {
       throw e.code() == ErrorCode.CANCELED
           ? e
-          : new UnavailableException(e.code(), String.valueOf(e.getMessage()));
+          : Failures.withCause(
+              new UnavailableException(e.code(), String.valueOf(e.getMessage())), e.getCause());
     }
   }
 }

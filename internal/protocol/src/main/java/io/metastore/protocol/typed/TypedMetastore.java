@@ -30,6 +30,7 @@ import io.metastore.core.message.LeaseRevokeRequest;
 import io.metastore.core.message.LeaseTimeToLiveRequest;
 import io.metastore.core.message.LeaseTimeToLiveResponse;
 import io.metastore.core.message.TxnResponse;
+import io.metastore.core.task.Failures;
 import io.metastore.core.task.TaskScope;
 import java.net.URI;
 import java.time.Duration;
@@ -384,8 +385,10 @@ public final class TypedMetastore implements Metastore {
     }
     Optional<Throwable> failure = failure();
     if (failure.isPresent()) {
-      throw new RefusedException(
-          ErrorCode.STOPPED, "the store has stopped because of a failure: " + failure.get());
+      throw Failures.withCause(
+          new RefusedException(
+              ErrorCode.STOPPED, "the store has stopped because of a failure: " + failure.get()),
+          failure.get());
     }
   }
 }

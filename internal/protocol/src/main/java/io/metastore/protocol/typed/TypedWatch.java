@@ -11,6 +11,7 @@ import io.metastore.core.message.Event;
 import io.metastore.core.message.WatchProgressRequest;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
+import io.metastore.core.task.Failures;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.NoSuchElementException;
@@ -92,9 +93,11 @@ final class TypedWatch implements Watch {
   void awaitStart(Duration timeout) {
     try {
       if (fromNow && !await(timeout.toNanos(), () -> created || outcome != null)) {
-        throw new UnavailableException(
-            ErrorCode.TIMEOUT,
-            "the watch has not begun in time" + stream.obstacle().map(": "::concat).orElse(""));
+        throw Failures.withCause(
+            new UnavailableException(
+                ErrorCode.TIMEOUT,
+                "the watch has not begun in time" + stream.obstacle().map(": "::concat).orElse("")),
+            stream.obstacleCause().orElse(null));
       }
     } catch (MetastoreException e) {
       close();
@@ -145,7 +148,7 @@ final class TypedWatch implements Watch {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw MetastoreException.of(ErrorCode.CANCELED);
+      throw Failures.withCause(MetastoreException.of(ErrorCode.CANCELED), e);
     }
   }
 

@@ -23,4 +23,9 @@ public interface WatchFeed {
   default Optional<String> obstacle() {
     return Optional.empty();
   }
+
+  /** Returns the exception that keeps the feed from a server; empty if none is known. */
+  default Optional<Throwable> obstacleCause() {
+    return Optional.empty();
+  }
 }

@@ -7,6 +7,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettySslContextChannelCredentials;
 import io.metastore.api.ConnectOptions;
+import io.metastore.api.RemoteSetup;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import io.metastore.core.task.Failures;
@@ -59,13 +60,18 @@ final class ClusterConnection implements AutoCloseable {
   private volatile boolean closed;
 
   ClusterConnection(ConnectOptions options) {
+    this(RemoteSetup.of(options));
+  }
+
+  ClusterConnection(RemoteSetup setup) {
+    ConnectOptions options = setup.options();
     tls = options.endpoints().getFirst().getScheme().equals("https") ? open(options.tls()) : null;
     // One thread is enough: it only moves messages, and callers wait on their own threads.
     loop =
         new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("metastore-client", true), NioIoHandler.newFactory());
     Duration timeout = options.requestTimeout();
-    session = options.user().map(user -> new Session(this, user, timeout)).orElse(null);
+    session = UserSource.of(setup).map(user -> new Session(this, user, timeout)).orElse(null);
     alternatives = options.endpoints().size() > 1 || options.followsMembers();
     endpoints = new EndpointList(this, options);
     failover = new EndpointFailover(this, endpoints, timeout);

@@ -1,7 +1,7 @@
 package io.metastore.client;
 
 import io.grpc.MethodDescriptor;
-import io.metastore.api.ConnectOptions;
+import io.metastore.api.RemoteSetup;
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.CompactionResponse;
 import io.metastore.core.message.DeleteRangeRequest;
@@ -44,9 +44,9 @@ final class GrpcPort implements StorePort, AutoCloseable {
   private final ClusterConnection connection;
   private final AdminPort admin;
 
-  GrpcPort(ConnectOptions options) {
-    connection = new ClusterConnection(options);
-    admin = new GrpcAdminPort(connection, new MemberCalls(connection, options));
+  GrpcPort(RemoteSetup setup) {
+    connection = new ClusterConnection(setup);
+    admin = new GrpcAdminPort(connection, new MemberCalls(connection, setup.options()));
   }
 
   /** Returns the URLs of the present endpoints. */

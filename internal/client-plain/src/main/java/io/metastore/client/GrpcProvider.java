@@ -3,6 +3,7 @@ package io.metastore.client;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
 import io.metastore.api.RemoteProvider;
+import io.metastore.api.RemoteSetup;
 import io.metastore.protocol.typed.TypedMetastore;
 import java.util.concurrent.CompletableFuture;
 
@@ -13,10 +14,15 @@ public final class GrpcProvider implements RemoteProvider {
 
   @Override
   public Metastore connect(ConnectOptions options) {
-    GrpcPort port = new GrpcPort(options);
+    return connectWith(RemoteSetup.of(options));
+  }
+
+  @Override
+  public Metastore connectWith(RemoteSetup setup) {
+    GrpcPort port = new GrpcPort(setup);
     return new TypedMetastore(
         port,
-        options.requestTimeout(),
+        setup.options().requestTimeout(),
         port::endpoints,
         // Never completes: a remote store has no final failure, as its servers may come back.
         new CompletableFuture<>(),

@@ -131,7 +131,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
     } else if (connection.session().isEmpty()) {
       open(Session.NO_TOKEN, false);
     } else {
-      openWith(connection.session().get().token(), false);
+      openWith(connection.session().get().tokenForWatch(null), false);
     }
   }
 
@@ -276,7 +276,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
         return false;
       }
       dropStream();
-      openWith(connection.session().get().tokenAfter(shared.token()), true);
+      openWith(connection.session().get().tokenForWatch(shared.token()), true);
       return true;
     }
 

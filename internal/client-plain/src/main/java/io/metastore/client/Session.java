@@ -6,7 +6,9 @@ import io.metastore.api.ConnectOptions.User;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
+import io.metastore.api.error.UnavailableException;
 import io.metastore.core.message.AuthenticateRequest;
+import io.metastore.protocol.logging.LogLine;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -14,6 +16,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Owner of a user's token, which calls, watches and probes share. Thread-safe; never blocks.
@@ -30,13 +34,21 @@ final class Session {
   /** A login checks a password, which may take longer than a short request timeout. */
   private static final Duration TIMEOUT_MIN = Duration.ofSeconds(5);
 
+  /** Time between the logins of waiting watches. Servers lock out a client that fails often. */
+  private static final Duration WATCH_PAUSE = Duration.ofSeconds(5);
+
+  private static final Logger LOG = LoggerFactory.getLogger(Session.class);
+
   private static final Set<ErrorCode> WRONG_USER =
       Set.of(ErrorCode.AUTH_FAILED, ErrorCode.NO_PASSWORD_USER);
 
   private final ClusterConnection connection;
   private final Duration timeout;
   private final LoopTimer renewal;
-  private volatile User user;
+  private volatile UserSource source;
+  // Both belong to the event loop: why and when the last login has failed, with a supplied user.
+  private @Nullable MetastoreException setback;
+  private long setbackNanos;
 
   private final ReentrantLock lock = new ReentrantLock();
   // The fields below are written with the lock. The token is null until the first login.
@@ -44,10 +56,10 @@ final class Session {
   private volatile @Nullable CompletableFuture<String> login;
   private volatile boolean passwordRefused;
 
-  Session(ClusterConnection connection, User user, Duration requestTimeout) {
+  Session(ClusterConnection connection, UserSource source, Duration requestTimeout) {
     this.connection = connection;
     this.timeout = Comparators.max(requestTimeout, TIMEOUT_MIN);
-    this.user = user;
+    this.source = source;
     renewal = new LoopTimer(connection);
   }
 
@@ -63,14 +75,15 @@ final class Session {
     };
   }
 
+  /** Returns the user. Unlike the other methods, this one may block. */
   User user() {
-    return user;
+    return source.user();
   }
 
   /** Takes a changed password for further logins, if it is this user's. */
   void passwordChanged(String name, String password) {
-    if (name.equals(user.name())) {
-      user = new User(name, password);
+    if (source.fixed() && name.equals(user().name())) {
+      source = UserSource.of(new User(name, password));
     }
   }
 
@@ -148,8 +161,49 @@ final class Session {
     }
   }
 
+  /**
+   * Returns the token for a watch, on the event loop. A supplier may learn a new password late. So
+   * with a supplier, no failure is a refusal, which would end the watch.
+   *
+   * @param refused the token that a server has refused; null for none
+   */
+  CompletableFuture<String> tokenForWatch(@Nullable String refused) {
+    String known = token;
+    if (known != null && refused == null) {
+      return CompletableFuture.completedFuture(known);
+    }
+    if (setback != null && System.nanoTime() - setbackNanos < WATCH_PAUSE.toNanos()) {
+      return CompletableFuture.failedFuture(setback);
+    }
+    CompletableFuture<String> next = new CompletableFuture<>();
+    var unused =
+        tokenAfter(refused)
+            .whenComplete(
+                (issued, failure) -> {
+                  if (failure == null) {
+                    next.complete(issued);
+                  } else {
+                    next.completeExceptionally(setback == null ? failure : setback);
+                  }
+                });
+    return next;
+  }
+
   private void logIn(CompletableFuture<String> next) {
-    User own = user;
+    var unused =
+        source
+            .fetch(connection, timeout)
+            .whenComplete(
+                (user, failure) -> {
+                  if (failure == null) {
+                    logIn(user, next);
+                  } else {
+                    failLogin(next, failure, false);
+                  }
+                });
+  }
+
+  private void logIn(User own, CompletableFuture<String> next) {
     AuthenticateRequest request =
         AuthenticateRequest.newBuilder().setName(own.name()).setPassword(own.password()).build();
     var unused =
@@ -166,15 +220,29 @@ final class Session {
                       connection.failover().loggedIn();
                     }
                     endLogin(issued, false);
+                    setback = null;
                     renewal.cancel();
                     TokenLife.half(issued, Instant.now())
                         .ifPresent(wait -> renewal.set(wait, () -> renew(issued)));
                     next.complete(issued);
                   } else {
-                    endLogin(token, passwordRefused || WRONG_USER.contains(code));
-                    next.completeExceptionally(failure);
+                    failLogin(next, failure, WRONG_USER.contains(code));
                   }
                 });
+  }
+
+  private void failLogin(CompletableFuture<String> next, Throwable failure, boolean wrongUser) {
+    if (!source.fixed() && !connection.isClosed()) {
+      if (setback == null) {
+        LogLine.warn(LOG)
+            .addKeyValue("because", failure.getMessage())
+            .log("login has failed; the next login asks the supplier of credentials again");
+      }
+      setback = new UnavailableException(ErrorCode.OTHER, String.valueOf(failure.getMessage()));
+      setbackNanos = System.nanoTime();
+    }
+    endLogin(token, passwordRefused || wrongUser);
+    next.completeExceptionally(failure);
   }
 
   private void endLogin(@Nullable String newest, boolean refused) {

@@ -1,0 +1,76 @@
+package io.metastore.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.metastore.api.AccessControl;
+import io.metastore.api.ConnectOptions;
+import io.metastore.api.ConnectOptions.User;
+import io.metastore.api.Keys;
+import io.metastore.api.Metastore;
+import io.metastore.api.RemoteProvider;
+import io.metastore.api.RemoteSetup;
+import io.metastore.api.Watch;
+import io.metastore.api.WatchOptions;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.RefusedException;
+import io.metastore.api.error.UnavailableException;
+import io.metastore.testkit.Await;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Tests of a client with a supplier of credentials. */
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class CredentialsTest {
+  @Test
+  @Tag("long")
+  void callsAndWatchesFollowAPasswordThatTheSupplierLearnsLate() {
+    AtomicReference<User> user = new AtomicReference<>();
+    try (Metastore server = Patient.openServer();
+        Metastore store =
+            RemoteSetup.of(Patient.to(server.endpoints().getFirst().toString()))
+                .withCredentials(user::get)
+                .connect()) {
+      AccessControl access = server.admin().access();
+      access.addUser("root", "old");
+      access.grantRole("root", "root");
+      access.enable();
+      assertInstanceOf(
+          NullPointerException.class,
+          assertThrows(UnavailableException.class, () -> store.put("k", "")).getCause());
+      user.set(new User("root", "old"));
+      // Repeated, because a call may share a login that has begun before the change.
+      long first = Await.answer("the first login", () -> store.put("k", "1")).revision();
+
+      access.changePassword("root", "new");
+      try (Warnings warnings = new Warnings();
+          Watch watch = store.watch(WatchOptions.of(Keys.all()).from(first))) {
+        var unused = warnings.await(ErrorCode.AUTH_FAILED.text());
+        assertEquals(
+            ErrorCode.AUTH_FAILED,
+            assertThrows(RefusedException.class, () -> store.get("k")).code());
+        user.set(new User("root", "new"));
+        var entry = Await.answer("the next login", () -> store.get("k"));
+        assertEquals("1", entry.orElseThrow().valueText());
+        assertEquals(first, watch.next().revision());
+      }
+    }
+  }
+
+  @Test
+  void supplierIsNeverIgnored() {
+    ConnectOptions options = ConnectOptions.to("http://127.0.0.1:1");
+    User user = new User("a", "b");
+    RemoteSetup withUser = RemoteSetup.of(options.asUser("a", "b"));
+    assertThrows(IllegalArgumentException.class, () -> withUser.withCredentials(() -> user));
+    RemoteProvider older =
+        any -> {
+          throw new AssertionError("connected without the supplier");
+        };
+    RemoteSetup setup = RemoteSetup.of(options).withCredentials(() -> user);
+    assertThrows(RefusedException.class, () -> older.connectWith(setup));
+  }
+}

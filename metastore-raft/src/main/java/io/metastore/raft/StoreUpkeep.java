@@ -137,8 +137,7 @@ final class StoreUpkeep {
     countIndexer.start(scope, applyLoop::applyMaintenance);
     new KeyIndexer(views::acquire, views.operations(), System::nanoTime)
         .start(scope, applyLoop::applyMaintenance);
-    new StoreMaintenance(
-            store, log::status, () -> views.state().revision(), quota, options.metrics())
+    new StoreMaintenance(store, log::status, views, quota, options.metrics())
         .start(options.maintenance(), contents, log::leadsReplicas, scope);
   }
 

@@ -3,8 +3,10 @@ package io.metastore.raft.maintenance;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.MetadataStore;
+import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.compact.AutoCompaction;
 import io.metastore.core.compact.PeriodicCompaction;
+import io.metastore.core.compact.RecordedAges;
 import io.metastore.core.compact.RevisionCompaction;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.consensus.NodeMetrics;
@@ -24,7 +26,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,26 +45,25 @@ public final class StoreMaintenance {
   private static final Duration QUOTA_INTERVAL = Duration.ofMillis(200);
   private static final Duration TIMEOUT = Duration.ofSeconds(7);
 
+  /** Soon, for members that run only briefly, but after watchers have had time to reconnect. */
+  private static final Duration FIRST_COMPACTION_CHECK = Duration.ofSeconds(30);
+
   private final MetadataStore store;
   private final Supplier<ConsensusStatus> consensus;
-  private final LongSupplier revision;
+  private final PublishedViews views;
   private final Quota quota;
   private final NodeMetrics metrics;
 
-  /**
-   * Creates the maintenance without starting it.
-   *
-   * @param revision the store's current revision
-   */
+  /** Creates the maintenance without starting it. */
   public StoreMaintenance(
       MetadataStore store,
       Supplier<ConsensusStatus> consensus,
-      LongSupplier revision,
+      PublishedViews views,
       Quota quota,
       NodeMetrics metrics) {
     this.store = store;
     this.consensus = consensus;
-    this.revision = revision;
+    this.views = views;
     this.quota = quota;
     this.metrics = metrics;
   }
@@ -83,10 +83,9 @@ public final class StoreMaintenance {
       scope.forkPlatform("content-size", () -> contents.run(quota));
       scope.fork("quota", () -> watchQuota(leadsReplicas));
     }
+    // A platform thread, because it searches the engine for old revisions.
     policy(options)
-        .ifPresent(
-            policy ->
-                scope.forkEvery("auto-compaction", policy.interval(), () -> compactIfDue(policy)));
+        .ifPresent(policy -> scope.forkPlatform("auto-compaction", () -> compactLoop(policy)));
     if (options.disarmNoSpace()) {
       scope.fork("disarm", Ticks.every(ALARM_INTERVAL, this::disarmIfBelowQuota));
     }
@@ -96,16 +95,27 @@ public final class StoreMaintenance {
     if (options.compactionPeriod().isPositive()) {
       return Optional.of(
           new PeriodicCompaction(
-              options.compactionPeriod(), revision.getAsLong(), System.nanoTime()));
+              options.compactionPeriod(),
+              views.state().revision(),
+              System.nanoTime(),
+              new RecordedAges(views::acquire)));
     }
     return options.compactionRevisions() > 0
         ? Optional.of(new RevisionCompaction(options.compactionRevisions()))
         : Optional.empty();
   }
 
+  private void compactLoop(AutoCompaction policy) throws InterruptedException {
+    TaskScope.pause(Math.min(policy.interval().toNanos(), FIRST_COMPACTION_CHECK.toNanos()));
+    while (true) {
+      compactIfDue(policy);
+      TaskScope.pause(policy.interval().toNanos());
+    }
+  }
+
   private void compactIfDue(AutoCompaction policy) throws InterruptedException {
     OptionalLong due =
-        policy.tick(revision.getAsLong(), consensus.get().isLeader(), System.nanoTime());
+        policy.tick(views.state().revision(), consensus.get().isLeader(), System.nanoTime());
     if (due.isPresent()) {
       compact(policy, due.getAsLong());
     }

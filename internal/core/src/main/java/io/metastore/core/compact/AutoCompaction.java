@@ -10,7 +10,7 @@ import java.util.OptionalLong;
  * <p>Belongs to one thread.
  */
 public sealed interface AutoCompaction permits PeriodicCompaction, RevisionCompaction {
-  /** Returns the time between two calls of {@link #tick}. */
+  /** Returns the time between two calls of {@link #tick}. The first call may come sooner. */
   Duration interval();
 
   /**

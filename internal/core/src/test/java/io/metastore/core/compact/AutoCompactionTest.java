@@ -8,6 +8,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests of automatic compaction. Ten revisions are written between two ticks. */
 final class AutoCompactionTest {
+  private static final PeriodicCompaction.Past NO_PAST = (steps, step) -> OptionalLong.empty();
+
   private long now = 17;
   private long revision = 1;
 
@@ -27,7 +29,7 @@ final class AutoCompactionTest {
 
   @Test
   void aShortPeriodIsCompactedOncePerPeriod() {
-    AutoCompaction policy = new PeriodicCompaction(Duration.ofMinutes(10), revision, now);
+    AutoCompaction policy = new PeriodicCompaction(Duration.ofMinutes(10), revision, now, NO_PAST);
     assertEquals(Duration.ofMinutes(1), policy.interval());
     assertEquals(OptionalLong.of(1), tickAfter(policy, 9), "the revision of 10 minutes ago");
     policy.compacted(1, now);
@@ -36,14 +38,14 @@ final class AutoCompactionTest {
 
   @Test
   void aPeriodOfAFewNanosecondsIsAllowed() {
-    AutoCompaction policy = new PeriodicCompaction(Duration.ofNanos(9), revision, now);
+    AutoCompaction policy = new PeriodicCompaction(Duration.ofNanos(9), revision, now, NO_PAST);
     assertEquals(Duration.ofNanos(1), policy.interval());
     assertEquals(OptionalLong.of(1), tickAfter(policy, 8));
   }
 
   @Test
   void aLongPeriodIsCompactedEveryHourAfterTheFirstPeriod() {
-    AutoCompaction policy = new PeriodicCompaction(Duration.ofHours(5), revision, now);
+    AutoCompaction policy = new PeriodicCompaction(Duration.ofHours(5), revision, now, NO_PAST);
     assertEquals(Duration.ofMinutes(6), policy.interval());
     assertEquals(OptionalLong.of(1), tickAfter(policy, 49));
     policy.compacted(1, now);
@@ -52,7 +54,7 @@ final class AutoCompactionTest {
 
   @Test
   void aFailedCompactionIsRepeatedAtTheNextTick() {
-    AutoCompaction policy = new PeriodicCompaction(Duration.ofMinutes(10), revision, now);
+    AutoCompaction policy = new PeriodicCompaction(Duration.ofMinutes(10), revision, now, NO_PAST);
     assertEquals(OptionalLong.of(1), tickAfter(policy, 9));
     assertEquals(OptionalLong.of(1), tick(policy, true));
     assertEquals(OptionalLong.of(11), tick(policy, true));
@@ -60,7 +62,7 @@ final class AutoCompactionTest {
 
   @Test
   void aFollowerOnlyTakesNotes() {
-    AutoCompaction policy = new PeriodicCompaction(Duration.ofMinutes(10), revision, now);
+    AutoCompaction policy = new PeriodicCompaction(Duration.ofMinutes(10), revision, now, NO_PAST);
     for (int i = 0; i < 15; i++) {
       assertEquals(OptionalLong.empty(), tick(policy, false));
     }

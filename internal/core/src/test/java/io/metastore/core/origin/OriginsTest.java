@@ -3,6 +3,7 @@ package io.metastore.core.origin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageOptions;
@@ -18,7 +19,9 @@ import io.metastore.core.apply.LocalProposals;
 import io.metastore.core.apply.StateMachine;
 import io.metastore.core.backup.store.StoreSource;
 import io.metastore.core.backup.store.StoreWriter;
+import io.metastore.core.compact.PeriodicCompaction;
 import io.metastore.core.compact.PurgeStep;
+import io.metastore.core.compact.RecordedAges;
 import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.CompactionRequest;
@@ -39,11 +42,13 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -175,6 +180,24 @@ final class OriginsTest {
     return Proposal.newBuilder()
         .setMember(MemberCommand.newBuilder().setVersion(version.record()))
         .build();
+  }
+
+  @Test
+  void memberThatHasJustStartedCompactsByTheRecordedTimes() throws IOException {
+    Store store = storeAt(1);
+    var key = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k"));
+    Proposal write = Proposal.newBuilder().setPut(key).build();
+    var ages = new RecordedAges(store.machine::acquire);
+    var policy = new PeriodicCompaction(Duration.ofSeconds(20), 1, 0, ages);
+    for (long revision = 2; revision <= 50; revision++) {
+      store.apply(START + revision * 1_000_000, write);
+      OptionalLong old = revision < 24 ? OptionalLong.empty() : OptionalLong.of(revision - 22);
+      assertEquals(old, policy.tick(revision, true, 0));
+    }
+    store.apply(2 * START, write);
+    assertEquals(OptionalLong.of(30), policy.tick(51, true, 0), "despite a jump of the clock");
+    store.compact(30);
+    assertEquals(OptionalLong.empty(), policy.tick(51, true, 0));
   }
 
   @Test

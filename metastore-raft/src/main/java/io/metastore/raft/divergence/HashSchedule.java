@@ -2,7 +2,11 @@ package io.metastore.raft.divergence;
 
 import io.metastore.raft.options.DivergenceOptions;
 
-/** Times at which the leader lets all members hash their whole stores. Belongs to one task. */
+/**
+ * Times at which the leader lets all members hash their whole stores. The intervals count from 1970
+ * by the wall clock, so neither a restart nor an election begins them again. A jump of that clock
+ * costs one more check. Belongs to one task.
+ */
 public final class HashSchedule {
   private final DivergenceOptions options;
   private long lastNanos;
@@ -11,7 +15,7 @@ public final class HashSchedule {
   /**
    * Creates the schedule.
    *
-   * @param nowNanos time from which the interval counts
+   * @param nowNanos time since 1970
    * @param compactedRevision present compaction mark
    */
   public HashSchedule(DivergenceOptions options, long nowNanos, long compactedRevision) {
@@ -25,13 +29,10 @@ public final class HashSchedule {
    * what the last one did.
    */
   public boolean isDue(long nowNanos, long compactedRevision) {
-    boolean interval =
-        options.wholeInterval().isPositive()
-            && nowNanos - lastNanos >= options.wholeInterval().toNanos();
+    long length = options.wholeInterval().toNanos();
+    boolean interval = length > 0 && nowNanos / length != lastNanos / length;
     boolean compacted = options.afterCompaction() && compactedRevision > lastCompaction;
-    if (interval) {
-      lastNanos = nowNanos;
-    }
+    lastNanos = nowNanos;
     lastCompaction = compactedRevision;
     return interval || compacted;
   }

@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,7 +80,7 @@ public final class StoreGuard {
     this.hashes = checks.hashes();
     this.tables = checks.tables();
     this.schedule =
-        new HashSchedule(options, System.nanoTime(), parts.views().state().compactedRevision());
+        new HashSchedule(options, wallNanos(), parts.views().state().compactedRevision());
     this.check = checks.check();
   }
 
@@ -103,7 +104,7 @@ public final class StoreGuard {
   /** Compares this member's store. Returns true if it is the wrong one. */
   private boolean check() {
     StoreState state = parts.views().state();
-    boolean due = schedule.isDue(System.nanoTime(), state.compactedRevision());
+    boolean due = schedule.isDue(wallNanos(), state.compactedRevision());
     if ((hashes.takeRequest() || due) && parts.log().status().isLeader()) {
       hashes.choose(state.revision());
     }
@@ -111,6 +112,10 @@ public final class StoreGuard {
         .run(members.configuration().members(), state.revision())
         .filter(this::report)
         .isPresent();
+  }
+
+  private static long wallNanos() {
+    return TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
   }
 
   /** Reports a difference. Returns true if this member's store is the wrong one. */

@@ -21,11 +21,11 @@ final class HashScheduleTest {
   }
 
   @Test
-  void intervalCountsFromTheLastTime() {
+  void intervalDoesNotCountFromTheStart() {
     HashSchedule schedule = schedule(INTERVAL, false);
-    assertFalse(schedule.isDue(4 + INTERVAL.toNanos(), 10));
-    assertTrue(schedule.isDue(5 + INTERVAL.toNanos(), 10));
-    assertFalse(schedule.isDue(4 + 2 * INTERVAL.toNanos(), 10));
+    assertFalse(schedule.isDue(INTERVAL.toNanos() - 1, 10));
+    assertTrue(schedule.isDue(INTERVAL.toNanos(), 10));
+    assertFalse(schedule.isDue(2 * INTERVAL.toNanos() - 1, 10));
   }
 
   @Test

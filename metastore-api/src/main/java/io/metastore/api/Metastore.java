@@ -389,8 +389,8 @@ public interface Metastore extends AutoCloseable {
    * key gets a lease of its own, which the next such put of the key revokes. With authentication,
    * the user must be allowed to read the key too.
    *
-   * @param ttl rounded up to seconds; the store raises a TTL that is too short, and its elections
-   *     extend the time
+   * @param ttl rounded up to seconds; the store raises a TTL that is too short. The time goes on
+   *     when the leader changes, except in etcd. It stands still while there is no leader
    * @throws IllegalArgumentException if the TTL is not positive, or the put has a lease
    */
   default PutResult put(Put put, Duration ttl) {

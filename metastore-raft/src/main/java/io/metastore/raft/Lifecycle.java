@@ -12,6 +12,7 @@ import io.metastore.raft.options.RemovedException;
 import io.metastore.raft.options.StartException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -35,6 +36,8 @@ import org.slf4j.LoggerFactory;
  */
 final class Lifecycle {
   private static final Logger LOG = LoggerFactory.getLogger(Lifecycle.class);
+
+  private static final Duration CHECKPOINTS_MAX = Duration.ofSeconds(3);
 
   private final String name;
   private final Path directory;
@@ -109,6 +112,7 @@ final class Lifecycle {
 
   /** Plans the steps of the shutdown, in the order in which they run. */
   private void planShutdown(NodeLogListener listener) {
+    closing.plan("lease checkpoints", this::checkpointLeases);
     closing.plan(
         "leadership",
         () -> {
@@ -174,6 +178,14 @@ final class Lifecycle {
       failure.ifPresentOrElse(closed::completeExceptionally, () -> closed.complete(null));
     } catch (RuntimeException | Error e) {
       closed.completeExceptionally(e);
+    }
+  }
+
+  private void checkpointLeases() throws InterruptedException {
+    if (replication.log().hasQuorum() && !clients.leaseExpirer().checkpointAll(CHECKPOINTS_MAX)) {
+      LogLine.info(LOG)
+          .addKeyValue("name", name)
+          .log("stopping before the time left of all leases is recorded, some may end late");
     }
   }
 

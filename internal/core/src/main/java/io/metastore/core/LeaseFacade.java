@@ -24,6 +24,7 @@ import io.metastore.core.mvcc.LeaseTable;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.ReplyRoom;
 import io.metastore.core.reply.LargeReplies;
+import io.metastore.protocol.FixedTermGrants;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -93,10 +94,12 @@ final class LeaseFacade {
         request.getID() == 0
             ? ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE)
             : request.getID();
-    return LeaseGrantRequest.newBuilder()
-        .setID(id)
-        .setTTL(Math.max(request.getTTL(), ttlSecondsMin))
-        .build();
+    LeaseGrantRequest filled =
+        LeaseGrantRequest.newBuilder()
+            .setID(id)
+            .setTTL(Math.max(request.getTTL(), ttlSecondsMin))
+            .build();
+    return FixedTermGrants.isMarked(request) ? FixedTermGrants.mark(filled) : filled;
   }
 
   CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request, Duration timeout) {

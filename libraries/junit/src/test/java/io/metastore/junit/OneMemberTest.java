@@ -55,6 +55,25 @@ class OneMemberTest {
   }
 
   @Test
+  void restartKeepsTheAgeOfALeaseThatNobodyRenews(TestStore store, Metastore client) {
+    TestMember member = store.members().getFirst();
+    Duration ttl = Duration.ofHours(10);
+    Duration age = Duration.ofHours(4);
+    boolean kept = false;
+    // A disk that stalls makes the member forget the skipped time, so there are several attempts.
+    for (int attempt = 0; !kept && attempt < 10; attempt++) {
+      Patient.put(client, "/ready", "1");
+      long lease = client.grantLease(0, ttl);
+      assertTrue(client.leaseStatus(lease).isPresent());
+      store.skipLeaseTime(age);
+      member.restart();
+      Patient.put(client, "/ready", "2");
+      kept = client.leaseStatus(lease).orElseThrow().remaining().toHours() <= 6;
+    }
+    assertTrue(kept);
+  }
+
+  @Test
   void endlessTimeCanBeSkipped(TestStore store, Metastore client) {
     long lease = client.grantLease(0, Duration.ofDays(365));
     long revision = client.put(Put.of("/yearly", "1").withLease(lease)).revision();

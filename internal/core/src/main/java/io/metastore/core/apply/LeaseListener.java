@@ -7,8 +7,8 @@ import java.util.List;
 @FunctionalInterface
 public interface LeaseListener {
   /**
-   * Called when leases were granted or revoked. Runs on the apply thread, after the effects are
-   * published and before the commands are answered. Must not block or throw.
+   * Called when leases have changed. Runs on the apply thread, after the effects are published and
+   * before the commands are answered. Must not block or throw.
    *
    * @param changes the changes in their order, not empty
    */

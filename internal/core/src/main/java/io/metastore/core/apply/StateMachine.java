@@ -13,6 +13,7 @@ import io.metastore.core.auth.TokenChange;
 import io.metastore.core.consensus.Reply;
 import io.metastore.core.digest.ChangeDigests;
 import io.metastore.core.message.Proposal;
+import io.metastore.core.mvcc.LeaseChange;
 import io.metastore.core.mvcc.MvccWriter;
 import io.metastore.core.mvcc.OperationCounts;
 import io.metastore.core.mvcc.PublishedView;
@@ -257,6 +258,7 @@ public final class StateMachine implements PublishedViews, AutoCloseable {
     store.publish(newest, AuthTable.read(newest.view()));
     // The users that were deleted meanwhile are unknown, so all tokens are dropped.
     listeners.tokens().accept(List.of(new TokenChange.AllDropped()));
+    listeners.leases().applied(List.of(new LeaseChange.TimesReplaced()));
     cache.clear();
     foreignKeys.clear();
     applied = AppliedEntries.read(newest.view());

@@ -1,5 +1,7 @@
 package io.metastore.core.lease;
 
+import io.metastore.core.lease.TimedLease.Due;
+import io.metastore.core.message.LeaseCheckpoint;
 import io.metastore.core.mvcc.LeaseRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -10,9 +12,9 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 
 /**
  * Deadlines of all leases during one leadership.
@@ -32,65 +34,45 @@ import java.util.concurrent.locks.ReentrantLock;
  * nanoseconds of the caller's clock, which starts near 0.
  */
 final class LeaseDeadlines {
-  private static final class Lease {
-    final long id;
-    final long ttlSeconds;
-    // Guarded by lock, like all fields below.
-    long deadline;
-    boolean expired;
-    boolean checkpointed;
-    long checkpointSequence;
-    final CompletableFuture<Void> settled = new CompletableFuture<>();
-
-    Lease(long id, long ttlSeconds, long deadline) {
-      this.id = id;
-      this.ttlSeconds = ttlSeconds;
-      this.deadline = deadline;
-    }
-  }
-
-  private record Due(Lease lease, long at) {}
-
-  /**
-   * Time left of a lease.
-   *
-   * @param id the lease id
-   * @param seconds time left, rounded up, but less than the TTL
-   */
-  record Remaining(long id, long seconds) {}
-
-  private final long checkpointNanos;
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, as are all fields below.
-  private final Map<Long, Lease> leases = new HashMap<>();
+  private final Map<Long, TimedLease> leases = new HashMap<>();
   private final PriorityQueue<Due> due = new PriorityQueue<>(Comparator.comparingLong(Due::at));
-  private final PriorityQueue<Due> checkpoints =
-      new PriorityQueue<>(Comparator.comparingLong(Due::at));
+  private final CheckpointQueue checkpoints;
   private final Set<Long> revokedWhileLoading = new HashSet<>();
   private boolean loading = true;
   private boolean ended;
 
-  /**
-   * Creates an instance without leases.
-   *
-   * @param checkpointNanos time between two checkpoints of a lease, 0 for no checkpoints
-   */
-  LeaseDeadlines(long checkpointNanos) {
-    this.checkpointNanos = checkpointNanos;
+  /** Creates an instance without leases, which owns the empty queue. */
+  LeaseDeadlines(CheckpointQueue checkpoints) {
+    this.checkpoints = checkpoints;
   }
 
   /**
    * Adds leases that were granted before this leadership. Grants and revokes that arrived meanwhile
    * take precedence.
    */
-  void load(List<LeaseRecord> records, long now, long extensionNanos) {
+  void load(
+      List<LeaseRecord> records,
+      LeaseCountdowns countdowns,
+      LongSupplier clock,
+      long extensionNanos) {
     lock.lock();
     try {
       for (LeaseRecord record : records) {
         if (!leases.containsKey(record.id()) && !revokedWhileLoading.contains(record.id())) {
-          long toLive = saturatedSum(nanos(record.toLiveSeconds()), extensionNanos);
-          Lease lease = add(record.id(), record.ttlSeconds(), now, toLive);
-          lease.checkpointed = record.remainingSeconds() > 0;
+          OptionalLong counted = countdowns.leftNanos(record);
+          // Read after the count, or a pause between the two would shorten the lease.
+          long now = clock.getAsLong();
+          long left = counted.orElse(nanos(record.ttlSeconds()));
+          long toLive =
+              left < 0 ? Math.max(0, left + extensionNanos) : saturatedSum(left, extensionNanos);
+          TimedLease lease =
+              add(record.id(), record.ttlSeconds(), now, toLive, counted.isPresent());
+          lease.extensionNanos = extensionNanos;
+          if (record.remainingSeconds() == 0) {
+            checkpoints.hurry(lease);
+          }
         }
       }
     } finally {
@@ -110,33 +92,36 @@ final class LeaseDeadlines {
   }
 
   /** Adds a lease that was granted. */
-  void granted(long id, long ttlSeconds, long now) {
+  void granted(long id, long ttlSeconds, boolean fixedTerm, long now) {
     lock.lock();
     try {
       if (!leases.containsKey(id)) {
-        add(id, ttlSeconds, now, nanos(ttlSeconds));
+        checkpoints.hurry(add(id, ttlSeconds, now, nanos(ttlSeconds), fixedTerm));
       }
     } finally {
       lock.unlock();
     }
   }
 
-  private Lease add(long id, long ttlSeconds, long now, long toLiveNanos) {
-    Lease lease = new Lease(id, ttlSeconds, saturatedSum(now, toLiveNanos));
+  private TimedLease add(long id, long ttlSeconds, long now, long toLiveNanos, boolean fixedTerm) {
+    TimedLease lease = new TimedLease(id, ttlSeconds, saturatedSum(now, toLiveNanos));
     leases.put(id, lease);
     due.add(new Due(lease, lease.deadline));
-    if (checkpointNanos > 0 && nanos(ttlSeconds) > checkpointNanos) {
-      checkpoints.add(new Due(lease, saturatedSum(now, checkpointNanos)));
-    }
+    lease.fixedTerm = fixedTerm;
+    lease.checkpointed = fixedTerm;
+    checkpoints.schedule(lease, now);
     return lease;
   }
 
   /** Removes a lease that was revoked. */
   void revoked(long id) {
-    Lease lease;
+    TimedLease lease;
     lock.lock();
     try {
       lease = leases.remove(id);
+      if (lease != null) {
+        lease.revoked = true;
+      }
       if (loading) {
         revokedWhileLoading.add(id);
       }
@@ -153,13 +138,14 @@ final class LeaseDeadlines {
   Renewal renew(long id, long now) {
     lock.lock();
     try {
-      Lease lease = leases.get(id);
+      TimedLease lease = leases.get(id);
       if (lease == null) {
         return new Renewal.Unknown();
       }
       if (ended || lease.expired || lease.deadline <= now) {
         return new Renewal.Expired(lease.settled);
       }
+      lease.fixedTerm = false;
       if (lease.checkpointed) {
         return new Renewal.Checkpointed(lease.checkpointSequence);
       }
@@ -178,7 +164,7 @@ final class LeaseDeadlines {
   void uncheckpointed(long id, long sequence) {
     lock.lock();
     try {
-      Lease lease = leases.get(id);
+      TimedLease lease = leases.get(id);
       if (lease != null && lease.checkpointSequence == sequence) {
         lease.checkpointed = false;
       }
@@ -194,7 +180,7 @@ final class LeaseDeadlines {
   OptionalLong remainingSeconds(long id, long now) {
     lock.lock();
     try {
-      Lease lease = leases.get(id);
+      TimedLease lease = leases.get(id);
       return lease == null
           ? OptionalLong.empty()
           : OptionalLong.of(TimeUnit.NANOSECONDS.toSeconds(lease.deadline - now));
@@ -246,9 +232,9 @@ final class LeaseDeadlines {
     lock.lock();
     try {
       while (expired.size() < max && !due.isEmpty() && due.peek().at() <= now) {
-        Lease lease = due.remove().lease();
-        if (leases.get(lease.id) != lease) {
-          continue; // The lease was revoked.
+        TimedLease lease = due.remove().lease();
+        if (lease.revoked) {
+          continue;
         }
         if (lease.deadline > now) {
           due.add(new Due(lease, lease.deadline));
@@ -270,7 +256,7 @@ final class LeaseDeadlines {
   void retry(long id, long at) {
     lock.lock();
     try {
-      Lease lease = leases.get(id);
+      TimedLease lease = leases.get(id);
       if (lease != null) {
         due.add(new Due(lease, at));
       }
@@ -279,35 +265,42 @@ final class LeaseDeadlines {
     }
   }
 
-  /** Returns leases whose remaining TTL is to be recorded in the log, by the caller. */
-  List<Remaining> takeCheckpoints(long now, int max) {
-    List<Remaining> taken = new ArrayList<>();
+  /** Returns the checkpoints that the caller must now record in the log. */
+  List<LeaseCheckpoint> takeCheckpoints(long now, int max) {
     lock.lock();
     try {
-      while (taken.size() < max && !checkpoints.isEmpty() && checkpoints.peek().at() <= now) {
-        Lease lease = checkpoints.remove().lease();
-        long left = lease.deadline - now;
-        if (leases.get(lease.id) != lease || left <= 0) {
-          continue;
-        }
-        checkpoints.add(new Due(lease, saturatedSum(now, checkpointNanos)));
-        long seconds = left / nanos(1) + (left % nanos(1) == 0 ? 0 : 1);
-        if (seconds < lease.ttlSeconds) {
-          // Set now, because the moment at which the log holds the checkpoint is not known.
-          lease.checkpointed = true;
-          lease.checkpointSequence++;
-          taken.add(new Remaining(lease.id, seconds));
-        }
+      return ended ? List.of() : checkpoints.take(now, max);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Makes a checkpoint of each fixed-term lease due. */
+  void hurryCheckpoints() {
+    lock.lock();
+    try {
+      leases.values().forEach(checkpoints::hurry);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Called when the log has recorded the time left of a lease. */
+  void checkpointRecorded(long id) {
+    lock.lock();
+    try {
+      TimedLease lease = leases.get(id);
+      if (lease != null) {
+        checkpoints.recorded(lease);
       }
     } finally {
       lock.unlock();
     }
-    return taken;
   }
 
   /** Ends the leadership: no lease can be renewed, and no caller waits any longer. */
   void end() {
-    List<Lease> all;
+    List<TimedLease> all;
     lock.lock();
     try {
       ended = true;
@@ -325,7 +318,7 @@ final class LeaseDeadlines {
   /**
    * Returns the sum of two numbers that are not negative, or the largest number if it overflows.
    */
-  private static long saturatedSum(long a, long b) {
+  static long saturatedSum(long a, long b) {
     long sum = a + b;
     return sum < 0 ? Long.MAX_VALUE : sum;
   }

@@ -6,8 +6,6 @@ import io.metastore.core.consensus.Consensus;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.consensus.Reply;
-import io.metastore.core.message.LeaseCheckpoint;
-import io.metastore.core.message.LeaseCheckpointRequest;
 import io.metastore.core.message.LeaseRevokeRequest;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.mvcc.LeaseChange;
@@ -33,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  * {@code server/lease/lessor.go}).
  *
  * <p>A new leader first applies all entries of earlier terms. Then it gives every lease its full
- * TTL, or the time left at its last checkpoint, and adds an election timeout, because the previous
- * leader may have answered renewals for that long. Before it revokes leases, it confirms that it
- * still leads.
+ * TTL, or the time left by its {@link LeaseCountdowns}, and adds an election timeout, because the
+ * previous leader may have answered renewals for that long. Before it revokes leases, it confirms
+ * that it still leads.
  *
  * <p>{@link #run}, or {@link #check} instead of it, belongs to one thread; all other methods are
  * thread-safe.
@@ -50,7 +48,6 @@ public final class LeaseExpirer implements LeaseListener {
   /** Largest number of revokes that wait for their outcome. */
   static final int REVOKES_PENDING_MAX = 1000;
 
-  private static final int CHECKPOINTS_PER_PROPOSAL_MAX = 1000;
   private static final int LOAD_STEP = 1000;
   private static final Duration PROPOSE_TIMEOUT = Duration.ofSeconds(5);
 
@@ -66,6 +63,10 @@ public final class LeaseExpirer implements LeaseListener {
   private final long checkpointNanos;
   private final NodeMetrics metrics;
   private final AwakeClock clock;
+  // Also stands still without a leader: a lease with a checkpoint may have a client that renews it.
+  private final AwakeClock countdownClock;
+  private final LeaseCountdowns countdowns;
+  private final CheckpointProposer checkpoints;
   private final Semaphore wakeups = new Semaphore(0);
   private final AtomicInteger revokesPending = new AtomicInteger();
   private final AtomicReference<CompletableFuture<Void>> change =
@@ -74,22 +75,20 @@ public final class LeaseExpirer implements LeaseListener {
   // second afterwards.
   private volatile @Nullable Leadership trackedLeadership;
   private volatile @Nullable Leadership currentLeadership;
-  // Used by the checking thread only.
-  private boolean mirror;
+  // Written by the checking thread.
+  private volatile boolean mirror;
   // Set by the apply thread, cleared by the checking thread before it reads all leases.
   private volatile boolean timesReplaced;
   // Written by the thread that calls hold().
   private volatile boolean held;
-  // Written by the checking thread. Completes when all checkpoints so far have their outcome.
-  private volatile CompletableFuture<Void> checkpointsAnswered =
-      CompletableFuture.completedFuture(null);
 
   /**
    * Creates an expirer that is not running yet.
    *
    * @param views returns the newest published view, which the expirer closes
    * @param electionTimeout time by which a new leader extends leases
-   * @param checkpointInterval time between two checkpoints of a lease; zero for no checkpoints
+   * @param checkpointInterval time between two checkpoints of a lease that is not fixed-term; zero
+   *     for no checkpoints
    * @param nanoTime a monotonic clock
    */
   public LeaseExpirer(
@@ -105,6 +104,9 @@ public final class LeaseExpirer implements LeaseListener {
     this.checkpointNanos = checkpointInterval.toNanos();
     this.metrics = metrics;
     this.clock = new AwakeClock(nanoTime, GAP_MAX.toNanos());
+    this.countdownClock = new AwakeClock(nanoTime, GAP_MAX.toNanos());
+    this.countdowns = new LeaseCountdowns(countdownClock::now);
+    this.checkpoints = new CheckpointProposer(consensus, clock::now);
   }
 
   /**
@@ -151,15 +153,40 @@ public final class LeaseExpirer implements LeaseListener {
     wake();
   }
 
+  /**
+   * Records the time left of all fixed-term leases, if this member leads. A leader calls this
+   * before it stops, because its successor may have started too recently to have counted that time.
+   *
+   * @return false if the timeout has passed first
+   */
+  public boolean checkpointAll(Duration timeout) throws InterruptedException {
+    // In this order, because a check ends the leadership before it clears the mirror's flag.
+    boolean valid = !mirror && hasValidDeadlines();
+    Leadership current = currentLeadership;
+    return !valid || current == null || checkpoints.writeAll(current, timeout);
+  }
+
+  private boolean hasValidDeadlines() {
+    return !held && !timesReplaced;
+  }
+
   @Override
   public void applied(List<LeaseChange> changes) {
     Leadership leadership = trackedLeadership;
     for (LeaseChange each : changes) {
+      countdowns.applied(each);
       switch (each) {
         case LeaseChange.Granted granted -> {
           metrics.leaseGranted();
           if (leadership != null) {
-            leadership.deadlines().granted(granted.id(), granted.ttlSeconds(), clock.now());
+            leadership
+                .deadlines()
+                .granted(granted.id(), granted.ttlSeconds(), granted.fixedTerm(), clock.now());
+          }
+        }
+        case LeaseChange.Checkpoint checkpoint -> {
+          if (leadership != null && checkpoint.remainingSeconds() > 0) {
+            leadership.deadlines().checkpointRecorded(checkpoint.id());
           }
         }
         case LeaseChange.Revoked revoked -> {
@@ -202,18 +229,29 @@ public final class LeaseExpirer implements LeaseListener {
   void check() throws InterruptedException {
     clock.beat();
     ConsensusStatus status = consensus.status();
+    if (status.hasLeader() && !held) {
+      countdownClock.beat();
+    }
     Leadership tracked = trackedLeadership;
     boolean wasMirror = mirror;
-    mirror = isMirror();
+    boolean isMirror = isMirror();
+    if (wasMirror || isMirror) {
+      countdowns.restart();
+    }
     // This thread may see the end of a mirror before the apply thread tells of it.
-    boolean replaced = wasMirror && !mirror;
+    boolean replaced = wasMirror && !isMirror;
     if (timesReplaced) {
       timesReplaced = false;
       replaced = true;
     }
     if (tracked != null && (!isCurrent(status, tracked) || replaced)) {
       endLeadership(tracked);
+      if (isCurrent(status, tracked)) {
+        // Checkpoints of this term may be applied while the leases are read again.
+        countdowns.restart();
+      }
     }
+    mirror = isMirror;
     if (status.isLeader() && trackedLeadership == null) {
       beginLeadership(status.term());
     }
@@ -221,7 +259,9 @@ public final class LeaseExpirer implements LeaseListener {
     if (current == null) {
       signalChange();
     } else if (!mirror) {
-      checkpoint(current);
+      if (hasValidDeadlines()) {
+        checkpoints.writeDue(current);
+      }
       expire(current);
     }
   }
@@ -241,7 +281,8 @@ public final class LeaseExpirer implements LeaseListener {
     if (!confirmLeadership()) {
       return; // The next check tries again.
     }
-    Leadership leadership = new Leadership(term, new LeaseDeadlines(checkpointNanos));
+    CheckpointQueue queue = new CheckpointQueue(checkpointNanos, clock.now());
+    Leadership leadership = new Leadership(term, new LeaseDeadlines(queue));
     // Set before the view is acquired, so that changes after the view are not missed.
     trackedLeadership = leadership;
     try (PublishedView view = views.get()) {
@@ -251,11 +292,11 @@ public final class LeaseExpirer implements LeaseListener {
           lease -> {
             step.add(lease);
             if (step.size() == LOAD_STEP) {
-              leadership.deadlines().load(step, clock.now(), extensionNanos);
+              leadership.deadlines().load(step, countdowns, clock::now, extensionNanos);
               step.clear();
             }
           });
-      leadership.deadlines().load(step, clock.now(), extensionNanos);
+      leadership.deadlines().load(step, countdowns, clock::now, extensionNanos);
     }
     leadership.deadlines().loaded();
     currentLeadership = leadership;
@@ -290,7 +331,7 @@ public final class LeaseExpirer implements LeaseListener {
     if (max <= 0 || !leadership.deadlines().isAnyDue(clock.now()) || !confirmLeadership()) {
       return;
     }
-    if (held || timesReplaced) {
+    if (!hasValidDeadlines()) {
       return; // Clients could not renew, maybe only while this waited for the confirmation.
     }
     leadership.deadlines().takeExpired(clock.now(), max).forEach(id -> revoke(leadership, id));
@@ -322,47 +363,8 @@ public final class LeaseExpirer implements LeaseListener {
     }
   }
 
-  private void checkpoint(Leadership leadership) {
-    CompletableFuture<Void> answered = new CompletableFuture<>();
-    // Before the leases are marked, because a renewal may find the mark at once.
-    checkpointsAnswered = CompletableFuture.allOf(checkpointsAnswered, answered);
-    List<LeaseDeadlines.Remaining> remaining =
-        leadership.deadlines().takeCheckpoints(clock.now(), CHECKPOINTS_PER_PROPOSAL_MAX);
-    if (remaining.isEmpty()) {
-      answered.complete(null);
-    } else {
-      LeaseCheckpointRequest.Builder request = LeaseCheckpointRequest.newBuilder();
-      remaining.forEach(
-          lease ->
-              request.addCheckpoints(
-                  LeaseCheckpoint.newBuilder().setID(lease.id()).setRemainingTTL(lease.seconds())));
-      // If this checkpoint is lost, the next one replaces it.
-      var unused =
-          consensus
-              .log()
-              .propose(checkpoint(leadership, request), PROPOSE_TIMEOUT)
-              .whenComplete((reply, failure) -> answered.complete(null));
-    }
-  }
-
-  /**
-   * Removes the remaining TTL of a lease from the log, before the lease is renewed. It waits for
-   * the checkpoints in flight, which it could otherwise overtake (ADR 13).
-   */
+  /** Removes the remaining TTL of a lease from the log, before the lease is renewed. */
   CompletableFuture<Reply> uncheckpoint(Leadership leadership, long id, Duration timeout) {
-    Proposal removal =
-        checkpoint(
-            leadership,
-            LeaseCheckpointRequest.newBuilder()
-                .addCheckpoints(LeaseCheckpoint.newBuilder().setID(id)));
-    return checkpointsAnswered.thenCompose(answered -> consensus.log().propose(removal, timeout));
-  }
-
-  private static Proposal checkpoint(
-      Leadership leadership, LeaseCheckpointRequest.Builder request) {
-    return Proposal.newBuilder()
-        .setOnlyInTerm(leadership.term())
-        .setLeaseCheckpoint(request)
-        .build();
+    return checkpoints.remove(leadership, id, timeout);
   }
 }

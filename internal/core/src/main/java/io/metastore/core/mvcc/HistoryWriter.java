@@ -51,7 +51,7 @@ public final class HistoryWriter {
     if (LeaseTable.find(view, lease.id()).isPresent()) {
       leases.put(lease);
     } else {
-      leases.grant(lease);
+      leases.grant(lease, false);
     }
   }
 

@@ -9,6 +9,7 @@ import io.metastore.core.message.LeaseGrantResponse;
 import io.metastore.core.message.LeaseRevokeRequest;
 import io.metastore.core.message.LeaseRevokeResponse;
 import io.metastore.core.message.ResponseHeader;
+import io.metastore.protocol.FixedTermGrants;
 
 /**
  * Commands on leases, with their responses (behaviours 57 and 61 of the contract; etcd {@code
@@ -29,7 +30,8 @@ public final class LeaseCommands {
     if (LeaseTable.find(writer.view(), request.getID()).isPresent()) {
       throw MetastoreException.of(ErrorCode.LEASE_EXIST);
     }
-    writer.leases().grant(new LeaseRecord(request.getID(), request.getTTL(), 0));
+    LeaseRecord lease = new LeaseRecord(request.getID(), request.getTTL(), 0);
+    writer.leases().grant(lease, FixedTermGrants.isMarked(request));
     return LeaseGrantResponse.newBuilder()
         .setHeader(header(writer))
         .setID(request.getID())
@@ -82,10 +84,7 @@ public final class LeaseCommands {
             checkpoint ->
                 LeaseTable.find(writer.view(), checkpoint.getID())
                     .ifPresent(
-                        lease ->
-                            writer
-                                .leases()
-                                .put(lease.withRemaining(checkpoint.getRemainingTTL()))));
+                        lease -> writer.leases().checkpoint(lease, checkpoint.getRemainingTTL())));
     return LeaseCheckpointResponse.newBuilder().setHeader(header(writer));
   }
 

@@ -137,9 +137,14 @@ public final class LeaseTable {
     return ByteBuffer.wrap(key).getLong(1);
   }
 
-  void grant(LeaseRecord lease) {
+  void grant(LeaseRecord lease, boolean fixedTerm) {
     put(lease);
-    changes.add(new LeaseChange.Granted(lease.id(), lease.ttlSeconds()));
+    changes.add(new LeaseChange.Granted(lease.id(), lease.ttlSeconds(), fixedTerm));
+  }
+
+  void checkpoint(LeaseRecord lease, long remainingSeconds) {
+    put(lease.withRemaining(remainingSeconds));
+    changes.add(new LeaseChange.Checkpoint(lease.id(), remainingSeconds));
   }
 
   /** Writes a new or changed lease. */

@@ -159,7 +159,7 @@ final class LeaseExpirerTest {
     rig.consensus.lead();
     rig.check();
     assertEquals(
-        21, rig.timeToLive(1).getTTL(), "20 s at the last checkpoint, and an election timeout");
+        16, rig.timeToLive(1).getTTL(), "20 s at the checkpoint 5 s ago, and an election timeout");
     assertEquals(60, rig.timeToLive(1).getGrantedTTL());
   }
 

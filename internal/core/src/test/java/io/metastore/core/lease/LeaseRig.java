@@ -133,6 +133,10 @@ final class LeaseRig implements AutoCloseable {
     return expirer.nextChange();
   }
 
+  boolean checkpointAll(Duration timeout) throws InterruptedException {
+    return expirer.checkpointAll(timeout);
+  }
+
   void hold(boolean hold) {
     expirer.hold(hold);
   }

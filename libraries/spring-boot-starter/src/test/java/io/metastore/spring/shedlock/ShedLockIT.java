@@ -234,6 +234,9 @@ final class ShedLockIT {
                   "the store", () -> store.get(PREFIX + "job").isPresent() || !holder.isRefused()));
       Instance witness = Instance.of(store, "job");
       assertTrue(Await.answer("a refusal", witness::isRefused));
+      long lease = Await.answer("a get", () -> store.get(PREFIX + "job")).orElseThrow().lease();
+      // After a renewal, each leader begins the lease again, as etcd does with all leases.
+      assertTrue(Await.answer("a renewal", () -> store.renewLease(lease)).isPresent());
       cluster.skipLeaseTime(ofMinutes(40));
       assertTrue(Await.answer("a refusal", witness.after(ofMinutes(40))::isRefused));
 
@@ -242,7 +245,6 @@ final class ShedLockIT {
       assertTrue(Await.answer("a refusal", newcomer::isRefused));
       cluster.skipLeaseTime(ofMinutes(20));
       assertTrue(Await.answer("a refusal", newcomer.after(ofMinutes(20))::isRefused));
-      long lease = Await.answer("a get", () -> store.get(PREFIX + "job")).orElseThrow().lease();
       Duration remaining =
           Await.answer("the lease", () -> store.leaseStatus(lease)).orElseThrow().remaining();
       assertTrue(remaining.compareTo(ofMinutes(20)) > 0, "the lease began again: " + remaining);

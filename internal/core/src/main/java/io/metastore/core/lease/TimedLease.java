@@ -1,0 +1,34 @@
+package io.metastore.core.lease;
+
+import java.util.concurrent.CompletableFuture;
+
+/** Lease as the leader keeps it. The lock of {@link LeaseDeadlines} guards all fields. */
+final class TimedLease {
+  /** Place of a lease in a queue that is ordered by time. */
+  record Due(TimedLease lease, long at) {}
+
+  final long id;
+  final long ttlSeconds;
+  final CompletableFuture<Void> settled = new CompletableFuture<>();
+  long deadline;
+  boolean expired;
+  boolean revoked;
+
+  /** True while no renewal is expected. The next leader then continues the lease's time. */
+  boolean fixedTerm;
+
+  /** Part of a fixed-term lease's deadline that this leader added when it took over. */
+  long extensionNanos;
+
+  /** True if members may count the lease's time, so that a renewal must go through the log. */
+  boolean checkpointed;
+
+  /** Number of checkpoints of the lease in this leadership. */
+  long checkpointSequence;
+
+  TimedLease(long id, long ttlSeconds, long deadline) {
+    this.id = id;
+    this.ttlSeconds = ttlSeconds;
+    this.deadline = deadline;
+  }
+}

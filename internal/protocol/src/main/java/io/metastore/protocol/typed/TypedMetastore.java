@@ -32,6 +32,7 @@ import io.metastore.core.message.LeaseTimeToLiveResponse;
 import io.metastore.core.message.TxnResponse;
 import io.metastore.core.task.Failures;
 import io.metastore.core.task.TaskScope;
+import io.metastore.protocol.FixedTermGrants;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -228,7 +229,8 @@ public final class TypedMetastore implements Metastore {
   public long grantLease(long id, Duration ttl) {
     requireOpen();
     LeaseGrantRequest request =
-        LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl.toSeconds()).build();
+        FixedTermGrants.mark(
+            LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl.toSeconds()).build());
     return Responses.awaitWrite(port.leaseGrant(request, timeout), timeout).getID();
   }
 

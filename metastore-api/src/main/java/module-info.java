@@ -26,6 +26,14 @@ module io.metastore.api {
   exports io.metastore.api.hooks to
       io.metastore.embedded,
       io.metastore.junit;
+  exports io.metastore.api.host to
+      io.metastore.app,
+      io.metastore.client,
+      io.metastore.client.plain,
+      io.metastore.embedded,
+      io.metastore.junit,
+      io.metastore.protocol,
+      io.metastore.raft;
   exports io.metastore.api.memory to
       io.metastore.app,
       io.metastore.backup,

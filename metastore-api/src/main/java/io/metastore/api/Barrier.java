@@ -85,12 +85,7 @@ public final class Barrier {
   }
 
   private OptionalLong await(long nanos) {
-    Contender party = queue.contender(waiting, nanos);
-    try {
-      return await(party, party.join());
-    } finally {
-      Background.despiteInterrupt(party.lease()::close);
-    }
+    return queue.onNewLease(waiting, nanos, party -> await(party, party.join().place()));
   }
 
   /**

@@ -5,8 +5,10 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnknownOutcomeException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -18,43 +20,72 @@ import org.jspecify.annotations.Nullable;
  * is repeated during an outage. Not thread-safe.
  */
 final class Contender {
+  /**
+   * Result of joining.
+   *
+   * @param reads the ranges as they were just before the key was created; null if the key existed
+   */
+  record Joined(Place place, @Nullable TxnResult reads) {}
+
   private final Metastore store;
+  private final RecipeSession session;
   private final Lease lease;
-  private final boolean ownsLease;
+  // Null if no other call has the lease.
+  private final @Nullable KeyClaim claim;
   private final Bytes key;
   private final Bytes value;
   private final long start;
   private final long nanos;
-  // The place, if this call created it. Another call with the same lease may have done that.
-  private @Nullable Place created;
+  // Null until the call has joined.
+  private @Nullable Place taken;
+  // True if this call created the key. Another call with the same lease may have done that.
+  private boolean created;
   // True if a request to create the key got no answer.
   private boolean unanswered;
+  // The last watch. The thread that closes the store reads it.
+  private volatile @Nullable Watch watching;
 
   Contender(
       Metastore store,
       Bytes prefix,
       Lease lease,
-      boolean ownsLease,
+      @Nullable KeyClaim claim,
       Bytes value,
       long start,
       long nanos) {
     this.store = store;
+    this.session = RecipeSession.of(store);
     this.lease = lease;
-    this.ownsLease = ownsLease;
-    this.key = prefix.concat(Bytes.of(Long.toString(lease.id(), 16)));
+    this.claim = claim;
+    this.key = claim == null ? Place.keyOf(prefix, lease) : claim.key();
     this.value = value;
     this.start = start;
     this.nanos = nanos;
   }
 
-  Lease lease() {
-    return lease;
+  /** Joins at the end of the queue. If the lease has a place already, returns that one. */
+  Joined join(Range... reads) {
+    Joined joined = persistently(() -> joinOnce(reads));
+    taken = joined.place();
+    if (claim != null) {
+      claim.joined(joined.place());
+    }
+    if (!lease.isAlive()) {
+      throw joined.place().lost();
+    }
+    return joined;
   }
 
-  /** Joins at the end of the queue. If the lease has a place already, returns that one. */
-  Place join() {
-    Departure.of(store, lease, key).await(left());
-    return persistently(this::joinOnce);
+  boolean hasJoined() {
+    return taken != null;
+  }
+
+  /** Ends the present wait, because the store closes. Any thread may call this method. */
+  void wake() {
+    Watch last = watching;
+    if (last != null) {
+      last.close();
+    }
   }
 
   /**
@@ -70,48 +101,84 @@ final class Contender {
     return now;
   }
 
-  private Place joinOnce() {
+  private Joined joinOnce(Range... reads) {
     // Read first: after a write without an answer, nothing would show who has created the key.
-    Optional<KeyValue> present = ownsLease ? Optional.empty() : store.get(key);
+    Optional<KeyValue> present = claim == null ? Optional.empty() : store.get(key);
     if (present.isEmpty()) {
-      TxnResult joined = create();
+      TxnResult joined = create(reads);
       if (joined.succeeded()) {
-        created = new Place(key, joined.revision(), lease);
-        return created;
+        created = true;
+        return new Joined(new Place(key, joined.revision(), lease), joined);
       }
       present = joined.range(0).first();
     }
     KeyValue entry = present.orElseThrow();
     Place place = new Place(key, entry.createRevision(), lease);
-    if (unanswered) {
-      created = place;
-    }
     // On its own lease, the key has another value only if a barrier has marked it meanwhile.
-    if (!ownsLease && !entry.value().equals(value)) {
+    if (claim != null && !entry.value().equals(value)) {
       place.update(store, value);
     }
-    return place;
+    return new Joined(place, null);
   }
 
-  private TxnResult create() {
+  private TxnResult create(Range... reads) {
+    List<Operation> steps = new ArrayList<>(List.of(reads));
+    steps.add(Put.of(key, value).withLease(lease));
     try {
-      return store.txn(
-          Txn.when(Compare.missing(key))
-              .then(Put.of(key, value).withLease(lease))
-              .otherwise(Range.of(key)));
+      return store.txn(new Txn(List.of(Compare.missing(key)), steps, List.of(Range.of(key))));
     } catch (UnknownOutcomeException e) {
       unanswered = true;
       throw e;
     }
   }
 
-  /** Leaves the queue, unless another call created the place and may still wait. */
-  void giveUp() {
-    if (created != null) {
-      created.leave(store);
-    } else if (unanswered) {
-      Departure.of(store, lease, key).runLater(this::deleteIfCreated);
+  /**
+   * Leaves the queue: closes the own lease, or ends the claim on a lease of the caller. Works on an
+   * interrupted thread too.
+   *
+   * @param held true if the call has reached the front
+   */
+  void leave(boolean held) {
+    KeyClaim shared = claim;
+    Place place = taken;
+    boolean used = held || created || unanswered;
+    if (shared == null) {
+      Background.despiteInterrupt(lease::close);
+    } else if (place != null) {
+      Background.despiteInterrupt(() -> shared.end(lease, used, () -> place.delete(store)));
+    } else if (Thread.currentThread().isInterrupted() || session.isClosing()) {
+      // Now, because the program may be stopping.
+      Background.despiteInterrupt(() -> shared.end(lease, used, this::deleteIfCreated));
+    } else {
+      shared.endLater(lease, used, this::deleteIfCreated);
     }
+  }
+
+  /** Like {@link #leave}, but keeps the own lease as a spare one if it is certain to be empty. */
+  void leaveKeepingLease(boolean held, Duration ttl) {
+    Place place = taken;
+    // A request without an answer could still create the key again.
+    if (claim != null || place == null || unanswered || !session.spares().areKept()) {
+      leave(held);
+    } else {
+      Background.despiteInterrupt(() -> giveBack(place, ttl));
+    }
+  }
+
+  private void giveBack(Place place, Duration ttl) {
+    try {
+      if (lease.isAlive() && place.delete(store)) {
+        session.spares().giveBack(lease, ttl);
+        return;
+      }
+    } catch (MetastoreException e) {
+      if (Backoff.isTransient(e)) {
+        // The caller has waited for one timeout already.
+        Background.start("revocation", lease::close);
+        return;
+      }
+    }
+    Background.despiteInterrupt(lease::close);
   }
 
   private void deleteIfCreated() {
@@ -122,6 +189,7 @@ final class Contender {
   <T> T persistently(Supplier<T> step) {
     Backoff backoff = Backoff.forOutage();
     while (true) {
+      session.requireOpen();
       try {
         return step.get();
       } catch (MetastoreException e) {
@@ -133,6 +201,17 @@ final class Contender {
         throw MetastoreException.of(ErrorCode.CANCELED);
       }
     }
+  }
+
+  /** Returns true if the call has a key of its own, and time to wait. */
+  boolean canUseView() {
+    return claim == null && left() > 0;
+  }
+
+  /** Waits until a view shows the place as the first; see {@link QueueView#awaitFirst}. */
+  OptionalLong awaitFirst(QueueView view, Place place) {
+    return view.awaitFirst(
+        new Place(Namespace.wholeKey(store, key), place.revision(), lease), left());
   }
 
   /** Waits until one of some keys may be gone; returns false if the time has passed before. */
@@ -155,6 +234,9 @@ final class Contender {
 
   private boolean await(Place place, WatchOptions options, Predicate<WatchEvent> awaited) {
     try (Watch watch = store.watch(options)) {
+      watching = watch;
+      // After the assignment: either this throws, or wake() closes the watch.
+      session.requireOpen();
       for (long left = left(); left > 0; left = left()) {
         Optional<WatchEvent> event =
             watch.poll(Duration.ofNanos(Math.min(left, ContenderQueue.CHECK_INTERVAL.toNanos())));

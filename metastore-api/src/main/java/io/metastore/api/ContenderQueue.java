@@ -2,12 +2,16 @@ package io.metastore.api;
 
 import io.metastore.api.Range.Revisions;
 import io.metastore.api.Range.SortBy;
+import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Queue of the contenders for one name, kept in the store. Each contender has a key {@code
@@ -29,23 +33,31 @@ final class ContenderQueue {
   static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   /**
+   * Longest hold after which the lease is used again. An operator may revoke the lease of a longer
+   * hold to break the lock, which must not hit a later holder.
+   */
+  private static final Duration BRIEF_HOLD = Duration.ofSeconds(1);
+
+  private static final Consumer<KeyValue> NO_CHECK = other -> {};
+
+  /**
    * Place at the front of the queue.
    *
-   * @param ownsLease true if the lease was made for this place and ends with it
+   * @param release leaves the queue; may be run again only after it has thrown
    */
-  record Front(Metastore store, Place place, boolean ownsLease, Tenure tenure) {}
+  record Front(Metastore store, Place place, Runnable release, Tenure tenure) {}
 
   private final Metastore store;
   private final Bytes prefix;
-  // The keys behind which a contender waits, if they were created before its own.
-  private final Keys rivals;
+  // Prefix of the keys behind which a contender waits, if they were created before its own.
+  private final Bytes rivals;
   private final Duration ttl;
   private final int width;
   private final Consumer<KeyValue> checkOfOthers;
 
   /** Creates a queue with a front of one. */
   ContenderQueue(Metastore store, String name) {
-    this(store, name, 1, other -> {});
+    this(store, name, 1, NO_CHECK);
   }
 
   /**
@@ -58,7 +70,7 @@ final class ContenderQueue {
     this(
         store,
         Bytes.of(Arguments.present(name, "name") + "/"),
-        Keys.prefix(name + "/"),
+        Bytes.of(name + "/"),
         TTL,
         width,
         checkOfOthers);
@@ -67,7 +79,7 @@ final class ContenderQueue {
   private ContenderQueue(
       Metastore store,
       Bytes prefix,
-      Keys rivals,
+      Bytes rivals,
       Duration ttl,
       int width,
       Consumer<KeyValue> checkOfOthers) {
@@ -86,37 +98,51 @@ final class ContenderQueue {
 
   /** Returns a queue with the same keys, whose contenders wait behind those of another queue. */
   ContenderQueue behind(ContenderQueue other) {
-    return new ContenderQueue(store, prefix, other.allKeys(), ttl, width, checkOfOthers);
+    return new ContenderQueue(store, prefix, other.prefix, ttl, width, checkOfOthers);
   }
 
   /**
-   * Returns a contender on a new lease, which the caller must close.
+   * Runs a wait with a contender on a new lease, and closes the lease.
    *
    * @param nanos longest time to wait
    */
-  Contender contender(Bytes value, long nanos) {
+  <T> T onNewLease(Bytes value, long nanos, Function<Contender, T> wait) {
     long start = System.nanoTime();
-    return new Contender(store, prefix, store.lease(ttl), true, value, start, nanos);
+    Contender contender = new Contender(store, prefix, store.lease(ttl), null, value, start, nanos);
+    return RecipeSession.of(store)
+        .whileOpen(
+            contender,
+            () -> {
+              try {
+                return wait.apply(contender);
+              } finally {
+                contender.leave(false);
+              }
+            });
   }
 
   /**
-   * Joins the queue and waits until the place is at the front, on a new lease that ends with it.
+   * Joins the queue and waits until the place is at the front, on a spare lease or a new one.
    *
    * @param nanos longest time to wait
    * @return empty if the time has passed; the contender has left the queue then
    * @throws RefusedException if the place is lost while waiting
    */
   Optional<Front> awaitFront(Bytes value, long nanos) {
-    Contender contender = contender(value, nanos);
-    Optional<Front> front = Optional.empty();
-    try {
-      front = awaitFront(contender, true);
-      return front;
-    } finally {
-      if (front.isEmpty()) {
-        Background.despiteInterrupt(contender.lease()::close);
+    long start = System.nanoTime();
+    Optional<Lease> spare = RecipeSession.of(store).spares().take(ttl);
+    if (spare.isPresent()) {
+      Contender contender = new Contender(store, prefix, spare.get(), null, value, start, nanos);
+      try {
+        return awaitFront(contender);
+      } catch (RefusedException e) {
+        // Somebody may have revoked the spare lease, which is no fault of this call.
+        if (e.code() != ErrorCode.LEASE_NOT_FOUND || contender.hasJoined()) {
+          throw e;
+        }
       }
     }
+    return awaitFront(new Contender(store, prefix, store.lease(ttl), null, value, start, nanos));
   }
 
   /**
@@ -128,14 +154,22 @@ final class ContenderQueue {
    */
   Optional<Front> awaitFront(Lease lease, Bytes value, long nanos) {
     Arguments.present(lease, "lease");
-    Contender contender =
-        new Contender(store, prefix, lease, false, value, System.nanoTime(), nanos);
+    long start = System.nanoTime();
+    KeyClaim claim = KeyClaim.of(store, prefix, lease, isOfReaders(), nanos);
+    return awaitFront(new Contender(store, prefix, lease, claim, value, start, nanos));
+  }
+
+  private Optional<Front> awaitFront(Contender contender) {
+    return RecipeSession.of(store).whileOpen(contender, () -> advanceOrLeave(contender));
+  }
+
+  private Optional<Front> advanceOrLeave(Contender contender) {
     Optional<Front> front;
     try {
-      front = awaitFront(contender, false);
-    } catch (RuntimeException e) {
+      front = advance(contender);
+    } catch (RuntimeException | Error e) {
       try {
-        contender.giveUp();
+        contender.leave(false);
       } catch (MetastoreException refused) {
         // The place ends with its lease.
         e.addSuppressed(refused);
@@ -143,30 +177,77 @@ final class ContenderQueue {
       throw e;
     }
     if (front.isEmpty()) {
-      contender.giveUp();
+      contender.leaveKeepingLease(false, ttl);
     }
     return front;
   }
 
-  private Optional<Front> awaitFront(Contender contender, boolean ownsLease) {
-    Place place = contender.join();
-    Range nearest =
-        Range.of(rivals)
-            .createdIn(new Revisions(0, place.revision() - 1))
-            .descending(SortBy.CREATE_REVISION)
-            .limit(width);
+  private Optional<Front> advance(Contender contender) {
+    // A view serves neither a semaphore nor readers.
+    if (width > 1 || !checkOfOthers.equals(NO_CHECK) || isOfReaders() || !contender.canUseView()) {
+      return advanceAlone(contender);
+    }
+    return RecipeSession.of(store)
+        .views()
+        .during(
+            store,
+            rivals,
+            view ->
+                view.isPresent() ? advanceInView(contender, view.get()) : advanceAlone(contender));
+  }
+
+  /** Returns true if the contenders do not wait for each other. */
+  private boolean isOfReaders() {
+    return !prefix.startsWith(rivals);
+  }
+
+  private Optional<Front> advanceInView(Contender contender, QueueView view) {
+    Place place = contender.join().place();
+    OptionalLong first = contender.awaitFirst(view, place);
+    return first.isPresent()
+        ? Optional.of(hold(contender, place, first.getAsLong()))
+        : advanceByReads(contender, place, null);
+  }
+
+  private Optional<Front> advanceAlone(Contender contender) {
+    Contender.Joined joined = contender.join(lastRivals());
+    return advanceByReads(contender, joined.place(), joined.reads());
+  }
+
+  private Range lastRivals() {
+    return Range.of(Keys.prefix(rivals)).descending(SortBy.CREATE_REVISION).limit(width);
+  }
+
+  private Optional<Front> advanceByReads(
+      Contender contender, Place place, @Nullable TxnResult firstRead) {
+    Range nearest = lastRivals().createdIn(new Revisions(0, place.revision() - 1));
+    TxnResult now = firstRead != null ? firstRead : contender.readInPlace(place, nearest);
     while (true) {
-      TxnResult now = contender.readInPlace(place, nearest);
       List<KeyValue> ahead = now.range(0).entries();
       ahead.forEach(checkOfOthers);
       if (ahead.size() < width) {
-        Tenure tenure = Tenure.begin(store, place, now.revision());
-        return Optional.of(new Front(store, place, ownsLease, tenure));
+        return Optional.of(hold(contender, place, now.revision()));
       }
-      if (!contender.awaitDeletion(place, ahead, rivals, now.revision())) {
+      if (!contender.awaitDeletion(place, ahead, Keys.prefix(rivals), now.revision())) {
         return Optional.empty();
       }
+      now = contender.readInPlace(place, nearest);
     }
+  }
+
+  private Front hold(Contender contender, Place place, long seen) {
+    // A holder on a closing store could not release its place.
+    RecipeSession.of(store).requireOpen();
+    long since = System.nanoTime();
+    Runnable release =
+        () -> {
+          if (System.nanoTime() - since < BRIEF_HOLD.toNanos()) {
+            contender.leaveKeepingLease(true, ttl);
+          } else {
+            contender.leave(true);
+          }
+        };
+    return new Front(store, place, release, Tenure.begin(store, place, seen));
   }
 
   /** Reads the first entry. */

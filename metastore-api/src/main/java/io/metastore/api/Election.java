@@ -174,8 +174,8 @@ public final class Election {
   }
 
   /**
-   * Waits until this candidate wins, on a new lease that is renewed until the leadership is closed.
-   * If this program dies, <b>the failover takes 60 seconds</b>, or the time of {@link #withTtl}.
+   * Waits until this candidate wins, on a lease as {@link Lock#acquire()} does. If this program
+   * dies, <b>the failover takes 60 seconds</b>, or the time of {@link #withTtl}.
    *
    * @param value the value that other clients see for this leader
    */
@@ -194,7 +194,7 @@ public final class Election {
   }
 
   /**
-   * Waits for a limited time until this candidate wins, on a new lease as {@link #campaign(String)}
+   * Waits for a limited time until this candidate wins, on a lease as {@link #campaign(String)}
    * does.
    *
    * @param value the value that other clients see for this leader

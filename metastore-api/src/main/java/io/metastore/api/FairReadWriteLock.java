@@ -16,6 +16,8 @@ import java.time.Duration;
  * and a reader for the earlier writers. So readers cannot starve a writer. The lock is not
  * reentrant. A client that holds one side and asks for the other side waits for itself.
  *
+ * <p>Readers may share a lease. Each of them holds the lock until it releases it.
+ *
  * <p>Fencing tokens grow in the same order. A writer's token is higher than those of all earlier
  * holders, and lower than those of all later ones.
  *

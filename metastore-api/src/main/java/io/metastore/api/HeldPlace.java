@@ -76,16 +76,12 @@ abstract sealed class HeldPlace implements AutoCloseable
     if (!closed.compareAndSet(false, true)) {
       return;
     }
-    if (front.ownsLease()) {
-      Background.despiteInterrupt(front.place().lease()::close);
-    } else {
-      try {
-        front.place().leave(front.store());
-      } catch (RuntimeException e) {
-        // The key still blocks the queue, so the next call must try again.
-        closed.set(false);
-        throw e;
-      }
+    try {
+      front.release().run();
+    } catch (RuntimeException e) {
+      // The key still blocks the queue, so the next call must try again.
+      closed.set(false);
+      throw e;
     }
   }
 }

@@ -24,8 +24,8 @@ import java.util.Optional;
  * rejects lower numbers. A waiting client keeps its place during an outage while its lease lives.
  *
  * <p>Thread-safe. The lock belongs to a lease, not to a thread, and is not reentrant: two calls
- * with the same lease share one place in the queue. All of them lose that place when the first
- * caller stops waiting, or when any of them releases the lock.
+ * with the same lease share one place in the queue. They hold the lock together, until the last of
+ * them has released it. Threads that must exclude each other use {@link #acquire()}.
  */
 public final class Lock {
   private final ContenderQueue queue;
@@ -71,8 +71,8 @@ public final class Lock {
   }
 
   /**
-   * Waits for the lock, on a new lease that is renewed until the lock is released. Its TTL is 60
-   * seconds, or that of {@link #withTtl}.
+   * Waits for the lock, on a lease that no other holder uses meanwhile. Its TTL is 60 seconds, or
+   * that of {@link #withTtl}. The lease may serve a later call, so attach no keys to it.
    *
    * @throws RefusedException if the lease ends, or the key in the queue is deleted, while waiting
    */
@@ -90,7 +90,7 @@ public final class Lock {
   }
 
   /**
-   * Waits for the lock for a limited time, on a new lease as {@link #acquire()} does.
+   * Waits for the lock for a limited time, on a lease as {@link #acquire()} does.
    *
    * @param timeout time to wait; with zero it succeeds only if the lock is free
    * @return empty if the time has passed

@@ -26,6 +26,11 @@ final class Namespace implements Metastore {
     return new Namespace(store, new KeyPrefix(Bytes.of(Arguments.notEmpty(prefix, "prefix"))));
   }
 
+  /** Returns the store behind all views. */
+  static Metastore wholeStore(Metastore store) {
+    return store instanceof Namespace view ? wholeStore(view.store) : store;
+  }
+
   /** Returns a key of a store or of a view with the prefixes of all views. */
   static Bytes wholeKey(Metastore store, Bytes key) {
     return store instanceof Namespace view ? wholeKey(view.store, view.prefix.add(key)) : key;

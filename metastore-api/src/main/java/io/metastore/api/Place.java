@@ -10,6 +10,11 @@ import io.metastore.api.error.RefusedException;
  *     one of the same name
  */
 record Place(Bytes key, long revision, Lease lease) {
+  /** Returns the key of a lease in a queue. */
+  static Bytes keyOf(Bytes prefix, Lease lease) {
+    return prefix.concat(Bytes.of(Long.toString(lease.id(), 16)));
+  }
+
   /** Returns a condition that holds as long as the key exists. */
   Compare stillTaken() {
     return Compare.createRevision(Keys.one(key)).equalTo(revision);
@@ -26,14 +31,9 @@ record Place(Bytes key, long revision, Lease lease) {
     }
   }
 
-  /** Deletes the key, and repeats that if it fails. Works on an interrupted thread too. */
-  void leave(Metastore store) {
-    Background.despiteInterrupt(() -> Departure.of(store, lease, key).run(() -> delete(store)));
-  }
-
-  /** Deletes the key, if the place still exists. */
-  void delete(Metastore store) {
-    store.txn(Txn.when(stillTaken()).then(Delete.of(key)));
+  /** Deletes the key, if the place still exists. Returns true in that case. */
+  boolean delete(Metastore store) {
+    return store.txn(Txn.when(stillTaken()).then(Delete.of(key))).succeeded();
   }
 
   /** Returns the failure that tells a caller of the loss of the place. */

@@ -1,8 +1,13 @@
 package io.metastore.api;
 
+import io.metastore.api.Additions.Addition;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnknownOutcomeException;
+import io.metastore.api.host.RecipeHost;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
@@ -11,15 +16,27 @@ import java.util.function.Function;
  *
  * <p>Each change is an {@linkplain Metastore#update(Bytes, Function) update}: it takes effect once
  * if the method returns, and at most once if it throws an {@link UnknownOutcomeException}. Repeat
- * the call after that exception if a gap is harmless, as for ids. Thread-safe.
+ * the call after that exception if a gap is harmless, as for ids.
+ *
+ * <p>Thread-safe. Concurrent additions through one store share a write, so a watch of the key does
+ * not see every number.
  */
 public final class SharedCounter {
+  /** Counters with the same identity can share a write. */
+  record Identity(Bytes wholeKey, Duration timeout) {}
+
   private final Metastore store;
   private final String key;
+  private final Identity identity;
+  private final Additions additions;
 
   SharedCounter(Metastore store, String key) {
     this.store = store;
     this.key = Arguments.notEmpty(key, "key");
+    Duration timeout =
+        Namespace.wholeStore(store) instanceof RecipeHost host ? host.timeout() : Duration.ZERO;
+    identity = new Identity(Namespace.wholeKey(store, Bytes.of(key)), timeout);
+    additions = RecipeSession.of(store).additions();
   }
 
   /**
@@ -43,9 +60,7 @@ public final class SharedCounter {
    * @throws ArithmeticException if the sum does not fit a {@code long}; nothing is written then
    */
   public long add(long delta) {
-    KeyValue written =
-        store.update(key, old -> Long.toString(sum(old.map(this::parse).orElse(0L), delta)));
-    return parse(written.valueText());
+    return additions.add(this, delta);
   }
 
   /**
@@ -63,6 +78,43 @@ public final class SharedCounter {
           return matched.get() ? Long.toString(number) : present;
         });
     return matched.get();
+  }
+
+  Identity identity() {
+    return identity;
+  }
+
+  /** Writes the sum of some calls, and ends them. Returns false if another write came first. */
+  boolean tryAdd(List<Addition> batch) {
+    List<Runnable> answers = new ArrayList<>();
+    boolean written =
+        UpdateLoop.attempt(
+                store,
+                Bytes.of(key),
+                old -> {
+                  long number = old.map(value -> parse(value.utf8())).orElse(0L);
+                  return Bytes.of(Long.toString(addAll(number, batch, answers)));
+                })
+            .isPresent();
+    if (written) {
+      answers.forEach(Runnable::run);
+    }
+    return written;
+  }
+
+  /** Returns the last sum. A call that would overflow is left out, and fails alone. */
+  private long addAll(long first, List<Addition> batch, List<Runnable> answers) {
+    long number = first;
+    for (Addition call : batch) {
+      try {
+        long sum = sum(number, call.delta());
+        answers.add(() -> call.sum().complete(sum));
+        number = sum;
+      } catch (ArithmeticException e) {
+        answers.add(() -> call.sum().completeExceptionally(e));
+      }
+    }
+    return number;
   }
 
   private long sum(long number, long delta) {

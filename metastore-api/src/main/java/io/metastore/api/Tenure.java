@@ -2,11 +2,11 @@ package io.metastore.api;
 
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -19,10 +19,10 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 final class Tenure {
   /**
-   * Time after which the watch begins, with the history. It spares brief holders a watch, which
-   * costs a check of the password if the store has authentication.
+   * Time after which the watch begins, with the history. It spares brief holders a thread and a
+   * watch, which costs a check of the password if the store has authentication.
    */
-  private static final long WATCH_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final Duration WATCH_DELAY = Duration.ofMillis(100);
 
   private enum State {
     HELD,
@@ -32,6 +32,7 @@ final class Tenure {
 
   private final Metastore store;
   private final Place place;
+  private final CompletableFuture<Void> unwatched;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition ended = lock.newCondition();
   // Guarded by lock, like the next two fields.
@@ -44,6 +45,7 @@ final class Tenure {
   private Tenure(Metastore store, Place place) {
     this.store = store;
     this.place = place;
+    unwatched = RecipeSession.of(store).delay(WATCH_DELAY);
   }
 
   /**
@@ -53,13 +55,22 @@ final class Tenure {
    */
   static Tenure begin(Metastore store, Place place, long seen) {
     Tenure tenure = new Tenure(store, place);
-    tenure.lock.lock();
-    try {
-      tenure.threads.add(Background.start("holder-key", () -> tenure.awaitDeletion(seen)));
-    } finally {
-      tenure.lock.unlock();
-    }
+    var unused = tenure.unwatched.whenComplete((passed, closed) -> tenure.observeKey(seen));
     return tenure;
+  }
+
+  private void observeKey(long seen) {
+    lock.lock();
+    try {
+      if (isHeld()) {
+        threads.add(Background.start("holder-key", () -> awaitDeletion(seen)));
+      }
+    } catch (OutOfMemoryError noThread) {
+      // Nothing would report a deletion.
+      end(State.LOST);
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** Asks the lease itself: after a pause of the JVM, the caller may run before the threads do. */
@@ -121,6 +132,7 @@ final class Tenure {
         return;
       }
       state = last;
+      unwatched.complete(null);
       ended.signalAll();
       threads.forEach(Thread::interrupt);
       if (last == State.LOST) {
@@ -150,12 +162,8 @@ final class Tenure {
     Backoff backoff = Backoff.forOutage();
     long existed = seen;
     boolean warned = false;
-    LockSupport.parkNanos(WATCH_DELAY_NANOS);
-    if (!isHeld()) {
-      return;
-    }
     do {
-      // Not from the next revision: ContenderQueue has the reason.
+      // Not from the next revision: Contender has the reason.
       WatchOptions deletion = WatchOptions.of(Keys.one(place.key())).from(existed).deletesOnly();
       try (Watch watch = store.watch(deletion)) {
         while (watch.outcome().isEmpty() && watch.reconnections() == 0) {

@@ -24,7 +24,7 @@ import java.util.function.Function;
  */
 final class UpdateLoop {
   /** Number of lost races after which the caller is told; about a minute of backoff. */
-  private static final int ATTEMPTS_MAX = 1000;
+  static final int ATTEMPTS_MAX = 1000;
 
   private UpdateLoop() {}
 
@@ -35,10 +35,7 @@ final class UpdateLoop {
     Arguments.present(change, "change");
     Backoff backoff = Backoff.forConflict();
     for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-      Optional<KeyValue> old = store.get(key);
-      Bytes value = result(change.apply(old.map(KeyValue::value)));
-      Optional<KeyValue> written =
-          old.isEmpty() ? create(store, key, value) : replace(store, old.get(), value);
+      Optional<KeyValue> written = attempt(store, key, change);
       if (written.isPresent()) {
         return written.get();
       }
@@ -46,7 +43,20 @@ final class UpdateLoop {
         throw MetastoreException.of(ErrorCode.CANCELED);
       }
     }
-    throw new UnavailableException(
+    throw exhausted(key);
+  }
+
+  /** Reads and writes once. Returns empty if another write came first. */
+  static Optional<KeyValue> attempt(
+      Metastore store, Bytes key, Function<Optional<Bytes>, Bytes> change) {
+    Optional<KeyValue> old = store.get(key);
+    Bytes value = result(change.apply(old.map(KeyValue::value)));
+    return old.isEmpty() ? create(store, key, value) : replace(store, old.get(), value);
+  }
+
+  /** Returns the failure of a call that has lost too many races. */
+  static UnavailableException exhausted(Bytes key) {
+    return new UnavailableException(
         ErrorCode.REQUEST_TOO_MANY_REQUESTS,
         key + " was not updated: other writes came first " + ATTEMPTS_MAX + " times");
   }

@@ -3,6 +3,7 @@ package io.metastore.junit;
 import io.metastore.api.Metastore;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.host.RecipeHost;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -30,7 +31,9 @@ final class CallGate {
     return (Metastore)
         Proxy.newProxyInstance(
             CallGate.class.getClassLoader(),
-            new Class<?>[] {Metastore.class},
+            store instanceof RecipeHost
+                ? new Class<?>[] {Metastore.class, RecipeHost.class}
+                : new Class<?>[] {Metastore.class},
             (proxy, method, arguments) -> call(store, proxy, method, arguments));
   }
 
@@ -40,7 +43,7 @@ final class CallGate {
       // Recipes and namespaces keep the store that has made them, which must be the guarded one.
       return InvocationHandler.invokeDefault(proxy, method, arguments);
     }
-    if (!method.getName().equals("close")) {
+    if (!method.getName().equals("close") && method.getDeclaringClass() != RecipeHost.class) {
       await();
     }
     try {

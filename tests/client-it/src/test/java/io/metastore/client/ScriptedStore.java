@@ -3,6 +3,7 @@ package io.metastore.client;
 import io.metastore.api.Metastore;
 import io.metastore.api.Txn;
 import io.metastore.api.TxnResult;
+import io.metastore.api.host.RecipeHost;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -47,10 +48,19 @@ final class ScriptedStore {
   }
 
   Metastore store() {
+    return proxy(Metastore.class);
+  }
+
+  /** Returns a store whose recipes share their leases and writes with those of the real one. */
+  Metastore host() {
+    return proxy(Metastore.class, RecipeHost.class);
+  }
+
+  private Metastore proxy(Class<?>... types) {
     return (Metastore)
         Proxy.newProxyInstance(
             Metastore.class.getClassLoader(),
-            new Class<?>[] {Metastore.class},
+            types,
             (proxy, method, arguments) -> {
               if (method.isDefault()) {
                 return InvocationHandler.invokeDefault(proxy, method, arguments);

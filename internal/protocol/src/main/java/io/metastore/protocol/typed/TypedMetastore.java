@@ -21,6 +21,8 @@ import io.metastore.api.Watch;
 import io.metastore.api.WatchOptions;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
+import io.metastore.api.host.RecipeHost;
+import io.metastore.api.host.RecipeSlot;
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.LeaseGrantResponse;
@@ -52,7 +54,7 @@ import java.util.stream.Stream;
  * Implementation of {@link Metastore} over etcd's messages, for every kind of {@link StorePort}.
  * Thread-safe.
  */
-public final class TypedMetastore implements Metastore {
+public final class TypedMetastore implements Metastore, RecipeHost {
   /** Longest timeout that is used. Sums of such times still fit a long in nanoseconds. */
   private static final Duration TIMEOUT_MAX = Duration.ofDays(36_500);
 
@@ -65,6 +67,7 @@ public final class TypedMetastore implements Metastore {
   private final Set<TypedWatch> watches;
   private final RenewalTimer renewals;
   private final Revocations revocations;
+  private final RecipeSlot recipes;
   private final AtomicBoolean closing;
   private final CompletableFuture<Void> closed;
   // Fails when the store stops because of a failure; completes when it is closed before that.
@@ -103,6 +106,7 @@ public final class TypedMetastore implements Metastore {
     watches = ConcurrentHashMap.newKeySet();
     renewals = new RenewalTimer(scope);
     revocations = new Revocations(scope);
+    recipes = new RecipeSlot(time -> renewals.started().delay(time));
     closing = new AtomicBoolean();
     closed = new CompletableFuture<>();
     ended = new CompletableFuture<>();
@@ -120,6 +124,7 @@ public final class TypedMetastore implements Metastore {
     watches = other.watches;
     renewals = other.renewals;
     revocations = other.revocations;
+    recipes = other.recipes;
     closing = other.closing;
     closed = other.closed;
     ended = other.ended;
@@ -344,7 +349,18 @@ public final class TypedMetastore implements Metastore {
   }
 
   @Override
+  public RecipeSlot recipeSlot() {
+    return recipes;
+  }
+
+  @Override
+  public Duration timeout() {
+    return timeout;
+  }
+
+  @Override
   public void close() {
+    recipes.beforeClose();
     if (!closing.compareAndSet(false, true)) {
       closed.join();
       return;
@@ -355,29 +371,10 @@ public final class TypedMetastore implements Metastore {
     steps.add(scope::close);
     steps.add(closer);
     try {
-      runAll(steps);
+      ClosingSteps.runAll(steps);
     } finally {
       ended.complete(null);
       closed.complete(null);
-    }
-  }
-
-  /**
-   * Runs all steps even if one fails, because a skipped step would leave its resources open for
-   * ever. Throws the first failure.
-   */
-  private static void runAll(List<Runnable> steps) {
-    Optional<RuntimeException> first = Optional.empty();
-    for (Runnable step : steps) {
-      try {
-        step.run();
-      } catch (RuntimeException e) {
-        first.ifPresent(failure -> failure.addSuppressed(e));
-        first = first.or(() -> Optional.of(e));
-      }
-    }
-    if (first.isPresent()) {
-      throw first.get();
     }
   }
 

@@ -1,0 +1,93 @@
+package io.metastore.api;
+
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+
+/**
+ * Combines concurrent additions to a counter into one write. If the counter is 5 and three calls
+ * add 1 each, then 8 is written, and the calls return 6, 7 and 8.
+ *
+ * <p>A call that is alone writes on its own thread. If it loses a race, or if other calls arrive
+ * meanwhile, a thread takes over until the counter is idle. No caller writes for others, because
+ * its interrupt would fail their calls. Thread-safe.
+ */
+final class Additions {
+  /** One call. Its future is cancelled if the caller is interrupted. */
+  record Addition(long delta, CompletableFuture<Long> sum) {}
+
+  // A counter has an entry while a thread writes it. Other threads add calls only inside compute().
+  private final Map<SharedCounter.Identity, BlockingQueue<Addition>> busy =
+      new ConcurrentHashMap<>();
+
+  /** Adds a number and returns the sum. */
+  long add(SharedCounter counter, long delta) {
+    if (Thread.currentThread().isInterrupted()) {
+      throw MetastoreException.of(ErrorCode.CANCELED);
+    }
+    Addition call = new Addition(delta, new CompletableFuture<>());
+    List<Addition> own = new ArrayList<>();
+    BlockingQueue<Addition> queue =
+        busy.compute(
+            counter.identity(),
+            (identity, present) -> {
+              (present == null ? own : present).add(call);
+              return present == null ? new LinkedBlockingQueue<>() : present;
+            });
+    if (!own.isEmpty()) {
+      if (!CounterWriter.attempt(counter, own)) {
+        queue.add(call);
+      }
+      handOver(counter, queue);
+    }
+    return await(call);
+  }
+
+  private void handOver(SharedCounter counter, BlockingQueue<Addition> queue) {
+    try {
+      if (!retire(counter)) {
+        Background.start("counter", () -> serve(counter, queue));
+      }
+    } catch (OutOfMemoryError noThread) {
+      busy.remove(counter.identity());
+      CounterWriter.fail(queue, noThread);
+    }
+  }
+
+  /** Ends the turn of the writing thread, unless calls wait. Returns true if it has ended. */
+  private boolean retire(SharedCounter counter) {
+    return busy.computeIfPresent(counter.identity(), (key, queue) -> queue.isEmpty() ? null : queue)
+        == null;
+  }
+
+  private void serve(SharedCounter counter, BlockingQueue<Addition> queue) {
+    CounterWriter writer = new CounterWriter(counter, queue);
+    do {
+      writer.writeUntilIdle();
+    } while (!retire(counter));
+  }
+
+  private static long await(Addition call) {
+    try {
+      return call.sum().get();
+    } catch (InterruptedException e) {
+      call.sum().cancel(false);
+      Thread.currentThread().interrupt();
+      throw MetastoreException.of(ErrorCode.CANCELED);
+    } catch (ExecutionException e) {
+      switch (e.getCause()) {
+        case MetastoreException failure -> throw failure.withCallerTrace();
+        case RuntimeException failure -> throw failure;
+        case Error failure -> throw failure;
+        case null, default -> throw new IllegalStateException(e);
+      }
+    }
+  }
+}

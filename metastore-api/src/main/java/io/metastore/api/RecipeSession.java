@@ -1,0 +1,118 @@
+package io.metastore.api;
+
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.RefusedException;
+import io.metastore.api.host.RecipeHost;
+import io.metastore.api.host.RecipeSlot;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+
+/**
+ * State that the recipes of one store share: spare leases, pending additions to counters, and the
+ * calls that wait in queues (ADR 82). On a store that is no {@link RecipeHost}, each recipe has a
+ * session of its own, which keeps no leases because nothing would close them. Thread-safe.
+ */
+final class RecipeSession implements RecipeSlot.Content {
+  /** Longest time for which waiters delay the close of a store that does not answer. */
+  private static final Duration WAITERS_DELAY_MAX = Duration.ofSeconds(10);
+
+  /** Likewise for spare leases, which block nobody if they stay until their TTL ends. */
+  private static final Duration SPARES_DELAY_MAX = Duration.ofSeconds(1);
+
+  private static final int SPARES_MAX = 256;
+
+  private final RecipeSlot slot;
+  private final SpareLeases spares;
+  private final Additions additions = new Additions();
+  private final QueueViews views = new QueueViews();
+  // A future completes when its contender has won or has left the queue.
+  private final Map<Contender, CompletableFuture<Void>> waiters = new ConcurrentHashMap<>();
+
+  private RecipeSession(RecipeSlot slot, int sparesMax) {
+    this.slot = slot;
+    spares = new SpareLeases(slot, sparesMax);
+  }
+
+  static RecipeSession of(Metastore store) {
+    return Namespace.wholeStore(store) instanceof RecipeHost host
+        ? (RecipeSession) host.recipeSlot().content(slot -> new RecipeSession(slot, SPARES_MAX))
+        : new RecipeSession(new RecipeSlot(RecipeSession::delayOnAThread), 0);
+  }
+
+  private static CompletableFuture<Void> delayOnAThread(Duration time) {
+    return CompletableFuture.runAsync(
+        () -> LockSupport.parkNanos(time.toNanos()), task -> Background.start("delay", task));
+  }
+
+  SpareLeases spares() {
+    return spares;
+  }
+
+  QueueViews views() {
+    return views;
+  }
+
+  Additions additions() {
+    return additions;
+  }
+
+  /** See {@link RecipeSlot#delay}. */
+  CompletableFuture<Void> delay(Duration time) {
+    return slot.delay(time);
+  }
+
+  /** Runs the wait of a contender, with its clean-up. The store stays open until both are done. */
+  <T> T whileOpen(Contender contender, Supplier<T> wait) {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    // Before the wait calls requireOpen(): either that throws, or beforeClose() sees the contender.
+    waiters.put(contender, done);
+    try {
+      return wait.get();
+    } finally {
+      waiters.remove(contender);
+      done.complete(null);
+    }
+  }
+
+  boolean isClosing() {
+    return slot.isClosing();
+  }
+
+  /** Throws once the store has begun to close. */
+  void requireOpen() {
+    if (slot.isClosing()) {
+      throw new RefusedException(ErrorCode.STOPPED, "the store is closed");
+    }
+  }
+
+  @Override
+  public void beforeClose() {
+    List<CompletableFuture<Void>> leaving = new ArrayList<>(waiters.values());
+    waiters.keySet().forEach(Contender::wake);
+    views.endAll();
+    await(spares.closeAll(), SPARES_DELAY_MAX);
+    await(CompletableFuture.allOf(leaving.toArray(CompletableFuture<?>[]::new)), WAITERS_DELAY_MAX);
+  }
+
+  private static void await(CompletableFuture<Void> cleanUp, Duration limit) {
+    Background.despiteInterrupt(
+        () -> {
+          try {
+            cleanUp.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          } catch (ExecutionException | TimeoutException e) {
+            // The store does not answer. What is left ends with the TTL of its lease.
+          }
+        });
+  }
+}

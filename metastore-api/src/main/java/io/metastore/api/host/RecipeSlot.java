@@ -1,0 +1,62 @@
+package io.metastore.api.host;
+
+import io.metastore.api.error.RefusedException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Place in a store for the state of its recipes, whose class is not public. Thread-safe. */
+public final class RecipeSlot {
+  /** State of the recipes of one store. */
+  public interface Content {
+    /** Ends the recipes while the store still answers. May be called several times. */
+    void beforeClose();
+  }
+
+  private final Function<Duration, CompletableFuture<Void>> timer;
+  private final AtomicReference<@Nullable Content> content = new AtomicReference<>();
+  // Written before beforeClose() reads the content.
+  private volatile boolean closing;
+
+  /** Creates an empty slot, with the timer for {@link #delay}. */
+  public RecipeSlot(Function<Duration, CompletableFuture<Void>> timer) {
+    this.timer = timer;
+  }
+
+  /** Returns the content, which the first call creates. */
+  public Content content(Function<RecipeSlot, Content> factory) {
+    if (content.get() == null) {
+      content.compareAndSet(null, factory.apply(this));
+    }
+    return Objects.requireNonNull(content.get());
+  }
+
+  /**
+   * Returns a future that completes after a time, and fails if the store is closed before. Its
+   * dependents must not block. Completing it earlier saves the timer a wake-up.
+   */
+  public CompletableFuture<Void> delay(Duration time) {
+    try {
+      return timer.apply(time);
+    } catch (RefusedException closed) {
+      return CompletableFuture.failedFuture(closed);
+    }
+  }
+
+  /** Returns true once the store has begun to close. */
+  public boolean isClosing() {
+    return closing;
+  }
+
+  /** Ends the recipes. The store calls this before it refuses requests. */
+  public void beforeClose() {
+    closing = true;
+    Content present = content.get();
+    if (present != null) {
+      present.beforeClose();
+    }
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * What MetaStore's own stores offer to the recipes beyond the public interface: a place for shared
+ * state, a timer, and a notice before the store closes. Not for programs. Any thread may use it.
+ */
+@NullMarked
+package io.metastore.api.host;
+
+import org.jspecify.annotations.NullMarked;

@@ -58,7 +58,8 @@ final class CachedContextsIT {
       })
   static class InCluster {}
 
-  static class AlsoInCluster extends InCluster {}
+  @TestPropertySource(properties = "shop.title=other")
+  static class AlsoWithOtherTitle extends InCluster {}
 
   @TestPropertySource(properties = "shop.title=other")
   static class WithOtherTitle extends InCluster {}
@@ -101,7 +102,7 @@ final class CachedContextsIT {
   void eachCachedContextHasAStoreInPlaceOfTheCluster() {
     store(InCluster.class).put("/key", "first");
     assertTrue(store(WithOtherTitle.class).get("/key").isEmpty());
-    assertSame(context(InCluster.class), context(AlsoInCluster.class));
+    assertSame(context(WithOtherTitle.class), context(AlsoWithOtherTitle.class));
     assertEquals(0, context(Slice.class).getBeanNamesForType(Metastore.class).length);
   }
 

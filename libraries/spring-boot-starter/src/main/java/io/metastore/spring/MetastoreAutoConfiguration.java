@@ -10,11 +10,13 @@ import io.metastore.spring.store.ShedLockProperties;
 import io.metastore.spring.store.StarterEnabled;
 import io.metastore.spring.store.StoreDecorator;
 import io.metastore.spring.store.StoreOpener;
+import java.time.Duration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
@@ -30,6 +32,9 @@ import org.springframework.integration.support.locks.LockRegistry;
 @AutoConfiguration
 @Conditional(StarterEnabled.class)
 public final class MetastoreAutoConfiguration {
+  /** Longest time that a stop keeps the store open for jobs whose executors have shut down. */
+  private static final Duration JOBS_TIMEOUT = Duration.ofSeconds(5);
+
   MetastoreAutoConfiguration() {}
 
   // Not lazy: the other members of a cluster need this one, whether the application does or not.
@@ -43,6 +48,13 @@ public final class MetastoreAutoConfiguration {
         EarlyStore.of(context)
             .orElseGet(
                 () -> StoreOpener.open(MetastoreProperties.of(context.getEnvironment()), context)));
+  }
+
+  @Bean
+  @Lazy(false)
+  @ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
+  RunningJobs metastoreRunningJobs(ConfigurableApplicationContext context) {
+    return new RunningJobs(context, JOBS_TIMEOUT);
   }
 
   @Configuration(proxyBeanMethods = false)

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import net.javacrumbs.shedlock.support.LockException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -77,7 +78,11 @@ final class Acquisition {
     } finally {
       if (!acquired) {
         // The job does not run, so this may undo a write whose outcome is unknown.
-        despiteInterrupt(() -> discardLeases(0));
+        despiteInterrupt(
+            () -> {
+              discardLeases(0);
+              return Outcome.DONE;
+            });
       }
     }
   }
@@ -91,7 +96,8 @@ final class Acquisition {
   /** Frees the lock when its period has the given age, or now if the period is older. */
   void release(Duration atLeast) {
     try {
-      despiteInterrupt(() -> repeat("released", attempt -> shorten(atLeast)));
+      // An interrupt may also arrive during an attempt, and must not cancel the next one.
+      repeat("released", attempt -> despiteInterrupt(() -> shorten(atLeast)));
     } catch (LockException e) {
       // Not thrown, because ShedLock would report it in place of the job's own result.
       LOG.warn("{} The lock ends after lockAtMostFor.", e.getMessage());
@@ -99,10 +105,10 @@ final class Acquisition {
   }
 
   /** Runs a clean-up on a thread whose interrupt would cancel the calls. Keeps the interrupt. */
-  private static void despiteInterrupt(Runnable cleanUp) {
+  private static Outcome despiteInterrupt(Supplier<Outcome> cleanUp) {
     boolean interrupted = Thread.interrupted();
     try {
-      cleanUp.run();
+      return cleanUp.get();
     } finally {
       if (interrupted) {
         Thread.currentThread().interrupt();

@@ -19,6 +19,9 @@ import org.springframework.context.ConfigurableApplicationContext;
  * initializers, so the log works, and profiles and tests have had their say about the store.
  */
 final class ImportListener implements ApplicationListener<SpringApplicationEvent> {
+  /** Property source of the contexts that Spring Cloud starts only to read the files again. */
+  private static final String CLOUD_REFRESH = "refreshArgs";
+
   // Both are used by the thread that starts the application.
   private @Nullable Metastore opened;
   private @Nullable ImportedConfiguration configuration;
@@ -46,7 +49,7 @@ final class ImportListener implements ApplicationListener<SpringApplicationEvent
             .filter(ImportResolver.Mark.class::isInstance)
             .map(ImportResolver.Mark.class::cast)
             .toList();
-    if (marks.isEmpty()) {
+    if (marks.isEmpty() || context.getEnvironment().getPropertySources().contains(CLOUD_REFRESH)) {
       return;
     }
     MetastoreProperties properties = MetastoreProperties.of(context.getEnvironment());

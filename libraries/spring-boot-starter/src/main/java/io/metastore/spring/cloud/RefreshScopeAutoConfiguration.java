@@ -6,29 +6,41 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
-/** Renewal of the {@code @RefreshScope} beans after each change of the imported configuration. */
+/**
+ * Spring Cloud's events, and the renewal of the {@code @RefreshScope} beans, after each change of
+ * the imported configuration.
+ */
 @AutoConfiguration
 @ConditionalOnClass(RefreshScope.class)
 @ConditionalOnBean(ImportedConfiguration.class)
 public final class RefreshScopeAutoConfiguration {
   private final ObjectProvider<RefreshScope> scopes;
+  private final ApplicationContext context;
 
-  RefreshScopeAutoConfiguration(ObjectProvider<RefreshScope> scopes) {
+  RefreshScopeAutoConfiguration(ObjectProvider<RefreshScope> scopes, ApplicationContext context) {
+    this.context = context;
     this.scopes = scopes;
   }
 
   /**
-   * Runs before the application's listeners, so that these see the new beans. It publishes no
-   * {@code EnvironmentChangeEvent}: Spring Cloud would then bind all properties again, in place.
+   * Runs before the application's listeners, so that these see the new beans. The source of the
+   * event is not the context, because Spring Cloud would then destroy and bind all properties
+   * beans, also open pools. The import has already refreshed those that the change affects.
    */
-  @EventListener(MetastoreConfigChangedEvent.class)
+  @EventListener
   @Order(Ordered.HIGHEST_PRECEDENCE)
-  void refresh() {
-    scopes.forEach(RefreshScope::refreshAll);
+  void refresh(MetastoreConfigChangedEvent change) {
+    try {
+      context.publishEvent(new EnvironmentChangeEvent(change, change.names()));
+    } finally {
+      scopes.forEach(RefreshScope::refreshAll);
+    }
   }
 }

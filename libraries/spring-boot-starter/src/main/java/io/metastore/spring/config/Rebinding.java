@@ -56,6 +56,7 @@ final class Rebinding {
   private final Binder binder;
   private final AffectedNames affected;
   private final List<Runnable> changes = new ArrayList<>();
+  private final List<Runnable> initializations = new ArrayList<>();
 
   private Rebinding(ConfigurableApplicationContext context, Binder binder, AffectedNames affected) {
     this.context = context;
@@ -95,6 +96,7 @@ final class Rebinding {
   /** Takes the second step. */
   void apply() {
     changes.forEach(Runnable::run);
+    initializations.forEach(Runnable::run);
   }
 
   private void prepare(ConfigurationPropertiesBean bean) {
@@ -105,20 +107,35 @@ final class Rebinding {
     Object proxy = Objects.requireNonNull(bean.getInstance());
     Object live = Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(proxy), proxy);
     Class<?> type = ClassUtils.getUserClass(live);
+    boolean follows = false;
     if (bean.asBindTarget().getBindMethod() == BindMethod.VALUE_OBJECT) {
       binder.bindOrCreate(prefix, bean.asBindTarget(), handler(bean, null));
-    } else if (PropertyCopy.hasPlainConstructor(type) && !(live instanceof AutoCloseable)) {
+    } else if (!(live instanceof AutoCloseable)) {
       // Not for a pool or a client, whose new instance may take resources.
-      Object fresh = BeanUtils.instantiateClass(type);
-      binder.bind(prefix, Bindable.ofInstance(fresh), handler(bean, fresh));
-      // Spring reads its own properties once.
-      if (!type.getName().startsWith("org.springframework.")) {
-        changes.add(() -> PropertyCopy.copy(fresh, live, prefix, affected));
-        return;
+      if (PropertyCopy.hasPlainConstructor(type)) {
+        Object fresh = BeanUtils.instantiateClass(type);
+        binder.bind(prefix, Bindable.ofInstance(fresh), handler(bean, fresh));
+        if (!isReadOnce(type)) {
+          changes.add(() -> PropertyCopy.copy(fresh, live, prefix, affected));
+          follows = true;
+        }
+      }
+      if (!isReadOnce(type) && CloudRebinding.covers(context, bean.getName(), type)) {
+        initializations.add(() -> CloudRebinding.refresh(context, bean.getName(), live));
+        follows = true;
       }
     }
-    changes.add(
-        () -> LOG.info("{} keeps its values of '{}' until the next start", type.getName(), prefix));
+    if (!follows) {
+      changes.add(
+          () ->
+              LOG.info("{} keeps its values of '{}' until the next start", type.getName(), prefix));
+    }
+  }
+
+  /** Of Spring's own libraries, only Spring Cloud expects its properties to change. */
+  private static boolean isReadOnce(Class<?> type) {
+    return type.getName().startsWith("org.springframework.")
+        && !type.getName().startsWith("org.springframework.cloud.");
   }
 
   /** Returns the checks that Boot makes at the start. */

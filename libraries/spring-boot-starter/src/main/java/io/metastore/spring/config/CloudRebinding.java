@@ -1,0 +1,37 @@
+package io.metastore.spring.config;
+
+import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Spring Cloud's refresh of a {@code @ConfigurationProperties} bean: it is destroyed, bound and
+ * initialized again, so that it can renew what it derives from its properties. Spring Cloud's own
+ * rebinder is not called, because it may also reset the values that a factory method has set.
+ */
+final class CloudRebinding {
+  private static final boolean INSTALLED =
+      ClassUtils.isPresent(
+          "org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder",
+          CloudRebinding.class.getClassLoader());
+
+  private CloudRebinding() {}
+
+  /** Returns true if the application has Spring Cloud, and lets it refresh this bean. */
+  static boolean covers(ConfigurableApplicationContext context, String name, Class<?> type) {
+    if (!INSTALLED || !context.isSingleton(name)) {
+      return false;
+    }
+    ConfigurationPropertiesRebinder rebinder =
+        context.getBeanProvider(ConfigurationPropertiesRebinder.class).getIfUnique();
+    return rebinder != null
+        && rebinder.getBeanNames().contains(name)
+        && !rebinder.getNeverRefreshable().contains(name)
+        && !rebinder.getNeverRefreshable().contains(type.getName());
+  }
+
+  static void refresh(ConfigurableApplicationContext context, String name, Object bean) {
+    context.getAutowireCapableBeanFactory().destroyBean(bean);
+    context.getAutowireCapableBeanFactory().initializeBean(bean, name);
+  }
+}

@@ -1,0 +1,131 @@
+package io.metastore.spring.cloud;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.metastore.api.Metastore;
+import io.metastore.spring.Applications;
+import io.metastore.testkit.Await;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.cloud.client.loadbalancer.LoadBalancerClientsProperties;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.cloud.context.scope.refresh.RefreshScopeRefreshedEvent;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.EventListener;
+
+/** Changes of the imported configuration in applications with Spring Cloud. */
+@Tag("examples")
+final class CloudRefreshIT {
+  private static final String IMPORT = "spring.config.import=metastore:";
+  private static final String DOCUMENT = "/config/application.properties";
+
+  /** Properties that note their title at each initialization. */
+  static class Shop implements InitializingBean {
+    final Queue<String> titles = new ConcurrentLinkedQueue<>();
+    private volatile String title = "default";
+
+    void setTitle(String title) {
+      this.title = title;
+    }
+
+    @Override
+    public void afterPropertiesSet() {
+      titles.add(title);
+    }
+  }
+
+  static class Pool extends Shop implements AutoCloseable {
+    @Override
+    public void close() {}
+  }
+
+  @EnableAutoConfiguration
+  static class Application {
+    final Queue<Object> events = new ConcurrentLinkedQueue<>();
+
+    @Bean
+    @ConfigurationProperties("shop")
+    Shop shop() {
+      return new Shop();
+    }
+
+    @Bean
+    @ConfigurationProperties("other")
+    Shop other() {
+      return new Shop();
+    }
+
+    @Bean
+    @ConfigurationProperties("pool")
+    Pool pool() {
+      return new Pool();
+    }
+
+    @EventListener
+    void changed(EnvironmentChangeEvent event) {
+      events.add(event.getKeys());
+    }
+
+    @EventListener(RefreshScopeRefreshedEvent.class)
+    void refreshed() {
+      events.add("scope");
+    }
+  }
+
+  @Test
+  void aChangeReachesSpringCloudsBeansAndListeners() {
+    try (var context =
+        Applications.run(Application.class, IMPORT, "metastore.embedded.storage=memory")) {
+      Metastore store = context.getBean(Metastore.class);
+      Queue<Object> events = context.getBean(Application.class).events;
+      var balancer = context.getBean(LoadBalancerClientsProperties.class);
+      String hint = "spring.cloud.loadbalancer.hint.orders";
+
+      store.put(DOCUMENT, "shop.title=new\npool.title=new\n" + hint + "=east");
+      Await.until("the refresh", () -> events.contains("scope"));
+      assertEquals("east", balancer.getHint().get("orders"));
+      assertEquals(List.of(Set.of("shop.title", "pool.title", hint), "scope"), List.copyOf(events));
+
+      store.delete(DOCUMENT);
+      Await.until("the second refresh", () -> events.size() == 4);
+      assertNull(balancer.getHint().get("orders"));
+      assertEquals(
+          List.of("default", "new", "default"),
+          List.copyOf(context.getBean("shop", Shop.class).titles));
+      assertEquals(1, context.getBean("other", Shop.class).titles.size());
+      assertEquals(1, context.getBean("pool", Shop.class).titles.size());
+    }
+  }
+
+  @Test
+  void aRefreshWithABootstrapContextKeepsTheImport(@TempDir Path folder) {
+    String directory = "metastore.embedded.directory=" + folder;
+    try (var earlier = Applications.run(Applications.Small.class, directory)) {
+      earlier.getBean(Metastore.class).put(DOCUMENT, "shop.title=stored");
+    }
+    try (var context =
+        Applications.run(
+            Application.class,
+            IMPORT,
+            directory,
+            "metastore.request-timeout=60s",
+            "spring.cloud.bootstrap.enabled=true")) {
+      context.getBean(ContextRefresher.class).refresh();
+      assertEquals("stored", context.getEnvironment().getProperty("shop.title"));
+      context.getBean(Metastore.class).put(DOCUMENT, "other.title=stored");
+      Await.until("the change", () -> context.getEnvironment().containsProperty("other.title"));
+      assertNull(context.getEnvironment().getProperty("shop.title"));
+    }
+  }
+}

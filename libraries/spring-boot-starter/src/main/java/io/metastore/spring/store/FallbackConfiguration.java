@@ -61,7 +61,9 @@ final class FallbackConfiguration implements BeanDefinitionRegistryPostProcessor
     declarations = new BeanDeclarations(types, context.getResourceLoader());
     Set<String> others = otherConfigurations();
     libraries = declarations.in(others);
-    others.removeIf(beans::containsBeanDefinition);
+    for (String read : beans.getBeanDefinitionNames()) {
+      others.remove(beans.getBeanDefinition(read).getBeanClassName());
+    }
     laterLibraries = declarations.in(others);
     skippedEarlier = skippedBy(NEEDS_BEAN);
     waits = !laterLibraries.isEmpty() && beanNames().isEmpty();

@@ -14,7 +14,8 @@ import org.springframework.core.env.ConfigurableEnvironment;
  *     not a loopback address.
  * @param preferIpAddress Whether to register the IP address instead of the host name.
  * @param port Port at which others reach this instance. By default that of the web server.
- * @param scheme Scheme with which others call this instance: http or https.
+ * @param scheme Scheme with which others call this instance: http or https. If it is not set, a web
+ *     server with TLS registers its port as https.
  * @param instanceZone Zone of this instance. It becomes the metadata "zone".
  * @param metadata Further facts about this instance, by name.
  */

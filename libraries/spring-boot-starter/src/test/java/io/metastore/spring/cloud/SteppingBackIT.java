@@ -25,6 +25,7 @@ import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -36,6 +37,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportSelector;
+import org.springframework.context.annotation.Profile;
 import org.springframework.core.type.AnnotationMetadata;
 
 /** Tests that the starter's features displace nothing that an application already has. */
@@ -98,6 +100,16 @@ final class SteppingBackIT {
   @ImportAutoConfiguration(Jobs.class)
   static class WithJobsAndIdleLibrary extends WithIdleLibrary {}
 
+  /** Application whose own provider is switched off. It is read before the starter. */
+  @ConditionalOnClass(LockProvider.class)
+  static class WithJobsAndIdleProvider extends WithJobs {
+    @Bean
+    @Profile("database")
+    LockProvider ownLocks() {
+      return configuration -> Optional.empty();
+    }
+  }
+
   static class Selector implements ImportSelector {
     @Override
     public String[] selectImports(AnnotationMetadata importer) {
@@ -139,6 +151,13 @@ final class SteppingBackIT {
       assertEquals(
           List.of(true, true),
           List.of(context.containsBean("wrappedLocks"), context.containsBean("announcement")));
+    }
+  }
+
+  @Test
+  void aClassOfTheApplicationIsNoLaterLibrary(TestStore test) {
+    try (var context = run(WithJobsAndIdleProvider.class, test, "own")) {
+      assertTrue(context.containsBean("wrappedLocks"));
     }
   }
 

@@ -5,8 +5,10 @@ import io.metastore.api.Metastore;
 import io.metastore.api.PrefixCache;
 import io.metastore.api.WatchEvent;
 import io.metastore.api.error.MetastoreException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,18 +21,22 @@ import org.springframework.context.ApplicationEventPublisher;
 /**
  * Live instances of all services. The first lookup reads them into a cache that follows the store.
  * Later lookups do not call the store, and during an outage they return the last known instances.
- * Thread-safe.
+ * If the first read fails, a thread repeats it, and lookups find nothing meanwhile. Thread-safe.
  */
 final class ServiceCatalog implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceCatalog.class);
 
+  private static final Duration PAUSE = Duration.ofMillis(500);
+
   private final Metastore services;
   private final ApplicationEventPublisher events;
   private final ReentrantLock opening = new ReentrantLock();
-  // Written under opening. Null until the store has answered.
+  // Written by the first lookup or by the retrier. Null until the store has answered.
   private volatile @Nullable PrefixCache cache;
-  // Guarded by opening.
-  private boolean warned;
+  // Written under opening. Null unless the first lookup has failed.
+  private volatile @Nullable Thread retrier;
+  // Written by the thread that closes the context.
+  private volatile boolean closed;
 
   /** Takes a namespace whose keys have the form {@code NAME/ID}. */
   ServiceCatalog(Metastore services, ApplicationEventPublisher events) {
@@ -64,26 +70,44 @@ final class ServiceCatalog implements AutoCloseable {
 
   /** Does not throw, because Spring Cloud would then not ask its other discovery clients. */
   private void open() {
-    // A thread that has waited for another's attempt makes none. In an outage they would add up.
-    boolean waits = opening.isLocked();
     PrefixCache opened;
     opening.lock();
     try {
-      if (waits || cache != null) {
+      if (cache != null || retrier != null || closed) {
         return;
       }
       opened = services.cache("");
       cache = opened;
     } catch (MetastoreException e) {
-      if (!warned) {
-        LOG.warn("No service is known until the store can be read: {}", e.getMessage());
-      }
-      warned = true;
+      LOG.warn("No service is known until the store can be read: {}", e.getMessage());
+      // This catalog owns the thread. It may run the application's listeners.
+      retrier = Thread.ofPlatform().daemon().name("metastore-discovery").start(this::retry);
       return;
     } finally {
       opening.unlock();
     }
-    opened.addListener(this::changed);
+    follow(opened);
+  }
+
+  private void retry() {
+    while (cache == null && !closed) {
+      try {
+        PrefixCache opened = services.cache("");
+        cache = opened;
+        follow(opened);
+      } catch (MetastoreException e) {
+        LOG.debug("The services cannot be read yet: {}", e.getMessage());
+        LockSupport.parkNanos(PAUSE.toNanos());
+      }
+    }
+  }
+
+  private void follow(PrefixCache opened) {
+    if (closed) {
+      opened.close();
+    } else {
+      opened.addListener(this::changed);
+    }
   }
 
   private void changed(PrefixCache.Change change) {
@@ -107,6 +131,11 @@ final class ServiceCatalog implements AutoCloseable {
 
   @Override
   public void close() {
+    closed = true;
+    Thread retrying = retrier;
+    if (retrying != null) {
+      retrying.interrupt();
+    }
     PrefixCache open = cache;
     if (open != null) {
       open.close();

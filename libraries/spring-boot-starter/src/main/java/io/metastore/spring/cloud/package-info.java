@@ -4,8 +4,8 @@
  * <p>Each service is an {@link io.metastore.api.InstanceRegistry}, so an instance has the key
  * {@code /services/NAME/ID}. Its value is a URL whose query has the metadata.
  *
- * <p>Thread-safe. The package has no threads of its own, and uses the packages {@code store} and
- * {@code config}.
+ * <p>Thread-safe. The only thread of the package repeats a failed first lookup. The package uses
+ * the packages {@code store} and {@code config}.
  */
 @NullMarked
 package io.metastore.spring.cloud;

@@ -5,6 +5,7 @@ import io.metastore.api.Metastore;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.serviceregistry.Registration;
@@ -30,6 +31,7 @@ final class StoredServices implements ServiceRegistry<Registration> {
   private final Metastore services;
   private final Duration ttl;
   private final Map<Name, InstanceRegistry.Registration> registered = new ConcurrentHashMap<>();
+  private final Set<Name> outOfService = ConcurrentHashMap.newKeySet();
 
   /** Takes a namespace whose keys have the form {@code NAME/ID}. */
   StoredServices(Metastore services, Duration ttl) {
@@ -37,12 +39,23 @@ final class StoredServices implements ServiceRegistry<Registration> {
     this.ttl = ttl;
   }
 
+  /** Throws an {@link IllegalArgumentException} for an instance that cannot be registered. */
+  static void check(Registration instance) {
+    String service = Name.of(instance).service();
+    if (service.isEmpty()) {
+      throw new IllegalArgumentException("the service name is empty");
+    }
+    if (service.contains("/")) {
+      throw new IllegalArgumentException("the service name " + service + " has a slash");
+    }
+    String unused = InstanceUrl.of(instance);
+  }
+
   @Override
   public void register(Registration instance) {
+    check(instance);
     Name name = Name.of(instance);
-    if (name.service().contains("/")) {
-      throw new IllegalArgumentException("the service name " + name.service() + " has a slash");
-    }
+    outOfService.remove(name);
     InstanceRegistry registry = services.registry(name.service()).withTtl(ttl);
     end(registered.put(name, registry.registerOrRetry(name.id(), InstanceUrl.of(instance))));
   }
@@ -58,11 +71,17 @@ final class StoredServices implements ServiceRegistry<Registration> {
     return registration != null && registration.isRegistered();
   }
 
+  /** Returns true if somebody has taken this instance out by its status. */
+  boolean isOutOfService(Registration instance) {
+    return outOfService.contains(Name.of(instance));
+  }
+
   @Override
   public void setStatus(Registration instance, String status) {
     if (status.equalsIgnoreCase(UP)) {
       register(instance);
     } else if (status.equalsIgnoreCase(OUT_OF_SERVICE)) {
+      outOfService.add(Name.of(instance));
       deregister(instance);
     } else {
       throw new IllegalArgumentException("the status must be " + UP + " or " + OUT_OF_SERVICE);

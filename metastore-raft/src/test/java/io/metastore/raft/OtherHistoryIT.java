@@ -68,6 +68,9 @@ class OtherHistoryIT {
       cluster.stop("n1");
       FileTrees.delete(cluster.data("n1"));
       Node voter = cluster.startAsFounderOf("n1", Set.of("n1"));
+      // The replica misses its voter, and searches while the voter listens for peers.
+      var unused =
+          ((RaftNode) replica).replication.ratis().peers().locator().ownAddressesAtOthers();
       get(voter.ready());
       put(voter, "new", "v");
       assertEquals(List.of("new"), keys(voter));

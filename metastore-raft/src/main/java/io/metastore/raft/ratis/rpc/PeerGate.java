@@ -73,8 +73,10 @@ final class PeerGate {
       return;
     }
     requireOtherMember(from);
-    if (!question.hasIntroduction()
-        || admission.handshake().mayBeVoter(from.member(), question.getIntroduction())) {
+    // A search for addresses has no introduction before it, so it may come from a replica.
+    if (question.hasIntroduction()
+        ? admission.handshake().mayBeVoter(from.member(), question.getIntroduction())
+        : !question.hasAddresses()) {
       admission.contacted(false);
     }
     if (question.hasJoin()) {

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * @see EmbeddedSetup#inCluster
  */
 public final class AutoCluster {
+  /** Longest time for which a stopping instance tries to hand over its vote. */
+  public static final Duration HANDOVER_MAX = Duration.ofSeconds(20);
+
   private final String token;
   private final List<String> addresses;
   // A method sets these only in a new copy.

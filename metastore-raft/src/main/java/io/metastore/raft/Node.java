@@ -99,6 +99,11 @@ public interface Node extends AutoCloseable {
     return false;
   }
 
+  /** Returns true if this member has automatic membership. The default is false. */
+  default boolean isInstance() {
+    return false;
+  }
+
   /**
    * Returns the time since this replica last had everything that the cluster had committed, minus
    * two election timeouts. It is zero on a replica that keeps up, and on every other member.

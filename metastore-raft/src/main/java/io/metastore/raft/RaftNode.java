@@ -223,6 +223,11 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
   }
 
   @Override
+  public boolean isInstance() {
+    return autopilot != null;
+  }
+
+  @Override
   public Duration replicaLag() {
     return replication.replicaLag().lag();
   }

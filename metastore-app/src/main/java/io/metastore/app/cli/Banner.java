@@ -1,11 +1,13 @@
 package io.metastore.app.cli;
 
+import io.metastore.api.AutoCluster;
 import io.metastore.app.config.ServerConfig;
 import io.metastore.app.config.value.LogFormat;
 import io.metastore.app.version.Versions;
 import java.io.PrintStream;
 import java.net.URI;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Text that a server prints to standard output when it listens: its addresses and a first command.
@@ -24,10 +26,11 @@ final class Banner {
     List<URI> http = config.service().http().urls();
     // With addresses of its own, HTTP is not served on the others.
     String separate = http.isEmpty() ? "; " : ")\n  http     " + list(http) + "  (";
+    Optional<AutoCluster> automatic = config.membership().automatic();
     out.println(
         """
 
-        MetaStore %s is serving as %s, in a cluster of %d
+        MetaStore %s is serving as %s
 
           clients  %sHTTP: /health, /metrics, ...)
           peers    %s
@@ -37,10 +40,15 @@ final class Banner {
         """
             .formatted(
                 Versions.metastore(),
-                config.member().name(),
-                config.cluster().initialCluster().size(),
+                automatic.isPresent()
+                    ? "an instance of an automatic cluster"
+                    : config.member().name()
+                        + ", in a cluster of "
+                        + config.cluster().initialCluster().size(),
                 clients + separate,
-                list(config.member().peerUrls()),
+                automatic
+                    .map(cluster -> String.join(", ", cluster.addresses()))
+                    .orElse(list(config.member().peerUrls())),
                 config.member().dataDirectory(),
                 config.engine().name(),
                 endpoint));

@@ -38,6 +38,7 @@ final class ProcessEnd {
   }
 
   private final Runnable stopping;
+  private final Duration stopMax;
   private final Thread starting = Thread.currentThread();
   // The thread of a shutdown hook, which the JVM starts.
   private final Thread hook = Thread.ofPlatform().name("metastore-stop").unstarted(this::shutdown);
@@ -50,8 +51,10 @@ final class ProcessEnd {
    * Creates the end of a server that this thread will start.
    *
    * @param stopping called before the server stops, at least once; must not block
+   * @param handoverMax additional time in which the member may hand over its vote
    */
-  ProcessEnd(Runnable stopping) {
+  ProcessEnd(Runnable stopping, Duration handoverMax) {
+    this.stopMax = STOP_TIME_MAX.plus(handoverMax);
     this.stopping = stopping;
   }
 
@@ -156,14 +159,14 @@ final class ProcessEnd {
     try {
       // In steps, so that a pause of the whole process counts as one step only.
       for (int i = 0; i < STOP_STEPS && !closed; i++) {
-        closed = closing.join(STOP_TIME_MAX.dividedBy(STOP_STEPS));
+        closed = closing.join(stopMax.dividedBy(STOP_STEPS));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
     if (!closed) {
       LOG.atError()
-          .addKeyValue("waited", STOP_TIME_MAX)
+          .addKeyValue("waited", stopMax)
           .log("server has not stopped in time, ending the process");
     }
     Runtime.getRuntime().halt(closed && !failed ? 0 : ExitCodes.FAILED);

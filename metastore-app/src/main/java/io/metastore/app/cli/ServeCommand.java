@@ -1,5 +1,6 @@
 package io.metastore.app.cli;
 
+import io.metastore.api.AutoCluster;
 import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.app.config.ConfigException;
 import io.metastore.app.config.Dialect;
@@ -17,9 +18,11 @@ import io.metastore.raft.Node;
 import io.metastore.raft.options.StartException;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.slf4j.Logger;
@@ -189,7 +192,10 @@ final class ServeCommand implements Callable<Integer> {
   private int serve(
       ServerConfig config, StorageEngineProvider engine, ServiceNotifier notifier, WarmUp warmUp)
       throws InterruptedException {
-    ProcessEnd end = new ProcessEnd(notifier::stopping);
+    Optional<AutoCluster> automatic = config.membership().automatic();
+    ProcessEnd end =
+        new ProcessEnd(
+            notifier::stopping, automatic.isPresent() ? AutoCluster.HANDOVER_MAX : Duration.ZERO);
     ServerConfig.Tls tls = config.service().tls();
     boolean usesTls = tls.clients().tls().isPresent() || tls.peers().port().options().isPresent();
     if (usesTls) {
@@ -198,7 +204,10 @@ final class ServeCommand implements Callable<Integer> {
     Server.NodeStarter nodes =
         options -> {
           // The node is first, so that it votes and replicates during the warm-up.
-          Node node = Node.start(options);
+          Node node =
+              automatic.isPresent()
+                  ? Node.startInstance(options, automatic.get())
+                  : Node.start(options);
           warmUp.initializeClasses(usesTls);
           return node;
         };

@@ -1,5 +1,6 @@
 package io.metastore.app.config;
 
+import io.metastore.api.AutoCluster;
 import io.metastore.app.config.value.CompactionMode;
 import io.metastore.app.config.value.CompactionRetention;
 import io.metastore.app.config.value.LogFormat;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
  *
  * @param member this member and its addresses
  * @param engine the storage engine
- * @param cluster the cluster that this member belongs to
+ * @param membership the cluster that this member belongs to
  * @param tuning intervals and limits of the node
  * @param maintenance limits of the store's size
  * @param service service for clients, and the log
@@ -34,18 +35,25 @@ import java.util.stream.Stream;
 public record ServerConfig(
     MemberSettings member,
     EngineSettings engine,
-    ClusterOptions cluster,
+    MembershipSettings membership,
     TuningOptions tuning,
     MaintenanceOptions maintenance,
     ServiceSettings service,
     Remarks remarks) {
+  /**
+   * Cluster of a member.
+   *
+   * @param automatic replaces the name and the list of members; empty for a fixed list
+   */
+  public record MembershipSettings(ClusterOptions cluster, Optional<AutoCluster> automatic) {}
+
   /**
    * Identity and addresses of a member.
    *
    * @param dataDirectory absolute path
    * @param clientUrls URLs on which clients are served
    * @param advertiseClientUrls URLs that clients get in the member list
-   * @param peerUrls URLs on which the other members are served
+   * @param peerUrls URLs on which the other members are served; none if the instance chooses
    * @param advertisePeerUrls URLs that the other members get
    * @param metricsUrls URLs for health and metrics besides the client port; may be empty
    */
@@ -169,6 +177,7 @@ public record ServerConfig(
     security.port().check(TlsFlags.CLIENTS, httpUrls, listen.http());
     security.port().check(TlsFlags.CLIENTS, metricsUrls, listen.metrics());
     PeerSetup peers = PeerSetup.of(found, dataDirectory, listen.peers(), Hosts.SYSTEM, starts);
+    Optional<AutoCluster> automatic = AutoClusterSettings.options(found, peers);
     Duration election = electionTimeout(found);
     TuningOptions tuning = tuning(found, election);
     Resolution.IgnoredFlags ignored = found.ignoredFlags(dataDirectory);
@@ -178,7 +187,7 @@ public record ServerConfig(
             dataDirectory,
             listen.clients(),
             advertised.urls(),
-            peers.listenUrls(),
+            automatic.isPresent() ? List.of() : peers.listenUrls(),
             peers.advertiseUrls(),
             listen.metrics()),
         new EngineSettings(
@@ -187,7 +196,7 @@ public record ServerConfig(
             pluginsDirectory(found),
             raftLog(found),
             SnapshotSettings.options(found)),
-        cluster(found, peers),
+        new MembershipSettings(cluster(found, peers), automatic),
         tuning,
         MaintenanceSettings.options(found),
         service(
@@ -273,6 +282,11 @@ public record ServerConfig(
           Settings.DATA_DIR.flag() + "=" + defaultDirectory(found, dialect) + DEFAULT);
     }
     return spelled;
+  }
+
+  /** Returns the cluster by the flags for a fixed list of members. */
+  public ClusterOptions cluster() {
+    return membership.cluster();
   }
 
   /** Returns true if the data directory is MetaStore's default, which is not that of etcd. */

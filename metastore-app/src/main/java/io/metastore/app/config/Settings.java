@@ -351,6 +351,7 @@ public final class Settings {
               TlsSettings.ALL,
               HttpSettings.ALL,
               DiscoverySettings.ALL,
+              AutoClusterSettings.ALL,
               RaftLogSettings.ALL,
               CorruptionSettings.ALL,
               SnapshotSettings.ALL,

@@ -268,11 +268,15 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
 
   private static HealthEndpoints health(
       Node node, AtomicBoolean serving, Monitoring monitoring, Limits limits, ScopeTimer timer) {
+    CompletableFuture<Void> ready = node.ready();
     return new HealthEndpoints(
         node.store(),
         new HealthEndpoints.MemberState(
             () -> followsLeader(node),
-            () -> !node.isReplica() && node.consensus().learner(),
+            () ->
+                node.isInstance()
+                    ? !ready.isDone()
+                    : !node.isReplica() && node.consensus().learner(),
             node::isFarBehind,
             node::diskTrouble,
             monitoring.warm()),

@@ -148,7 +148,7 @@ public final class Server implements AutoCloseable {
       metrics.quota(config.maintenance().quotaBytes(), () -> node.storageSizes().totalBytes());
       certificates.add("peers", node::peerCertificates);
       try {
-        if (config.cluster().initialCluster().size() == 1) {
+        if (config.cluster().initialCluster().size() == 1 && !node.isInstance()) {
           // Nobody else has acknowledged writes, so the member can have all of them before it
           // serves clients. In a larger cluster it may have to wait for the others.
           boolean unused = node.awaitReady(REPLAY_MAX);

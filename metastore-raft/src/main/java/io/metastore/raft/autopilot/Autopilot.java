@@ -31,9 +31,6 @@ public final class Autopilot {
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(100);
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
 
-  /** Below the 30 seconds that Kubernetes gives a pod to stop. */
-  private static final Duration LEAVE_MAX = Duration.ofSeconds(20);
-
   /** A stopping instance waits this many election timeouts for the answer of a leader. */
   private static final int LEADER_WAIT_TIMEOUTS = 5;
 
@@ -208,7 +205,9 @@ public final class Autopilot {
       }
       long now = System.nanoTime();
       answered = verdict.isPresent() ? now : answered;
-      if (failed.getAsBoolean() || now - answered > patience || now - began > LEAVE_MAX.toNanos()) {
+      if (failed.getAsBoolean()
+          || now - answered > patience
+          || now - began > AutoCluster.HANDOVER_MAX.toNanos()) {
         return false;
       }
       TaskScope.pause(LOOK_INTERVAL.toNanos() / 4);

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * JVM, because its members elect in milliseconds.
  */
 @Isolated
+@Tag("explorer")
 class ExplorerIT {
   /** True if the paths that only some schedules enter are required too. */
   private static final boolean ALL_PATHS = Boolean.getBoolean("metastore.explorer.all-paths");

@@ -124,8 +124,10 @@ class TidyTest {
     for (Path pom : tree.matching(file -> file.endsWith("pom.xml"))) {
       Path module = pom.getParent();
       // Examples are built as their readers build them, by tests.
+      // The benchmarks keep the libraries of other products out of the build.
       if (module != null
           && !module.startsWith("examples")
+          && !module.startsWith("tests/benchmarks")
           && !root.contains("<module>" + module + "</module>")) {
         breaches.add(module.toString());
       }

@@ -1,0 +1,57 @@
+package recipes;
+
+import io.metastore.api.Bytes;
+import io.metastore.api.Lock;
+import io.metastore.api.Metastore;
+import io.metastore.api.OpenOptions;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Embedded member of MetaStore, on RocksDB. */
+record MetastoreMember(Metastore store) implements Member {
+  static List<Member> start(Path folder, int port) {
+    Map<String, URI> peers = new TreeMap<>();
+    for (int i = 0; i < 3; i++) {
+      peers.put("m" + i, URI.create("http://127.0.0.1:" + (port + i)));
+    }
+    List<Member> members = new ArrayList<>();
+    for (String name : peers.keySet()) {
+      OpenOptions options =
+          OpenOptions.at(folder.resolve(name))
+              .withStorage("rocksdb")
+              .withRequestTimeout(Duration.ofMinutes(1))
+              .asMember(OpenOptions.Member.of(name, peers, "benchmark"));
+      members.add(new MetastoreMember(Metastore.open(options)));
+    }
+    return members;
+  }
+
+  @Override
+  public Call put(String key, byte[] value) {
+    return () -> store.put(Bytes.of(key), Bytes.copyOf(value));
+  }
+
+  @Override
+  public Call lock(String name, Runnable action) {
+    return () -> {
+      try (Lock.Held held = store.lock(name).acquire()) {
+        action.run();
+      }
+    };
+  }
+
+  @Override
+  public Call increment(String name) {
+    return () -> store.counter(name).increment();
+  }
+
+  @Override
+  public long count(String name) {
+    return store.counter(name).get();
+  }
+}

@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class ClusterLocks implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(ClusterLocks.class.getName());
 
-  /** Joining the queue takes three calls, which would use up a shorter wait by themselves. */
+  /** Joining the queue takes up to two writes, which would use up a shorter wait by themselves. */
   private static final long WAIT_MIN_MILLIS = 250;
 
   private final Metastore store;

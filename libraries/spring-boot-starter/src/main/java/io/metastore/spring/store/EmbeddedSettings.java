@@ -52,7 +52,6 @@ final class EmbeddedSettings {
       options = options.asMember(member(embedded.cluster(), StoreOpener.isSet(tls)));
     }
     if (StoreOpener.isSet(tls)) {
-      requirePort(embedded);
       Member member = options.member();
       options =
           options.asMember(bundle != null ? member.withTls(bundle) : member.withTls(files(tls)));
@@ -60,11 +59,11 @@ final class EmbeddedSettings {
     return limited(options, embedded.maintenance());
   }
 
-  private static void requirePort(Embedded embedded) {
+  static void requirePort(Embedded embedded) {
     if (embedded.cluster() == null && embedded.clientAddress() == null) {
       throw new SetupException(
           "metastore.tls.* is set, but the embedded store has no port.",
-          "Remove it, or set " + EMBEDDED + "client-address or " + CLUSTER + "*.");
+          "Remove it, or set " + EMBEDDED + "client-address or metastore.auto-cluster.*.");
     }
   }
 
@@ -125,9 +124,11 @@ final class EmbeddedSettings {
               member,
               new PropertyValue(CLUSTER + "listen-address", cluster.listenAddress()).address());
     }
-    Duration election =
-        PropertyValue.atLeast(
-            CLUSTER + "election-timeout", cluster.electionTimeout(), Duration.ofMillis(100));
+    return electing(member, CLUSTER + "election-timeout", cluster.electionTimeout());
+  }
+
+  static Member electing(Member member, String property, Duration timeout) {
+    Duration election = PropertyValue.atLeast(property, timeout, Duration.ofMillis(100));
     return member.withElections(election.dividedBy(HEARTBEATS_PER_ELECTION), election);
   }
 
@@ -187,7 +188,7 @@ final class EmbeddedSettings {
     return Member.joining(name, own, cluster.token(), others.toArray(URI[]::new));
   }
 
-  private static SetupException both(String first, String second) {
+  static SetupException both(String first, String second) {
     return new SetupException(
         "Both " + first + " and " + second + " are set.", "Keep only one of them.");
   }

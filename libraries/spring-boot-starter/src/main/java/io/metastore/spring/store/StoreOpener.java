@@ -2,6 +2,7 @@ package io.metastore.spring.store;
 
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
+import io.metastore.api.OpenOptions;
 import io.metastore.api.TlsSource;
 import io.metastore.api.error.RefusedException;
 import io.metastore.spring.store.MetastoreProperties.Remote;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -28,7 +30,8 @@ public final class StoreOpener {
   }
 
   /**
-   * Opens or connects the store, which the caller must close. It does not wait for a quorum.
+   * Opens or connects the store, which the caller must close. It waits for a quorum only with
+   * {@code metastore.auto-cluster.*}, until this instance is ready.
    *
    * @param context application that has the SSL bundles
    * @throws SetupException if the properties are incomplete or contradictory, or if the store
@@ -58,6 +61,8 @@ public final class StoreOpener {
           "Both metastore.remote.* and metastore.embedded.* are set.",
           "Keep only one of them. A profile can unset a property with an empty value.");
     }
+    Optional<AutoClusterSettings> automatic =
+        AutoClusterSettings.of(context.getEnvironment(), properties);
     Duration timeout =
         PropertyValue.atLeast(
             "metastore.request-timeout", properties.requestTimeout(), Duration.ofMillis(100));
@@ -75,14 +80,21 @@ public final class StoreOpener {
         return Metastore.connect(options(remote, tls, bundle).withRequestTimeout(timeout));
       }
       if (embedded != null) {
-        return Metastore.open(
-            EmbeddedSettings.options(embedded, tls, bundle).withRequestTimeout(timeout));
+        if (isSet(tls) && automatic.isEmpty()) {
+          EmbeddedSettings.requirePort(embedded);
+        }
+        OpenOptions options =
+            EmbeddedSettings.options(embedded, tls, bundle).withRequestTimeout(timeout);
+        return automatic.isEmpty()
+            ? Metastore.open(options)
+            : automatic.get().setup(options).open();
       }
     } catch (RefusedException | IllegalArgumentException e) {
       throw new SetupException(
           "The store cannot be opened: " + e.getMessage(),
           "Check metastore."
               + (remote != null ? "remote" : "embedded")
+              + (automatic.isPresent() ? ".*, " + AutoClusterSettings.GROUP : "")
               + ".* and metastore.tls.*.");
     }
     throw new SetupException(

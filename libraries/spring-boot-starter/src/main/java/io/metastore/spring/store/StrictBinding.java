@@ -41,6 +41,8 @@ final class StrictBinding implements BindHandler, PlaceholdersResolver {
   private static final Map<ConfigurationPropertyName, Class<?>> KNOWN =
       properties(
           MetastoreProperties.class,
+          AutoClusterProperties.class,
+          AutoInstanceProperties.class,
           DiscoveryProperties.class,
           InstanceProperties.class,
           ShedLockProperties.class,
@@ -61,6 +63,8 @@ final class StrictBinding implements BindHandler, PlaceholdersResolver {
     sources.forEach(StrictBinding::refuseUnknown);
     if (type != TestRunProperties.class && TestEnvironment.replacesCluster(environment)) {
       sources = TestEnvironment.inMemory(sources);
+    } else if (AutoClusterSettings.isTurnedOff(environment)) {
+      sources = AutoClusterSettings.alone(sources);
     }
     StrictBinding binding = new StrictBinding(environment);
     try {
@@ -155,7 +159,7 @@ final class StrictBinding implements BindHandler, PlaceholdersResolver {
     return KNOWN.keySet().stream().filter(group::isAncestorOf).toList();
   }
 
-  private static SetupException malformed(BindException failure) {
+  static SetupException malformed(BindException failure) {
     ConfigurationProperty property = failure.getProperty();
     String value =
         property == null || failure.getName().equals(PASSWORD)
@@ -171,6 +175,7 @@ final class StrictBinding implements BindHandler, PlaceholdersResolver {
             Duration.class, "a whole number with a unit, such as 500ms, 10s or 1h",
             DataSize.class, "a whole number with a unit, such as 64MB or 2GB",
             boolean.class, "true or false",
+            Boolean.class, "true or false",
             Long.class, "a whole number",
             Integer.class, "a whole number",
             Map.class, "names with their values, each as a property below it")

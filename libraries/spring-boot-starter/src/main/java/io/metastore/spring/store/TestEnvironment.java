@@ -21,11 +21,13 @@ public final class TestEnvironment {
   private static final String MEMBERS = "metastore.embedded.cluster.members";
 
   /** Properties that list where to find a running cluster. */
-  private static final List<String> CONTACTS = List.of("metastore.embedded.cluster.join");
+  private static final List<String> CONTACTS =
+      List.of("metastore.embedded.cluster.join", "metastore.auto-cluster.addresses");
 
   /** Properties and groups that describe the files, ports and peers of a member. */
   private static final List<ConfigurationPropertyName> OF_MEMBER =
       Stream.of(
+              "metastore.auto-cluster",
               "metastore.embedded.cluster",
               "metastore.embedded.client-address",
               "metastore.embedded.directory",

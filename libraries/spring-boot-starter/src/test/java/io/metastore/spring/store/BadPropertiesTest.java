@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
@@ -30,13 +31,20 @@ import org.springframework.core.io.UrlResource;
 final class BadPropertiesTest {
   /** Reads {@code a=1;b=2}. C. is the cluster, which is then in memory; E. and R. the groups. */
   private static MetastoreProperties read(String text) {
+    return read(source(text));
+  }
+
+  /** A. is automatic membership, and AUTO stands for its least settings. */
+  private static MapPropertySource source(String brief) {
+    String text = brief.replace("AUTO", "E.directory=d;A.token=SECRET;A.addresses=127.0.0.1:1");
     Map<String, Object> values = new HashMap<>();
     for (String line : (text.contains("C.") ? text + ";E.storage=memory" : text).split(";", -1)) {
       String[] parts = line.split("=", 2);
       String name = parts[0].replace("C.", "E.cluster.").replace("E.", "embedded.");
-      values.put("metastore." + name.replace("R.", "remote."), parts[1]);
+      values.put(
+          "metastore." + name.replace("R.", "remote.").replace("A.", "auto-cluster."), parts[1]);
     }
-    return read(new MapPropertySource("test", values));
+    return new MapPropertySource("test", values);
   }
 
   private static MetastoreProperties read(MapPropertySource source) {
@@ -95,14 +103,34 @@ final class BadPropertiesTest {
           C.name=a;C.members=a=https://127.0.0.1:1 | does not begin with http://
           C.name=a;C.members=a=http://127.0.0.1:1;C.join=http://127.0.0.1:2 | Both metastore.embedded.cluster.members
           C.name=a;C.join=http://127.0.0.1:2 | metastore.embedded.cluster.peer-url is not set
+          A.enabled=perhaps | Set it to true or false
+          A.token=SECRET | metastore.embedded.directory is not set
+          A.token=SECRET;R.endpoints=http://127.0.0.1:1 | Both metastore.auto-cluster.* and metastore.remote.*
+          E.directory=d;A.enabled=true | metastore.auto-cluster.token is not set
+          AUTO;C.name=a | Both metastore.auto-cluster.* and metastore.embedded.cluster.*
+          AUTO;A.addresses= | metastore.auto-cluster.addresses is not set
+          AUTO;A.addresses=127.0.0.1 | metastore.auto-cluster.addresses: "127.0.0.1" is not of the form host:port
+          AUTO;A.voters=4 | metastore.auto-cluster.voters: must be 3 or 5
+          AUTO;A.replace-after=15 | metastore.auto-cluster.replace-after: '15ms' is too short
+          AUTO;A.recovery-code=true | metastore.auto-cluster.recovery-code: "true" is not
           """)
   void errorNamesThePropertyAndNoPassword(String properties, String expected) {
+    GenericApplicationContext context = new GenericApplicationContext();
+    context.getEnvironment().getPropertySources().addFirst(source(properties));
     SetupException failure =
-        assertThrows(SetupException.class, () -> StoreOpener.open(read(properties)).close());
+        assertThrows(
+            SetupException.class, () -> StoreOpener.open(read(properties), context).close());
     String message = String.valueOf(failure.getMessage());
     assertTrue(message.contains(expected), message);
     assertFalse(message.contains("SECRET"), message);
     assertNull(failure.getCause());
+  }
+
+  @Test
+  void instanceThatRunsAloneKeepsTlsOnlyForAPort() {
+    String alone = "AUTO;A.token=${UNSET};tls.bundle=b;A.enabled=false";
+    assertNull(read(alone).tls().bundle());
+    assertEquals("b", read(alone + ";E.client-address=127.0.0.1:1").tls().bundle());
   }
 
   @Test

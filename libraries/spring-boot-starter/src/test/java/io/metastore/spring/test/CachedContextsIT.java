@@ -61,6 +61,16 @@ final class CachedContextsIT {
   @TestPropertySource(properties = "shop.title=other")
   static class AlsoWithOtherTitle extends InCluster {}
 
+  @SpringBootTest(
+      classes = Applications.Small.class,
+      properties = {
+        "spring.config.import=metastore:",
+        "metastore.embedded.directory=data",
+        "metastore.auto-cluster.token=${UNSET_TOKEN}",
+        "metastore.auto-cluster.addresses=${UNSET_ADDRESSES}"
+      })
+  static class InAutoCluster {}
+
   @TestPropertySource(properties = "shop.title=other")
   static class WithOtherTitle extends InCluster {}
 
@@ -80,6 +90,7 @@ final class CachedContextsIT {
             OnDisk.class,
             OnDiskWithImport.class,
             InCluster.class,
+            InAutoCluster.class,
             WithOtherTitle.class,
             Slice.class)
         .forEach(CachedContextsIT::close);
@@ -103,6 +114,7 @@ final class CachedContextsIT {
     store(InCluster.class).put("/key", "first");
     assertTrue(store(WithOtherTitle.class).get("/key").isEmpty());
     assertSame(context(WithOtherTitle.class), context(AlsoWithOtherTitle.class));
+    assertTrue(store(InAutoCluster.class).get("/key").isEmpty());
     assertEquals(0, context(Slice.class).getBeanNamesForType(Metastore.class).length);
   }
 

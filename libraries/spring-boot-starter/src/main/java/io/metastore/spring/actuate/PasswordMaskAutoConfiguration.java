@@ -7,19 +7,19 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.ConfigurableEnvironment;
 
-/** Mask for the store's password in Actuator's endpoints, even if these show values. */
+/** Mask for the store's password and token in Actuator's endpoints, even if these show values. */
 @AutoConfiguration
 @ConditionalOnClass(SanitizingFunction.class)
 public final class PasswordMaskAutoConfiguration {
   PasswordMaskAutoConfiguration() {}
 
-  /** Also masks by value: the password may be in another variable, or on the command line. */
+  /** Also masks the password by value: it may be in another variable, or on the command line. */
   @Bean
   SanitizingFunction metastorePasswordMask(ConfigurableEnvironment environment) {
     MetastoreProperties.Remote remote = MetastoreProperties.of(environment).remote();
     String password = remote == null ? null : remote.password();
     return data ->
-        data.getKey().matches("(?i)metastore.remote.password")
+        data.getKey().matches("(?i)metastore.(remote.password|auto.?cluster.token)")
                 || (password != null && String.valueOf(data.getValue()).contains(password))
             ? data.withSanitizedValue()
             : data;

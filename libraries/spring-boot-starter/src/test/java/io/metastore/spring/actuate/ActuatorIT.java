@@ -90,6 +90,8 @@ final class ActuatorIT {
             with(
                 remote,
                 "vault=SECRET",
+                "metastore.auto-cluster.enabled=false",
+                "metastore.auto-cluster.token=private",
                 "metastore.remote.password=${vault}",
                 "spring.jmx.enabled=true",
                 "management.endpoints.jmx.exposure.include=env,health",
@@ -123,6 +125,7 @@ final class ActuatorIT {
       assertEquals("root", shown(endpoint, "metastore.remote.username"));
       assertEquals("******", shown(endpoint, "metastore.remote.password"));
       assertEquals("******", shown(endpoint, "vault"));
+      assertEquals("******", shown(endpoint, "metastore.auto-cluster.token"));
 
       test.members().getFirst().stop();
       assertEquals("DOWN", health(context, "status"));

@@ -1,6 +1,8 @@
 package io.metastore.vertx;
 
+import io.metastore.api.AutoCluster;
 import io.metastore.api.ConnectOptions;
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
 import io.metastore.api.OpenOptions;
 import io.metastore.api.OpenOptions.Member;
@@ -8,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -34,6 +39,20 @@ final class ClusterSettings {
   private static final List<String> REMOTE = List.of("endpoints", "username", "password");
   private static final List<String> MEMBER =
       List.of("name", "members", "join", "peer-url", "token");
+  private static final String AUTO = "auto-cluster.";
+  private static final List<String> AUTOMATIC =
+      Stream.of(
+              "enabled",
+              "token",
+              "addresses",
+              "founders",
+              "voters",
+              "replace-after-seconds",
+              "peer-url",
+              "listen-address",
+              "recovery-code")
+          .map(AUTO::concat)
+          .toList();
   private static final List<String> EMBEDDED = List.of("directory", "storage");
   private static final List<String> TLS = List.of("tls.certificate", "tls.key", "tls.authorities");
   private static final List<String> COMMON =
@@ -47,7 +66,7 @@ final class ClusterSettings {
   /** Takes the settings from some properties. Later ones win, and an empty value unsets. */
   ClusterSettings(Properties... sources) {
     List<String> known =
-        Stream.of(REMOTE, EMBEDDED, MEMBER, TLS, COMMON).flatMap(List::stream).toList();
+        Stream.of(REMOTE, EMBEDDED, AUTOMATIC, MEMBER, TLS, COMMON).flatMap(List::stream).toList();
     for (Properties source : sources) {
       for (String property : source.stringPropertyNames()) {
         if (property.startsWith(PREFIX)) {
@@ -60,6 +79,16 @@ final class ClusterSettings {
       }
     }
     values.values().removeIf(String::isEmpty);
+    String enabled = values.getOrDefault(AUTO + "enabled", "true").strip();
+    if (enabled.equalsIgnoreCase("false")) {
+      AUTOMATIC.forEach(values::remove);
+      if (!hasAny(REMOTE) && !hasAny(MEMBER)) {
+        // A store that runs alone has no port.
+        TLS.forEach(values::remove);
+      }
+    } else if (!enabled.equalsIgnoreCase("true")) {
+      throw wrong(AUTO + "enabled", "must be true or false: " + enabled);
+    }
   }
 
   /** Reads the file or the resource with the settings, and then the system properties. */
@@ -88,7 +117,14 @@ final class ClusterSettings {
   }
 
   /** Returns the host at which the other members reach an embedded member. */
-  Optional<String> peerHost() {
+  Optional<String> peerHost(Metastore store) {
+    if (hasAny(AUTOMATIC)) {
+      long own = store.status().member().id();
+      return store.admin().members().stream()
+          .filter(member -> member.id() == own)
+          .findFirst()
+          .map(member -> member.peerUrls().getFirst().getHost());
+    }
     return hasAny(MEMBER) ? Optional.ofNullable(member().peerUrl().getHost()) : Optional.empty();
   }
 
@@ -99,7 +135,7 @@ final class ClusterSettings {
           "endpoints", "or " + PREFIX + "directory must be set, for example in " + RESOURCE);
     }
     Metastore store =
-        values.containsKey("endpoints") ? Metastore.connect(remote()) : Metastore.open(embedded());
+        values.containsKey("endpoints") ? Metastore.connect(remote()) : embedded().open();
     String namespace = values.get("namespace");
     return namespace == null ? store : store.namespace(namespace);
   }
@@ -107,6 +143,7 @@ final class ClusterSettings {
   private ConnectOptions remote() {
     refuseBeside("endpoints", EMBEDDED);
     refuseBeside("endpoints", MEMBER);
+    refuseBeside("endpoints", AUTOMATIC);
     ConnectOptions options =
         ConnectOptions.to(urls("endpoints").map(URI::toString).toArray(String[]::new));
     if (values.containsKey("tls.authorities")) {
@@ -120,13 +157,58 @@ final class ClusterSettings {
         : options;
   }
 
-  private OpenOptions embedded() {
+  private EmbeddedSetup embedded() {
     refuseBeside("directory", REMOTE);
     OpenOptions options =
         OpenOptions.at(path("directory"))
             .withStorage(values.getOrDefault("storage", "rocksdb"))
             .keepingHistory(HISTORY);
-    return hasAny(MEMBER) || hasAny(TLS) ? options.asMember(member()) : options;
+    if (hasAny(AUTOMATIC)) {
+      refuseBeside(AUTO + "*", MEMBER);
+      return EmbeddedSetup.of(options.asMember(secured(Member.alone()))).inCluster(automatic());
+    }
+    return EmbeddedSetup.of(hasAny(MEMBER) || hasAny(TLS) ? options.asMember(member()) : options);
+  }
+
+  private AutoCluster automatic() {
+    String token = required(AUTO + "token");
+    if (token.isBlank()) {
+      throw wrong(AUTO + "token", "is blank");
+    }
+    AutoCluster made =
+        parsed("addresses", text -> AutoCluster.of(token, List.of(text.split(",", -1))));
+    made = with(made, "founders", (old, text) -> old.withFounders(Integer.parseInt(text)));
+    made = with(made, "voters", (old, text) -> old.withVoters(Integer.parseInt(text)));
+    made = with(made, "recovery-code", AutoCluster::withRecoveryCode);
+    made = with(made, "peer-url", (old, text) -> old.withPeerUrl(URI.create(text)));
+    made = with(made, "listen-address", (old, text) -> old.withPeerListen(address(text)));
+    return made.withStartTimeout(joinTimeout())
+        .withReplaceAfter(seconds(AUTO + "replace-after-seconds", made.replaceAfter()));
+  }
+
+  private AutoCluster with(
+      AutoCluster made, String name, BiFunction<AutoCluster, String, AutoCluster> set) {
+    return values.containsKey(AUTO + name) ? parsed(name, text -> set.apply(made, text)) : made;
+  }
+
+  private AutoCluster parsed(String name, Function<String, AutoCluster> parser) {
+    String text = required(AUTO + name).strip();
+    try {
+      return parser.apply(text);
+    } catch (NumberFormatException e) {
+      throw wrong(AUTO + name, "must be a whole number: " + text);
+    } catch (IllegalArgumentException e) {
+      throw wrong(AUTO + name, "is wrong: " + e.getMessage());
+    }
+  }
+
+  private static InetSocketAddress address(String text) {
+    if (!text.matches("[^/]+:\\d{1,5}")) {
+      throw new IllegalArgumentException(text + " is not of the form host:port");
+    }
+    int colon = text.lastIndexOf(':');
+    return new InetSocketAddress(
+        text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)));
   }
 
   private Member member() {
@@ -140,6 +222,10 @@ final class ClusterSettings {
     } else {
       member = Member.of(name, founders(name), token);
     }
+    return secured(member);
+  }
+
+  private Member secured(Member member) {
     return hasAny(TLS)
         ? member.withTls(
             new OpenOptions.Tls(path("tls.certificate"), path("tls.key"), path("tls.authorities")))

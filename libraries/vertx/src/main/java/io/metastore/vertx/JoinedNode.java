@@ -7,14 +7,18 @@ import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
 import io.metastore.api.PrefixCache;
 import io.metastore.api.Txn;
+import io.vertx.core.Completable;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.AsyncMap;
 import io.vertx.core.shareddata.Counter;
 import io.vertx.core.spi.cluster.NodeListener;
+import io.vertx.core.spi.cluster.RegistrationInfo;
 import io.vertx.core.spi.cluster.RegistrationListener;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
 
 /** The parts of a node from its join until it leaves. Thread-safe. */
@@ -30,6 +34,7 @@ final class JoinedNode implements AutoCloseable {
   private final Subscriptions subscriptions;
   private final StoreCalls calls;
   private final ClusterLocks locks;
+  private final LeaderWait leaderWait;
 
   /** Joins, and blocks for that. After a failure, nothing is left running. */
   JoinedNode(
@@ -44,6 +49,7 @@ final class JoinedNode implements AutoCloseable {
     store.txn(
         Txn.when(Compare.createRevision(Keys.prefix(KeyLayout.NODES)).equalTo(0L))
             .then(Delete.of(Keys.prefix(StoredMap.prefix(KeyLayout.SYNC_MAPS, FAILOVER_MAP)))));
+    leaderWait = new LeaderWait(whole);
     keys = new NodeKeys(store);
     registration = store.registry(KeyLayout.NODES).withTtl(ttl).register(id, "", keys::moveTo);
     try {
@@ -67,6 +73,20 @@ final class JoinedNode implements AutoCloseable {
 
   Subscriptions subscriptions() {
     return subscriptions;
+  }
+
+  /** Removes a consumer. If the store has no leader, this succeeds, and the key goes later. */
+  void unsubscribe(String address, RegistrationInfo consumer, Completable<Void> done) {
+    CountDownLatch answered = new CountDownLatch(1);
+    Promise<Void> removal = Promise.promise();
+    removal.future().onComplete(result -> answered.countDown()).onComplete(done);
+    subscriptions.remove(
+        address,
+        consumer,
+        (nothing, failure) -> {
+          var unused = failure == null ? removal.tryComplete() : removal.tryFail(failure);
+        });
+    calls.start(() -> leaderWait.await(answered), (inTime, failure) -> removal.tryComplete());
   }
 
   StoreCalls calls() {
@@ -101,7 +121,23 @@ final class JoinedNode implements AutoCloseable {
     view.close();
     keys.close();
     locks.close();
-    registration.close();
-    calls.close();
+    CountDownLatch left = new CountDownLatch(1);
+    Thread leaving =
+        Thread.ofPlatform().daemon().name("metastore-vertx-leave").start(() -> endLeases(left));
+    try {
+      if (!leaderWait.await(left)) {
+        leaving.interrupt();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void endLeases(CountDownLatch done) {
+    try (calls) {
+      registration.close();
+    } finally {
+      done.countDown();
+    }
   }
 }

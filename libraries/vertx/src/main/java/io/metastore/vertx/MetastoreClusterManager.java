@@ -23,6 +23,7 @@ import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -128,7 +129,7 @@ public final class MetastoreClusterManager implements ClusterManager {
     Duration timeout = settings.joinTimeout();
     Metastore store = settings.open();
     try {
-      peerHost = settings.peerHost().orElse(null);
+      peerHost = patiently(timeout, () -> settings.peerHost(store)).orElse(null);
       node = enter(instance, store, ttl, timeout);
       opened = store;
     } catch (RuntimeException | Error e) {
@@ -137,13 +138,20 @@ public final class MetastoreClusterManager implements ClusterManager {
     }
   }
 
-  /** Tries until the store answers: the first member of an embedded cluster waits for a second. */
   private JoinedNode enter(Vertx instance, Metastore store, Duration ttl, Duration timeout) {
+    return patiently(
+        timeout,
+        () ->
+            new JoinedNode(
+                instance, store, nodeId, ttl, () -> nodeListener, () -> consumerListener));
+  }
+
+  /** Tries until the store answers: the first member of an embedded cluster waits for a second. */
+  private static <T> T patiently(Duration timeout, Supplier<T> attempt) {
     long start = System.nanoTime();
     for (boolean first = true; ; first = false) {
       try {
-        return new JoinedNode(
-            instance, store, nodeId, ttl, () -> nodeListener, () -> consumerListener);
+        return attempt.get();
       } catch (UnavailableException | UnknownOutcomeException e) {
         if (System.nanoTime() - start > timeout.toNanos()) {
           throw e;
@@ -263,7 +271,7 @@ public final class MetastoreClusterManager implements ClusterManager {
       // The consumers have left together with the node.
       promise.succeed();
     } else {
-      joined.subscriptions().remove(address, info, promise);
+      joined.unsubscribe(address, info, promise);
     }
   }
 

@@ -12,8 +12,10 @@ import io.metastore.junit.TestCertificates;
 import io.metastore.junit.TestStore;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
+import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.shareddata.Counter;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -99,6 +101,35 @@ final class SettingsIT {
   }
 
   @Test
+  void instancesReplaceEachOtherAndStopTogether() {
+    String addresses = "127.0.0.1:" + FreePorts.next() + ",127.0.0.1:" + FreePorts.next();
+    Vertx first =
+        start(
+            "directory=" + folder.resolve("a"),
+            "namespace=/shop",
+            "auto-cluster.token=shop",
+            "auto-cluster.founders=1",
+            "auto-cluster.addresses=" + addresses);
+    Vertx second = start("directory=" + folder.resolve("b"));
+    assertEquals("127.0.0.1", ((VertxInternal) second).clusterManager().clusterHost());
+    assertEquals(1, incrementAndClose(first));
+    Vertx third = start("directory=" + folder.resolve("c"));
+    assertEquals(1, await(third.sharedData().getCounter("starts").compose(Counter::get)));
+    await(Future.all(second.close(), third.close()));
+  }
+
+  @Test
+  void oneSettingLetsAnInstanceRunAlone() {
+    Vertx alone =
+        start(
+            "directory=" + folder,
+            "auto-cluster.addresses=127.0.0.1:1",
+            "tls.key=missing",
+            "auto-cluster.enabled=false");
+    assertEquals(1, incrementAndClose(alone));
+  }
+
+  @Test
   void userLogsIn() {
     try (TestStore test = TestStore.open(1, "memory")) {
       var access = test.members().getFirst().store().admin().access();
@@ -142,6 +173,13 @@ final class SettingsIT {
           directory=d name=a members=http://127.0.0.1:1        | members must have each member once
           directory=d name=b members=a=http://127.0.0.1:1      | name is not in
           directory=d name=a join=http://127.0.0.1:1           | peer-url is not set
+          directory=d auto-cluster.enabled=no                  | auto-cluster.enabled must be true or false
+          directory=d auto-cluster.voters=3                    | auto-cluster.token is not set
+          directory=d auto-cluster.token=t                     | auto-cluster.addresses is not set
+          directory=d auto-cluster.token=t name=a              | name cannot be set together
+          endpoints=http://127.0.0.1:1 auto-cluster.token=t    | auto-cluster.token cannot be set together
+          directory=d auto-cluster.token=t auto-cluster.addresses=127.0.0.1 | auto-cluster.addresses is wrong
+          directory=d auto-cluster.token=t auto-cluster.addresses=127.0.0.1:1 auto-cluster.voters=x | auto-cluster.voters must be a whole
           """)
   void wrongSettingIsNamed(String settings, String message) {
     Throwable failure =

@@ -1,0 +1,28 @@
+package io.metastore.vertx;
+
+import static io.metastore.vertx.TestNodes.await;
+
+import io.metastore.api.Metastore;
+import io.metastore.junit.TestStore;
+import io.vertx.core.VertxOptions;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A node whose store has lost its quorum. */
+@Tag("vertx")
+final class LastNodeIT {
+  @Test
+  void closesWithoutWaitingForTheTimeoutOfACall() {
+    try (TestStore cluster = TestStore.open(2, "memory");
+        TestNodes nodes = new TestNodes()) {
+      Duration never = Duration.ofHours(1);
+      Metastore store = cluster.members().getFirst().store().withTimeout(never);
+      TestNodes.Node last = nodes.start(store, never, new VertxOptions());
+      last.answer("address");
+      await(last.vertx().sharedData().getLockWithTimeout("lock", never.toMillis()));
+      cluster.members().getLast().stop();
+      await(last.vertx().close());
+    }
+  }
+}

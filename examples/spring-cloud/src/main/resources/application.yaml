@@ -11,12 +11,9 @@ metastore:
     directory: data/app${instance}
     client-address: 127.0.0.1:2379${instance}
     maintenance.history: 1h
-    cluster:
-      name: app${instance}
-      members:
-        - app1=http://127.0.0.1:23801
-        - app2=http://127.0.0.1:23802
-        - app3=http://127.0.0.1:23803
+  auto-cluster:
+    token: orders
+    addresses: 127.0.0.1:23801, 127.0.0.1:23802, 127.0.0.1:23803
   discovery:
     hostname: 127.0.0.1
     instance-id: app${instance}

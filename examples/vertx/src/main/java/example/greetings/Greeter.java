@@ -9,8 +9,9 @@ public final class Greeter {
   private Greeter() {}
 
   public static void main(String[] arguments) {
-    String name = System.getProperty("vertx.metastore.name");
+    String name = System.getProperty("name");
     Vertx vertx = Vertx.clusteredVertx(new VertxOptions()).await();
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> vertx.close().await()));
     vertx.eventBus().consumer("greetings", message -> System.out.println(message.body()));
     Counter numbers = vertx.sharedData().getCounter("greetings").await();
     vertx.setPeriodic(

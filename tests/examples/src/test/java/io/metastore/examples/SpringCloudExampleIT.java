@@ -86,8 +86,8 @@ final class SpringCloudExampleIT {
 
   private final List<Instance> all = new ArrayList<>();
   private final List<Instance> running = new ArrayList<>();
-  private final String members =
-      "app1=http://127.0.0.1:%d,app2=http://127.0.0.1:%d,app3=http://127.0.0.1:%d"
+  private final String addresses =
+      "127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d"
           .formatted(FreePorts.next(), FreePorts.next(), FreePorts.next());
 
   @AfterEach
@@ -162,7 +162,7 @@ final class SpringCloudExampleIT {
     String command = "exec " + CLOUD.command("--instance=" + number);
     ProcessBuilder builder = Program.prepare(folder, output, List.of("sh", "-c", command));
     builder.environment().put("SERVER_PORT", Integer.toString(webPort));
-    builder.environment().put("METASTORE_EMBEDDED_CLUSTER_MEMBERS", members);
+    builder.environment().put("METASTORE_AUTOCLUSTER_ADDRESSES", addresses);
     builder.environment().put("METASTORE_EMBEDDED_CLIENTADDRESS", "127.0.0.1:" + clientPort);
     builder.environment().put("METASTORE_CONFIG_TIMEOUT", "10m");
     // As in the example itself. A write that is sent to a frozen leader waits for this time.

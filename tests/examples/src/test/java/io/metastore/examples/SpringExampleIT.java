@@ -38,8 +38,8 @@ final class SpringExampleIT {
 
   private final List<Instance> all = new ArrayList<>();
   private final List<Instance> running = new ArrayList<>();
-  private final String members =
-      "app1=http://127.0.0.1:%d,app2=http://127.0.0.1:%d,app3=http://127.0.0.1:%d"
+  private final String addresses =
+      "127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d"
           .formatted(FreePorts.next(), FreePorts.next(), FreePorts.next());
 
   @AfterEach
@@ -95,7 +95,7 @@ final class SpringExampleIT {
     Path output = folder.resolve("run-" + all.size() + ".log");
     String command = "exec " + GUIDE.command("--instance=" + number);
     ProcessBuilder builder = Program.prepare(folder, output, List.of("sh", "-c", command));
-    builder.environment().put("METASTORE_EMBEDDED_CLUSTER_MEMBERS", members);
+    builder.environment().put("METASTORE_AUTOCLUSTER_ADDRESSES", addresses);
     builder.environment().put("METASTORE_EMBEDDED_CLIENTADDRESS", "127.0.0.1:" + clientPort);
     builder.environment().put("METASTORE_CONFIG_TIMEOUT", "10m");
     Instance instance = new Instance(number, clientPort, builder.start(), output);

@@ -39,8 +39,8 @@ final class VertxExampleIT {
   }
 
   private final List<Instance> all = new ArrayList<>();
-  private final String members =
-      "a=http://127.0.0.1:%d,b=http://127.0.0.1:%d,c=http://127.0.0.1:%d"
+  private final String addresses =
+      "127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d"
           .formatted(FreePorts.next(), FreePorts.next(), FreePorts.next());
 
   @AfterEach
@@ -59,7 +59,9 @@ final class VertxExampleIT {
     GUIDE.run(folder, "mvn package");
     Path settings = folder.resolve("target/classes/vertx-metastore.properties");
     Files.writeString(
-        settings, "vertx.metastore.members=" + members + "\nvertx.metastore.ttl-seconds=3\n");
+        settings,
+        Files.readString(settings).replaceFirst("addresses=.*", "addresses=" + addresses)
+            + "\nvertx.metastore.ttl-seconds=3\n");
 
     Instance a = start(folder, "a");
     Instance b = start(folder, "b");

@@ -1,0 +1,92 @@
+# A Spring Boot program with MetaStore's starter, Actuator and a web server. Its pods form one cluster.
+# Set your image below, and run:
+#   kubectl create secret generic shop-cluster --from-literal=token="$(openssl rand -hex 16)"
+#   kubectl apply -f deployment.yaml
+#
+# The data live only in the pods. If all pods are deleted at once, the next ones begin with an empty store.
+apiVersion: v1
+kind: Service
+metadata:
+  name: shop-peers
+spec:
+  clusterIP: None
+  # A pod becomes ready only after it has found the others. And new pods must also see a cluster that has no leader.
+  publishNotReadyAddresses: true
+  selector:
+    app: shop
+  ports:
+    - name: peer
+      port: 2380
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: shop
+spec:
+  replicas: 3
+  strategy:
+    # Never Recreate, which deletes all copies of the data.
+    type: RollingUpdate
+    rollingUpdate:
+      # Fewer than the three founders, so that the new pods alone cannot found a cluster.
+      maxSurge: 1
+      maxUnavailable: 0
+  selector:
+    matchLabels:
+      app: shop
+  template:
+    metadata:
+      labels:
+        app: shop
+    spec:
+      # Spring waits up to 30 seconds for requests. The handover of a vote then takes up to 20.
+      terminationGracePeriodSeconds: 60
+      # If there are enough nodes, no node has two votes.
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    app: shop
+      containers:
+        - name: shop
+          image: registry.example.com/shop:1
+          env:
+            - name: METASTORE_EMBEDDED_DIRECTORY
+              value: /data/metastore
+            - name: METASTORE_AUTOCLUSTER_ADDRESSES
+              value: shop-peers:2380
+            - name: METASTORE_AUTOCLUSTER_TOKEN
+              valueFrom:
+                secretKeyRef:
+                  name: shop-cluster
+                  key: token
+            # A pod that has lost its cluster is not ready either.
+            - name: MANAGEMENT_ENDPOINT_HEALTH_GROUP_READINESS_INCLUDE
+              value: readinessState,metastore
+          readinessProbe:
+            httpGet:
+              path: /actuator/health/readiness
+              port: 8080
+            periodSeconds: 5
+            timeoutSeconds: 5
+          volumeMounts:
+            - name: data
+              mountPath: /data
+      volumes:
+        - name: data
+          emptyDir: {}
+---
+# When nodes are drained, the pods leave one at a time.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: shop
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app: shop

@@ -1,0 +1,69 @@
+package io.metastore.spring.store;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.api.AutoCluster;
+import io.metastore.api.OpenOptions;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.core.io.FileSystemResource;
+
+/** The manifest in examples/kubernetes, with its variables as the starter reads them. */
+@Tag("long")
+final class KubernetesExampleTest {
+  private static final String POD = "spec.template.spec.";
+
+  @Test
+  void podsFindEachOtherAndLeaveOneAtATime() throws IOException {
+    var file = new FileSystemResource("../../examples/kubernetes/deployment.yaml");
+    List<PropertySource<?>> parts = new YamlPropertySourceLoader().load("manifest", file);
+    PropertySource<?> service = parts.get(0);
+    PropertySource<?> deployment = parts.get(1);
+    AutoCluster cluster = settings(deployment);
+
+    String address = text(service, "metadata.name") + ":" + text(service, "spec.ports[0].port");
+    assertEquals(List.of(address), cluster.addresses());
+    assertEquals("None", text(service, "spec.clusterIP"));
+    assertEquals("true", text(service, "spec.publishNotReadyAddresses"));
+    assertEquals(
+        text(service, "spec.selector.app"), text(deployment, "spec.template.metadata.labels.app"));
+    assertTrue(number(deployment, "spec.replicas") >= cluster.founders());
+    assertTrue(number(deployment, "spec.strategy.rollingUpdate.maxSurge") < cluster.founders());
+    assertEquals(0, number(deployment, "spec.strategy.rollingUpdate.maxUnavailable"));
+    assertTrue(number(deployment, POD + "terminationGracePeriodSeconds") > 30 + 20);
+  }
+
+  private static AutoCluster settings(PropertySource<?> deployment) {
+    Map<String, Object> variables = new HashMap<>();
+    String list = POD + "containers[0].env[";
+    for (int i = 0; deployment.containsProperty(list + i + "].name"); i++) {
+      Object value = deployment.getProperty(list + i + "].value");
+      variables.put(text(deployment, list + i + "].name"), value == null ? "secret" : value);
+    }
+    String name = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
+    StandardEnvironment environment = new StandardEnvironment();
+    environment
+        .getPropertySources()
+        .replace(name, new SystemEnvironmentPropertySource(name, variables));
+    return AutoClusterSettings.of(environment, MetastoreProperties.of(environment))
+        .flatMap(settings -> settings.setup(OpenOptions.inMemory()).cluster())
+        .orElseThrow();
+  }
+
+  private static String text(PropertySource<?> part, String path) {
+    return String.valueOf(part.getProperty(path));
+  }
+
+  private static int number(PropertySource<?> part, String path) {
+    return Integer.parseInt(text(part, path));
+  }
+}

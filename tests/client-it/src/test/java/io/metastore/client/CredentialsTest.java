@@ -45,9 +45,9 @@ final class CredentialsTest {
       // Repeated, because a call may share a login that has begun before the change.
       long first = Await.answer("the first login", () -> store.put("k", "1")).revision();
 
-      access.changePassword("root", "new");
-      try (Warnings warnings = new Warnings();
-          Watch watch = store.watch(WatchOptions.of(Keys.all()).from(first))) {
+      try (Warnings warnings = new Warnings()) {
+        access.changePassword("root", "new");
+        Watch watch = store.watch(WatchOptions.of(Keys.all()).from(first));
         var unused = warnings.await(ErrorCode.AUTH_FAILED.text());
         assertEquals(
             ErrorCode.AUTH_FAILED,

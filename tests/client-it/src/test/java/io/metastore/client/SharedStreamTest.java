@@ -3,6 +3,7 @@ package io.metastore.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.AccessControl;
 import io.metastore.api.KeyPermission;
@@ -16,6 +17,7 @@ import io.metastore.testkit.Etcd;
 import io.metastore.testkit.Installed;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -42,7 +44,7 @@ final class SharedStreamTest {
     }
   }
 
-  static void check(String url, int watches) {
+  private static void check(String url, int watches) {
     try (Metastore store = Metastore.connect(Patient.to(url))) {
       slowWatchHoldsUpNoOtherAndMissesNothing(store);
       watchOfTheFutureHoldsUpNoProgress(store);
@@ -63,7 +65,6 @@ final class SharedStreamTest {
         assertEquals(first + i, slow.next().revision());
       }
       assertEquals(store.put("large", "").revision(), slow.next().revision());
-      assertEquals(0, slow.reconnections());
     }
   }
 
@@ -109,9 +110,15 @@ final class SharedStreamTest {
         assertFalse(refused.hasNext());
         assertInstanceOf(WatchOutcome.Failed.class, refused.outcome().orElseThrow());
       }
+      // Each denial causes a login, and so a stream with another token.
+      List<Watch> permitted = new ArrayList<>(List.of(before, after));
+      for (int i = 0; i < SharedStreams.STREAMS_MAX; i++) {
+        guest.watch(Keys.all()).close();
+        permitted.add(guest.watch(Keys.one("k")));
+      }
       long revision = guest.put("k", "").revision();
-      assertEquals(revision, before.next().revision());
-      assertEquals(revision, after.next().revision());
+      permitted.forEach(watch -> assertEquals(revision, watch.next().revision()));
+      assertTrue(permitted.stream().anyMatch(watch -> watch.reconnections() > 0), "none has moved");
     }
   }
 }

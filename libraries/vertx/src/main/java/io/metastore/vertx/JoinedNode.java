@@ -122,6 +122,7 @@ final class JoinedNode implements AutoCloseable {
     keys.close();
     locks.close();
     CountDownLatch left = new CountDownLatch(1);
+    // A platform thread needs no carrier, for which the program's virtual threads compete.
     Thread leaving =
         Thread.ofPlatform().daemon().name("metastore-vertx-leave").start(() -> endLeases(left));
     try {

@@ -17,7 +17,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param replaceAfter Time after which a silent instance loses its place. By default 15s.
  * @param electionTimeout Time without a leader after which an election starts. By default 1s.
  */
-@ConfigurationProperties(AutoClusterSettings.GROUP)
+@ConfigurationProperties(AutoClusterBinding.GROUP)
 record AutoClusterProperties(
     @Nullable String token,
     @DefaultValue List<String> addresses,

@@ -14,7 +14,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
  * @param listenAddress Host and port to listen on for the others. By default those of the peer URL.
  * @param recoveryCode Code from the log that recovers a cluster whose majority is lost for good.
  */
-@ConfigurationProperties(AutoClusterSettings.GROUP)
+@ConfigurationProperties(AutoClusterBinding.GROUP)
 record AutoInstanceProperties(
     @Nullable Boolean enabled,
     @Nullable Duration startTimeout,

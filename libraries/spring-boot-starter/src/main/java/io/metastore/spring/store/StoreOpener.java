@@ -61,8 +61,8 @@ public final class StoreOpener {
           "Both metastore.remote.* and metastore.embedded.* are set.",
           "Keep only one of them. A profile can unset a property with an empty value.");
     }
-    Optional<AutoClusterSettings> automatic =
-        AutoClusterSettings.of(context.getEnvironment(), properties);
+    Optional<AutoClusterBinding> automatic =
+        AutoClusterBinding.of(context.getEnvironment(), properties);
     Duration timeout =
         PropertyValue.atLeast(
             "metastore.request-timeout", properties.requestTimeout(), Duration.ofMillis(100));
@@ -94,7 +94,7 @@ public final class StoreOpener {
           "The store cannot be opened: " + e.getMessage(),
           "Check metastore."
               + (remote != null ? "remote" : "embedded")
-              + (automatic.isPresent() ? ".*, " + AutoClusterSettings.GROUP : "")
+              + (automatic.isPresent() ? ".*, " + AutoClusterBinding.GROUP : "")
               + ".* and metastore.tls.*.");
     }
     throw new SetupException(

@@ -63,8 +63,8 @@ final class StrictBinding implements BindHandler, PlaceholdersResolver {
     sources.forEach(StrictBinding::refuseUnknown);
     if (type != TestRunProperties.class && TestEnvironment.replacesCluster(environment)) {
       sources = TestEnvironment.inMemory(sources);
-    } else if (AutoClusterSettings.isTurnedOff(environment)) {
-      sources = AutoClusterSettings.alone(sources);
+    } else if (AutoClusterBinding.isTurnedOff(environment)) {
+      sources = AutoClusterBinding.alone(sources);
     }
     StrictBinding binding = new StrictBinding(environment);
     try {

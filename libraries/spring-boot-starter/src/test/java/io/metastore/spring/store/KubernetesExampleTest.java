@@ -54,7 +54,7 @@ final class KubernetesExampleTest {
     environment
         .getPropertySources()
         .replace(name, new SystemEnvironmentPropertySource(name, variables));
-    return AutoClusterSettings.of(environment, MetastoreProperties.of(environment))
+    return AutoClusterBinding.of(environment, MetastoreProperties.of(environment))
         .flatMap(settings -> settings.setup(OpenOptions.inMemory()).cluster())
         .orElseThrow();
   }

@@ -17,11 +17,11 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /** Translation of {@code metastore.auto-cluster.*} into the setup of a store. */
-record AutoClusterSettings(AutoClusterProperties shared, AutoInstanceProperties own) {
+record AutoClusterBinding(AutoClusterProperties shared, AutoInstanceProperties own) {
   static final String GROUP = "metastore.auto-cluster";
 
-  private static final AutoClusterSettings UNSET =
-      new AutoClusterSettings(
+  private static final AutoClusterBinding UNSET =
+      new AutoClusterBinding(
           new AutoClusterProperties(null, List.of(), null, null, null, null),
           new AutoInstanceProperties(null, null, null, null, null));
 
@@ -30,10 +30,10 @@ record AutoClusterSettings(AutoClusterProperties shared, AutoInstanceProperties 
    *
    * @throws SetupException if they contradict the other properties
    */
-  static Optional<AutoClusterSettings> of(
+  static Optional<AutoClusterBinding> of(
       ConfigurableEnvironment environment, MetastoreProperties others) {
     var read =
-        new AutoClusterSettings(
+        new AutoClusterBinding(
             StrictBinding.bind(environment, AutoClusterProperties.class),
             StrictBinding.bind(environment, AutoInstanceProperties.class));
     if (read.equals(UNSET)) {

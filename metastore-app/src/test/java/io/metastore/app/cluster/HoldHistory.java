@@ -49,6 +49,11 @@ final class HoldHistory {
     return holds.size();
   }
 
+  /** Returns the number of holds with a write. */
+  int fenced() {
+    return (int) holds.stream().filter(hold -> hold.written() > 0).count();
+  }
+
   /** Returns the number of holds of a read lock. */
   int reads() {
     return (int) holds.stream().filter(Hold::reads).count();

@@ -1,7 +1,6 @@
 package io.metastore.app.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Compare;
 import io.metastore.api.ConnectOptions;
@@ -17,7 +16,6 @@ import io.metastore.api.Txn;
 import io.metastore.api.TxnResult;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
-import io.metastore.api.error.UnknownOutcomeException;
 import io.metastore.core.message.Event;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.TestThread;
@@ -31,18 +29,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /**
  * Clients of the typed API that use a lock, a read-write lock, a semaphore, a barrier, a counter
  * and caches during one fault. Two further clients have troubles of their own. One misses changes
  * that are compacted, and comes back when the fault begins. The other is cut off for good while it
- * has the lock, a side of the read-write lock and a permit. Not thread-safe.
+ * has the lock, a side of the read-write lock and a permit. A client of release 0.3.0 competes for
+ * the lock and the counter. Not thread-safe.
  */
 final class RecipeLoad implements AutoCloseable {
   private static final int CLIENTS = 3;
@@ -74,10 +71,13 @@ final class RecipeLoad implements AutoCloseable {
   private final List<Event> compacted = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
   private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
-  private final Queue<Long> counts = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger unknownCounts = new AtomicInteger();
+  private final CountHistory counts;
+  // Empty if the release is not built.
+  private final List<ReleasedClient> released = new ArrayList<>();
   private final CountDownLatch losses = new CountDownLatch(3);
   private final CountDownLatch stop = new CountDownLatch(1);
+  // True once a client of this build has got a number.
+  private volatile boolean hasCounted;
 
   /** Creates a load whose keys begin with a prefix. */
   RecipeLoad(ProcessCluster cluster, String prefix, long seed) {
@@ -88,6 +88,7 @@ final class RecipeLoad implements AutoCloseable {
     locks = new HoldHistory(prefix + "mutex", 1);
     permits = new HoldHistory(prefix + "permits", PERMITS);
     sides = new HoldHistory(prefix + "sides", 1);
+    counts = new CountHistory(prefix + "counter");
     rounds = new BarrierHistory(prefix + "barrier", PARTIES);
   }
 
@@ -99,6 +100,7 @@ final class RecipeLoad implements AutoCloseable {
       connect(direct);
     }
     connect(own);
+    ReleasedClient.connect(urls(direct), TIMEOUT).ifPresent(released::add);
     Metastore writer = stores.getFirst();
     // AppliedWrites writes this key. A late copy of a write would be missing from its events.
     Compare early = Compare.missing(prefix + "cache-end");
@@ -133,12 +135,14 @@ final class RecipeLoad implements AutoCloseable {
     return own;
   }
 
+  private static String[] urls(List<Link> through) {
+    return through.stream()
+        .map(link -> "http://127.0.0.1:" + link.address().getPort())
+        .toArray(String[]::new);
+  }
+
   private Metastore connect(List<Link> through) {
-    String[] urls =
-        through.stream()
-            .map(link -> "http://127.0.0.1:" + link.address().getPort())
-            .toArray(String[]::new);
-    stores.add(Metastore.connect(ConnectOptions.to(urls).withRequestTimeout(TIMEOUT)));
+    stores.add(Metastore.connect(ConnectOptions.to(urls(through)).withRequestTimeout(TIMEOUT)));
     return stores.getLast();
   }
 
@@ -164,6 +168,16 @@ final class RecipeLoad implements AutoCloseable {
             write(store);
             count(store);
           });
+    }
+    // Further threads of one client, which share its leases, watches and writes.
+    Metastore shared = stores.getFirst();
+    for (int i = 0; i < 2; i++) {
+      repeat(() -> lockOnce(shared));
+      repeat(() -> count(shared));
+    }
+    for (ReleasedClient client : released) {
+      repeat(() -> lockAsReleased(client));
+      repeat(() -> counts.record(client::increment));
     }
     for (PrefixCache cache : caches) {
       CacheHistory snapshots = new CacheHistory(cached);
@@ -239,6 +253,12 @@ final class RecipeLoad implements AutoCloseable {
     }
   }
 
+  private void lockAsReleased(ReleasedClient client) throws InterruptedException {
+    try (ReleasedClient.Held held = client.acquire(prefix + "mutex", TTL)) {
+      locks.add(observe(held.fencingToken(), held::isHeld, HELD_MILLIS, 0));
+    }
+  }
+
   private void permitOnce(Metastore store) throws InterruptedException {
     try (FairSemaphore.Permit held = semaphore(store).acquire()) {
       long written = fencedWrite(store, held.stillHeld());
@@ -279,11 +299,8 @@ final class RecipeLoad implements AutoCloseable {
   }
 
   private void count(Metastore store) {
-    try {
-      counts.add(store.counter(prefix + "counter").increment());
-    } catch (UnknownOutcomeException e) {
-      unknownCounts.incrementAndGet();
-    }
+    counts.record(key -> store.counter(key).increment());
+    hasCounted = true;
   }
 
   private void repeat(Step step) {
@@ -320,9 +337,12 @@ final class RecipeLoad implements AutoCloseable {
     int writes = sides.size() - reads;
     int wholeRounds = rounds.wholeRounds();
     cluster.await("the client that is cut off is told", () -> losses.getCount() == 0);
+    for (ReleasedClient client : released) {
+      cluster.await("the client of 0.3.0 gets the lock and a number", client::wasServed);
+    }
     cluster.await(
         "others get the lock, a permit and a number",
-        () -> locks.size() > 1 && permits.size() > 1 && !counts.isEmpty());
+        () -> locks.fenced() > 0 && permits.size() > 1 && hasCounted);
     // The client that is cut off has one of the holds.
     cluster.await(
         "readers and writers get their lock",
@@ -355,24 +375,16 @@ final class RecipeLoad implements AutoCloseable {
     List<Event> all = new ArrayList<>(compacted);
     all.addAll(events);
     views.forEach(view -> view.check(all));
-    long added =
-        events.stream()
-            .filter(event -> event.getKv().getKey().toStringUtf8().equals(prefix + "counter"))
-            .count();
-    assertEquals(counts.size(), Set.copyOf(counts).size(), "a number was returned twice");
-    assertTrue(
-        added >= counts.size() && added <= counts.size() + unknownCounts.get(),
-        () -> added + " increments, " + counts.size() + " done, " + unknownCounts + " unknown");
-    return ("%d locks, %d read locks, %d write locks, %d rounds, %d permits, %d increments,"
-            + " %d unknown, %d states of caches, %d relists")
+    return ("%d locks, %d read locks, %d write locks, %d rounds, %d permits, %s,"
+            + " of which by 0.3.0 %s, %d states of caches, %d relists")
         .formatted(
             locks.size(),
             sides.reads(),
             sides.size() - sides.reads(),
             rounds.wholeRounds(),
             permits.size(),
-            counts.size(),
-            unknownCounts.get(),
+            counts.check(events),
+            released,
             views.stream().mapToInt(CacheHistory::size).sum(),
             views.stream().mapToInt(CacheHistory::relists).sum());
   }
@@ -382,6 +394,7 @@ final class RecipeLoad implements AutoCloseable {
     stop.countDown();
     caches.forEach(PrefixCache::close);
     stores.forEach(Metastore::close);
+    released.forEach(ReleasedClient::close);
     links.forEach(Link::close);
   }
 }

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -104,7 +103,9 @@ public final class SharedConnection implements AutoCloseable {
 
   private void run(LocalPeer own, TaskScope scope) throws InterruptedException {
     try (PeerChannel connected = own.transport().channel(address, own)) {
-      scope.fork("end of " + address, () -> closeAtEnd(connected));
+      // An interrupt does not end the waits of platform threads at a socket.
+      var unusedClose = whenEnded.thenRun(connected::close);
+      scope.completeAtCancel(whenEnded);
       Duration greetingMax = silenceMax.plus(IncomingConnection.GREETING_MAX);
       Greeting unused = Dialer.open(connected, address, own, silenceMax, greetingMax);
       heardNanos = System.nanoTime();
@@ -124,13 +125,6 @@ public final class SharedConnection implements AutoCloseable {
     } catch (RuntimeException | OutOfMemoryError e) {
       // This member stops, or no thread can be created. Other connections must not end with it.
       end(new IOException("no connection to " + address, e));
-    }
-  }
-
-  /** Ends the waits of the platform threads at the socket, which an interrupt does not end. */
-  private void closeAtEnd(PeerChannel connected) throws InterruptedException, ExecutionException {
-    try (connected) {
-      whenEnded.get();
     }
   }
 

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -45,6 +46,7 @@ public final class TaskScope implements AutoCloseable {
   private final Set<Thread> threads = new HashSet<>();
   // Tasks that wait for the others in join() or close().
   private final Set<Thread> waiting = new HashSet<>();
+  private final Set<CompletableFuture<Void>> untilCancel = new HashSet<>();
   private @Nullable Throwable failure;
   private boolean cancelled;
   // True if a task failed before the scope was cancelled, and neither a listener nor the owner
@@ -184,12 +186,34 @@ public final class TaskScope implements AutoCloseable {
    * Interrupts every task and accepts no new ones. Returns at once. Calling it again is harmless.
    */
   public void cancel() {
+    List<CompletableFuture<Void>> due;
     lock.lock();
     try {
       cancelled = true;
       List<Thread> others = new ArrayList<>(threads);
       others.remove(Thread.currentThread());
       others.forEach(Thread::interrupt);
+      due = List.copyOf(untilCancel);
+    } finally {
+      lock.unlock();
+    }
+    due.forEach(future -> future.complete(null));
+  }
+
+  /**
+   * Completes a future when the scope is cancelled. Its dependents can end waits that ignore an
+   * interrupt, such as those at a socket. They must not block.
+   *
+   * @throws IllegalStateException if the scope is cancelled or closed
+   */
+  public void completeAtCancel(CompletableFuture<Void> future) {
+    lock.lock();
+    try {
+      if (cancelled) {
+        throw new IllegalStateException("scope " + name + " is cancelled");
+      }
+      untilCancel.removeIf(CompletableFuture::isDone);
+      untilCancel.add(future);
     } finally {
       lock.unlock();
     }

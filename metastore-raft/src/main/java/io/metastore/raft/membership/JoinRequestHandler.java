@@ -242,7 +242,9 @@ final class JoinRequestHandler {
             .addPeerURLs(taken ? url + "#" + MemberIds.hex(node.getListener()) : url)
             .setIsLearner(true)
             .build();
-    if (members.stream().anyMatch(member -> member.getID() == learner.getID())) {
+    // If it was added and removed meanwhile, it learns that after its start, and takes a new id.
+    if (members.stream().anyMatch(member -> member.getID() == learner.getID())
+        || newMembers.list().isRemovedFromTable(learner.getID())) {
       return accepted(learner);
     }
     Optional<PeerResponse.Builder> forbidden = whyNoChange();

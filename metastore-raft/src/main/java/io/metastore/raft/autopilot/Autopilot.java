@@ -89,7 +89,7 @@ public final class Autopilot {
         .setAddress(PeerUrls.address(own.options().member().advertisePeerUrls()))
         .setCluster(status.clusterId())
         .setMember(status.memberId())
-        .setHasLeader(status.hasLeader())
+        .setHasLeader(own.hasLeader())
         .setFit(own.fit().getAsBoolean())
         .setLeaving(leaving)
         .setLast(own.lastEntry().get())

@@ -68,11 +68,12 @@ final class Lookout {
     while (!removed.getAsBoolean()) {
       ConsensusStatus status = own.status().get();
       long now = System.nanoTime();
-      if (status.hasLeader()) {
+      boolean led = own.hasLeader();
+      if (led) {
         ledNanos = now;
         withdrawCode();
       }
-      if (status.hasLeader() && !status.isLeader()) {
+      if (led && !status.isLeader()) {
         surveyedNanos = now;
       } else if (now - surveyedNanos >= (status.isLeader() ? patience : election)) {
         Survey found = Survey.take(settings, stranger, List.of(), question.get().build());
@@ -117,6 +118,6 @@ final class Lookout {
     List<InstanceState> all = Stream.concat(Stream.of(self), found.states()).toList();
     all.forEach(instance -> ordered(instance.getOrderedCode()));
     waitLog.report(QuorumRecovery.advice(all), found);
-    return issuedCode.equals(orderedCode) && !own.status().get().hasLeader();
+    return issuedCode.equals(orderedCode) && !own.hasLeader();
   }
 }

@@ -23,6 +23,11 @@ public record PilotedMember(
     PeerClient peers,
     BooleanSupplier fit,
     Supplier<LastEntry> lastEntry) {
+  /** Outside the log's configuration a member begins no election, so it never forgets a leader. */
+  boolean hasLeader() {
+    return status.get().hasLeader() && log.isMember() && !log.isBeingRemoved();
+  }
+
   String name() {
     return options.member().name();
   }

@@ -14,8 +14,9 @@ import java.util.function.Predicate;
  * @param seats all members except replicas
  * @param leader id of the leader, which is a healthy voter
  * @param target wanted number of voters
+ * @param pending ids of promoted members whose votes do not count yet
  */
-record MemberPolicy(List<Seat> seats, long leader, int target) {
+record MemberPolicy(List<Seat> seats, long leader, int target, List<Long> pending) {
   /** Condition of a member as the leader sees it, from the best to the worst. */
   enum Fitness {
     HEALTHY,
@@ -56,6 +57,7 @@ record MemberPolicy(List<Seat> seats, long leader, int target) {
   record Move(Measure measure, long member) {}
 
   MemberPolicy {
+    pending = List.copyOf(pending);
     // The member in the worst condition goes first, and the leader last.
     seats =
         seats.stream()
@@ -72,7 +74,7 @@ record MemberPolicy(List<Seat> seats, long leader, int target) {
       return Optional.empty();
     }
     return first(Measure.REMOVE, seat -> !seat.voter() && seat.isOutgoing())
-        .or(() -> voters(seat -> true) > target ? release(Seat::isOutgoing) : promote())
+        .or(() -> voters(seat -> true) > target ? release(this::isReplaced) : promote())
         .or(() -> voters(Seat::isReliable) > 0 ? release(Seat::leaving) : Optional.empty());
   }
 
@@ -85,6 +87,12 @@ record MemberPolicy(List<Seat> seats, long leader, int target) {
   boolean isSettled() {
     return next().isEmpty()
         && voters(seat -> !seat.isReliable() && seat.fitness() != Fitness.GONE) == 0;
+  }
+
+  /** A successor may fail between its promotion and its vote. It then replaces nobody. */
+  private boolean isReplaced(Seat voter) {
+    return voter.isOutgoing()
+        && (pending.contains(voter.id()) || voters(seat -> !pending.contains(seat.id())) > target);
   }
 
   private Optional<Move> promote() {

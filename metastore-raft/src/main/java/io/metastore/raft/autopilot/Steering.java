@@ -16,7 +16,6 @@ import io.metastore.raft.log.Followers;
 import io.metastore.raft.membership.Membership;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,9 +39,6 @@ final class Steering {
 
   private static final Duration CHANGE_MAX = Duration.ofSeconds(5);
 
-  /** Time in which a member that was added must open its store and announce itself. */
-  private static final Duration ARRIVAL_MAX = Duration.ofMinutes(1);
-
   private record Observed(long term, MemberPolicy policy) {}
 
   private final AutoCluster settings;
@@ -51,13 +47,14 @@ final class Steering {
   private final Map<Long, InstanceState> reports = new ConcurrentHashMap<>();
   // Null while this member does not lead.
   private volatile @Nullable Observed observed;
-  // These two belong to the task. The map has the time for which each member has been of no use.
-  private final Map<Long, Duration> outages = new HashMap<>();
+  // These two belong to the task.
+  private final Outages outages;
   private long lookedNanos = System.nanoTime();
 
   Steering(AutoCluster settings, PilotedMember own) {
     this.settings = settings;
     this.own = own;
+    outages = new Outages(silenceMin(), settings.replaceAfter());
   }
 
   /** Records the report of a member, and adds the leader's verdict to the answer. */
@@ -120,7 +117,7 @@ final class Steering {
     lookedNanos = now;
     if (!status.isLeader()) {
       reports.clear();
-      outages.clear();
+      outages.retain(List.of());
     }
     List<Member> table = own.log().isLeaderReady() ? own.membership().table() : List.of();
     if (table.isEmpty() || !own.log().configuration().agreesWith(table)) {
@@ -129,7 +126,7 @@ final class Steering {
     }
     List<Long> listed = table.stream().map(Member::getID).toList();
     reports.keySet().retainAll(listed);
-    outages.keySet().retainAll(listed);
+    outages.retain(listed);
     Followers followers = own.log().followers();
     List<Seat> seats = new ArrayList<>();
     for (Member member : table) {
@@ -142,7 +139,9 @@ final class Steering {
             new Seat(id, !member.getIsLearner(), fitness, report != null && report.getLeaving()));
       }
     }
-    MemberPolicy policy = new MemberPolicy(seats, status.memberId(), settings.voters());
+    List<Long> pending =
+        table.stream().filter(own.log().configuration()::lacksVoteOf).map(Member::getID).toList();
+    MemberPolicy policy = new MemberPolicy(seats, status.memberId(), settings.voters(), pending);
     observed = new Observed(status.term(), policy);
     return policy.next();
   }
@@ -155,18 +154,11 @@ final class Steering {
     boolean fit = report == null ? !member.getIsLearner() : report.getFit();
     boolean healthy = answers && fit && !own.log().configuration().lacksVoteOf(member);
     if (healthy || (answers && member.getIsLearner())) {
-      outages.remove(id);
+      outages.end(id);
       return healthy ? Fitness.HEALTHY : Fitness.BEHIND;
     }
-    Duration outage = outages.merge(id, passed, Duration::plus);
-    if (!followers.silentMillis().containsKey(id)) {
-      return outage.compareTo(ARRIVAL_MAX) > 0 ? Fitness.GONE : Fitness.BEHIND;
-    }
-    if (outage.compareTo(settings.replaceAfter()) > 0) {
-      return Fitness.GONE;
-    }
-    // A new leader has not heard anybody yet.
-    return answers || outage.compareTo(silenceMin()) < 0 ? Fitness.BEHIND : Fitness.SILENT;
+    Fitness fitness = outages.extend(id, passed, followers.silentMillis().containsKey(id));
+    return answers && fitness == Fitness.SILENT ? Fitness.BEHIND : fitness;
   }
 
   private Duration silenceMin() {

@@ -12,6 +12,7 @@ import io.metastore.testkit.storage.Seed;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -34,6 +35,23 @@ final class MemberPolicyTest {
     }
   }
 
+  @Test
+  void aSuccessorThatFailsBeforeItsVoteCountsReplacesNobody() {
+    assertEquals(Optional.empty(), withPendingSuccessor(Fitness.SILENT).next());
+    assertEquals(
+        Optional.of(new Move(Measure.REMOVE, 3)), withPendingSuccessor(Fitness.GONE).next());
+  }
+
+  private static MemberPolicy withPendingSuccessor(Fitness fitness) {
+    List<Seat> seats =
+        List.of(
+            new Seat(0, true, Fitness.HEALTHY, false),
+            new Seat(1, true, Fitness.HEALTHY, false),
+            new Seat(2, true, Fitness.GONE, false),
+            new Seat(3, true, fitness, false));
+    return new MemberPolicy(seats, 0, 3, List.of(3L));
+  }
+
   private MemberPolicy randomState() {
     int target = random.nextBoolean() ? 3 : 5;
     int voters = random.nextInt(1, target + 2);
@@ -46,7 +64,7 @@ final class MemberPolicyTest {
       seats.add(new Seat(id, id < voters, fitness, random.nextDouble() < leaving));
     }
     Collections.shuffle(seats, random);
-    return new MemberPolicy(seats, 0, target);
+    return new MemberPolicy(seats, 0, target, List.of());
   }
 
   private static MemberPolicy checkedStep(MemberPolicy before, Move move) {
@@ -61,7 +79,7 @@ final class MemberPolicyTest {
       seats.add(new Seat(moved.id(), true, moved.fitness(), false));
     }
     long leader = move.measure() == Measure.MAKE_LEADER ? moved.id() : before.leader();
-    MemberPolicy after = new MemberPolicy(seats, leader, before.target());
+    MemberPolicy after = new MemberPolicy(seats, leader, before.target(), List.of());
     long voters = count(after, Seat::voter);
     assertTrue(voters <= after.target() + 1, where);
     assertTrue(2 * count(after, s -> s.voter() && s.fitness() == Fitness.HEALTHY) > voters, where);

@@ -11,6 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -60,6 +61,13 @@ final class Cluster implements AutoCloseable {
       List<Member> known = Stream.concat(members.stream(), Stream.of(replica)).toList();
       replica.configure(options(known, true).withEntry(ClusterEntry.REPLICA));
     }
+  }
+
+  /** Creates a further instance without starting it. One thread at a time may call this. */
+  void addInstance() throws IOException {
+    Member member = create();
+    member.configure(options(List.of(member), false));
+    members.add(member);
   }
 
   /** Creates a member that joins the others when it starts. One thread at a time may call this. */
@@ -138,6 +146,13 @@ final class Cluster implements AutoCloseable {
         new Member(
             stage, name, folder.resolve(name), ports.get(2 * index), ports.get(2 * index + 1));
     network.add(member);
+    if (stage.plan.instances().isOn()) {
+      List<String> addresses =
+          IntStream.range(0, InstancePlan.COUNT_MAX)
+              .mapToObj(i -> "127.0.0.1:" + ports.get(2 * i))
+              .toList();
+      member.automate(stage.plan.instances().settings(stage, addresses));
+    }
     return member;
   }
 

@@ -108,12 +108,12 @@ final class Connection implements AutoCloseable {
     answering.join();
   }
 
-  private void readRequests(Socket near) {
+  private void readRequests(Socket near) throws InterruptedException {
     try {
       DataInputStream in = new DataInputStream(new BufferedInputStream(near.getInputStream()));
       for (boolean first = true; ; first = false) {
         Packet packet = Packet.read(in);
-        if (!sender.map(Run::isOn).orElse(true)) {
+        if (!(sender.isPresent() ? sender.get().isOn() : network.carries(packet, to))) {
           return;
         }
         if (first && packet.kind() == RequestKind.QUESTION) {

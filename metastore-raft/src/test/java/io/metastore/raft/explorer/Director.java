@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * Chooses the steps of a schedule and carries them out. Most come at random times. Others follow a
  * {@link Moment} at once, and prefer the member that it belongs to.
  *
- * <p>Thread-safe. Only {@link #run} blocks.
+ * <p>Thread-safe. Only {@link #run} and {@link #awaitCommit} block.
  */
 final class Director implements Moment.Listener {
   private static final int STEPS = 12;
@@ -74,11 +74,16 @@ final class Director implements Moment.Listener {
       }
       awaitStranding();
       cluster.unlisted().ifPresent(cluster::start);
-      reactions.set(0);
-      take(stage.choices.at("step", dice -> steps.any(dice)));
+      step();
     }
     stage.sleep(2 * Plan.ELECTION.toMillis());
     awaitStranding();
+  }
+
+  /** Takes one step. */
+  void step() {
+    reactions.set(0);
+    take(stage.choices.at("step", dice -> steps.any(dice)));
   }
 
   private void awaitStranding() throws InterruptedException {
@@ -87,7 +92,7 @@ final class Director implements Moment.Listener {
   }
 
   /** Gives the cluster some time to work again. Faults that only pile up show little. */
-  private void awaitCommit() throws InterruptedException {
+  void awaitCommit() throws InterruptedException {
     long before = stage.logs.committedIndex();
     for (int i = 0; i < POLLS_MAX && stage.logs.committedIndex() < before + COMMITS_MIN; i++) {
       stage.sleep(Plan.HEARTBEAT.toMillis());
@@ -139,7 +144,7 @@ final class Director implements Moment.Listener {
     }
   }
 
-  private void take(Decision step) {
+  void take(Decision step) {
     if (step.equals(Decision.NONE)) {
       return;
     }
@@ -156,7 +161,7 @@ final class Director implements Moment.Listener {
   }
 
   /** Returns the members in an argument. In a replay some of them may not exist. */
-  private List<Member> named(String names) {
+  List<Member> named(String names) {
     List<String> listed = List.of(names.split(",", -1));
     return cluster.all().stream()
         .filter(member -> listed.contains(Steps.ALL) || listed.contains(member.name()))

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.function.LongFunction;
 
 /**
  * Schedules with consecutive seeds, for a time. {@link Explorer} lists the settings. Public for
@@ -34,6 +35,7 @@ public final class Exploration implements Callable<List<String>> {
   private final long firstSeed;
   private final int lanesMax;
   private final boolean keepGoing;
+  private final LongFunction<Plan> plans;
   private final Path traces;
   private final Optional<List<String>> replayed;
   private final long startNanos = System.nanoTime();
@@ -46,6 +48,10 @@ public final class Exploration implements Callable<List<String>> {
     budget = Duration.ofSeconds(Long.parseLong(seconds));
     lanesMax = Integer.parseInt(settings.getProperty(PREFIX + "lanes", String.valueOf(LANES)));
     keepGoing = Boolean.parseBoolean(settings.getProperty(PREFIX + "keep-going"));
+    plans =
+        Boolean.parseBoolean(settings.getProperty(PREFIX + "instances"))
+            ? Plan::withInstances
+            : Plan::of;
     traces = Path.of(settings.getProperty(PREFIX + "traces", "target/explorer")).toAbsolutePath();
     String replay = settings.getProperty(PREFIX + "replay");
     replayed = replay == null ? Optional.empty() : Optional.of(Files.readAllLines(Path.of(replay)));
@@ -87,7 +93,7 @@ public final class Exploration implements Callable<List<String>> {
     long seed = firstSeed;
     do {
       if (seed == firstSeed || (lanes.hasRoom() && goesOn(reports))) {
-        lanes.start(Plan.of(replayed.isPresent() ? firstSeed : seed), replayed);
+        lanes.start(plans.apply(replayed.isPresent() ? firstSeed : seed), replayed);
         seed++;
       }
       for (Lanes.Ended ended : lanes.observe()) {
@@ -153,7 +159,8 @@ public final class Exploration implements Callable<List<String>> {
         .forEach(
             (rule, evidence) ->
                 report.append("violated: " + rule.claim() + "\n  " + evidence + "\n"));
-    report.append("run it again with -D" + PREFIX + "replay=" + file + "\n");
+    report.append("run it again with -D" + PREFIX + "replay=" + file);
+    report.append(stage.plan.instances().isOn() ? " -D" + PREFIX + "instances=true\n" : "\n");
     report.append(SEED + stage.plan.seed() + "\n" + stage.plan + "\n");
     List<String> lines =
         stage.trace.lines().stream().takeWhile(line -> !Trace.isViolation(line)).toList();

@@ -31,7 +31,8 @@ class ExplorerIT {
   @Test
   void everyInvariantHoldsOnEverySchedule() throws Exception {
     explore(System.getProperties());
-    if (System.getProperty("metastore.explorer.replay") != null) {
+    if (System.getProperty("metastore.explorer.replay") != null
+        || Boolean.getBoolean("metastore.explorer.instances")) {
       return;
     }
     long end = System.nanoTime() + FURTHER_MAX.toNanos();

@@ -34,6 +34,9 @@ enum Invariant {
   SLOW_JOINER("a member that catches up holds up no change of the members"),
   STORE_WITHIN_LOG("a rebuilt store is not ahead of what its member's log has committed"),
   REBUILD("a member whose store is rebuilt serves again"),
+  ONE_CLUSTER("all instances are in one cluster"),
+  VOTERS_KEPT("silence alone never takes the voters below their wanted number"),
+  LIST_SETTLES("in the end the list has just the running instances, with the wanted voters"),
   CATCH_UP("all members have the same data soon after the faults end");
 
   private final String claim;

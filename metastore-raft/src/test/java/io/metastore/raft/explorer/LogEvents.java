@@ -51,6 +51,7 @@ final class LogEvents {
     if (entry.hasConfigurationEntry()) {
       stage.trace.event(name + " appends " + Position.of(entry) + ", voters " + voters(entry));
       stage.replicas.configured(voters(entry));
+      stage.instances.configured(entry.getConfigurationEntry(), voters(entry));
       countChange(entry.getConfigurationEntry());
       // Not for the entry with which a term begins: an election has moments of its own.
       if (Position.of(log.getLastEntryTermIndex()).term() == entry.getTerm()) {

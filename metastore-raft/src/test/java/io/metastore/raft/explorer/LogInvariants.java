@@ -248,6 +248,22 @@ final class LogInvariants {
     return guarded.get(() -> highestIndex);
   }
 
+  /** Returns true for a voter of the last committed configuration, or of a later one in any log. */
+  boolean mayBeVoter(String member) {
+    return guarded.get(
+        () -> {
+          Position from =
+              committed.isEmpty()
+                  ? null
+                  : configurations.floorKey(committed.lastEntry().getValue());
+          return from == null
+              || configurations.tailMap(from).values().stream()
+                  .anyMatch(
+                      voters ->
+                          voters.current().contains(member) || voters.previous().contains(member));
+        });
+  }
+
   /** Returns the voters of the last committed configuration; none before the first commit. */
   Set<String> committedVoters() {
     return guarded.get(

@@ -1,5 +1,6 @@
 package io.metastore.raft.explorer;
 
+import io.metastore.api.AutoCluster;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.raft.Node;
 import io.metastore.raft.Nodes;
@@ -8,6 +9,7 @@ import io.metastore.raft.options.DivergenceOptions;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.MaintenanceOptions;
 import io.metastore.raft.options.MemberOptions;
+import io.metastore.raft.options.MisplacedException;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.RaftLogOptions;
 import io.metastore.raft.options.RemovedException;
@@ -58,6 +60,7 @@ final class Member {
   // Written by the thread that has taken the member.
 
   private volatile Optional<Run> run = Optional.empty();
+  private volatile @Nullable AutoCluster automatic;
   private volatile int advertisedPort;
   private volatile Memory memory;
   private volatile long id;
@@ -81,6 +84,14 @@ final class Member {
   /** Sets the options with which the member starts from now on. */
   void configure(ClusterOptions options) {
     cluster.set(Optional.of(options));
+  }
+
+  /** Makes the member an instance, before its first start. */
+  void automate(AutoCluster settings) {
+    automatic =
+        settings
+            .withPeerUrl(url())
+            .withPeerListen(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
   }
 
   void reconfigure(UnaryOperator<ClusterOptions> change) {
@@ -139,7 +150,10 @@ final class Member {
     run = Optional.of(next);
     stage.trace.event(name + " starts");
     try {
-      Node node = next.start();
+      Node node = next.start(automatic);
+      if (automatic != null) {
+        stage.instances.started(name, node.consensus(), id);
+      }
       if (id == 0) {
         firstClusterId = node.consensus().clusterId();
       }
@@ -168,6 +182,9 @@ final class Member {
     if (removalAsked && causes.stream().anyMatch(RemovedException.class::isInstance)) {
       stage.trace.event(name + " ends because it was removed");
       left = true;
+    } else if (automatic != null
+        && causes.stream().anyMatch(MisplacedException.class::isInstance)) {
+      stage.trace.event(name + " ends in order to join again");
     } else {
       causes.forEach(one -> stage.trace.event(one + " at " + List.of(one.getStackTrace())));
       stage.trace.violation(Invariant.KEEPS_RUNNING, name + " ends by " + causes);
@@ -176,6 +193,7 @@ final class Member {
 
   /** Closes the run, if there is one. */
   void stop() {
+    run().ifPresent(orderly -> stage.instances.stops(id));
     run.ifPresent(Run::close);
     run = Optional.empty();
   }
@@ -267,7 +285,12 @@ final class Member {
     return removalAsked;
   }
 
-  /** Returns true if the last run has ended because the member was removed. */
+  /** Notes that a stopped instance need not start again. */
+  void stayAway() {
+    left = true;
+  }
+
+  /** Returns true if the member has ended because it was removed, or stays away. */
   boolean hasLeft() {
     return left;
   }

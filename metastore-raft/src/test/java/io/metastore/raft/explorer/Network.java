@@ -112,6 +112,20 @@ final class Network implements AutoCloseable {
     }
   }
 
+  /**
+   * Holds a question on a connection without ids while the instance that asks is cut off. Returns
+   * false if that instance is down.
+   */
+  boolean carries(Packet question, String to) throws IOException, InterruptedException {
+    Optional<Member> asker = member(stage.name(question.instanceAddress()));
+    if (asker.isEmpty()) {
+      return true;
+    }
+    boolean runs = asker.get().run().isPresent();
+    stage.links.awaitOpen(asker.get().name(), to);
+    return runs;
+  }
+
   private Member target(Member addressee) {
     Detour detour = detours.get(addressee.name());
     return detour != null && stage.choices.isOpen() && detour.untilNanos() - System.nanoTime() > 0

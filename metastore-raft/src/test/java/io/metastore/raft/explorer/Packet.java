@@ -5,6 +5,7 @@ import io.metastore.raft.transport.RequestKind;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.ByteBuffer;
 
 /** One frame of the protocol between members. Immutable. */
@@ -50,6 +51,17 @@ final class Packet {
   /** Returns true for a question that introduces nobody, because it only asks for addresses. */
   boolean asksForAddresses() throws IOException {
     return kind() == RequestKind.QUESTION && PeerRequest.parseFrom(body).hasAddresses();
+  }
+
+  /** Returns the address that an instance names in a survey or an enrolment; else an empty text. */
+  String instanceAddress() throws IOException {
+    if (kind() != RequestKind.QUESTION) {
+      return "";
+    }
+    PeerRequest question = PeerRequest.parseFrom(body);
+    return question.getEnrol().getInstance()
+        ? URI.create(question.getEnrol().getPeerUrls(0)).getAuthority()
+        : question.getInstance().getAddress();
   }
 
   long call() {

@@ -35,7 +35,8 @@ record Plan(
     double momentRate,
     double lagRate,
     List<Fault> faults,
-    ReplicaPlan replicas) {
+    ReplicaPlan replicas,
+    InstancePlan instances) {
 
   static final Duration HEARTBEAT = Duration.ofMillis(30);
   static final Duration ELECTION = Duration.ofMillis(150);
@@ -79,7 +80,32 @@ record Plan(
         dice.oneOf(List.of(0.1, 0.25, 0.5)),
         dice.oneOf(hasLearners ? List.of(0.3, 0.5) : List.of(0.0, 0.05, 0.3)),
         faults(dice, founders),
-        ReplicaPlan.of(seed, origin));
+        ReplicaPlan.of(seed, origin),
+        InstancePlan.NONE);
+  }
+
+  /** Returns the plan of a cluster with automatic membership. Its founders start together. */
+  static Plan withInstances(long seed) {
+    Dice dice = new Dice(seed, "instances");
+    Plan rates = of(seed);
+    InstancePlan instances = InstancePlan.of(seed, dice);
+    return new Plan(
+        seed,
+        dice.oneOf(List.of(3, 3, 4)),
+        /* learners= */ 0,
+        Origin.EMPTY,
+        /* slowElection= */ false,
+        /* early= */ dice.chance(0.15),
+        rates.preVote,
+        /* strict= */ true,
+        /* authentication= */ false,
+        rates.messageRate,
+        rates.leakRate,
+        rates.momentRate,
+        rates.lagRate,
+        instances.faults(dice),
+        new ReplicaPlan(0, false, false),
+        instances);
   }
 
   private static List<Fault> faults(Dice dice, int founders) {

@@ -127,7 +127,7 @@ public final class Probes {
         .ifPresent(
             run -> {
               OWNERS.put(server, run);
-              run.stage().introduce(((Division) server).getId().toString(), run.name());
+              run.identify(((Division) server).getId().toString());
             });
   }
 

@@ -1,5 +1,6 @@
 package io.metastore.raft.explorer;
 
+import io.metastore.api.AutoCluster;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.raft.Node;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a member, from its start to its end.
@@ -33,6 +35,7 @@ final class Run {
   private final LogDisk disk;
   private final CompletableFuture<Node> node = new CompletableFuture<>();
   private final AtomicLong configurationIndex = new AtomicLong(-1);
+  private volatile Promises promises;
   private volatile boolean on = true;
   private volatile boolean gone;
   private volatile long appliedIndex = -1;
@@ -48,19 +51,29 @@ final class Run {
     this.number = number;
     this.options = options;
     this.memory = memory;
+    this.promises = memory.promises();
     this.pauses = new Pauses(stage, name);
     this.disk = new LogDisk(entry -> stage.logs.synced(name, entry));
   }
 
   /** Starts the node. A member that joins waits for an answer of the cluster. */
-  Node start() throws StartException, InterruptedException {
+  Node start(@Nullable AutoCluster automatic) throws StartException, InterruptedException {
     Probes.enter(this);
     try {
-      Node started = Node.start(options);
+      Node started =
+          automatic == null ? Node.start(options) : Node.startInstance(options, automatic);
       node.complete(started);
       return started;
     } finally {
       Probes.leave();
+    }
+  }
+
+  /** Notes the run's id in Ratis. An instance with a new id is bound by no earlier promise. */
+  void identify(String id) {
+    stage.introduce(id, name);
+    if (stage.plan.instances().isOn()) {
+      promises = stage.instances.promises(id, name);
     }
   }
 
@@ -177,7 +190,7 @@ final class Run {
   }
 
   Promises promises() {
-    return memory.promises();
+    return promises;
   }
 
   Pauses pauses() {

@@ -33,7 +33,11 @@ final class Schedule {
   static void run(Stage stage, Path folder, List<Integer> ports, Backups backups) throws Exception {
     try (Cluster cluster = new Cluster(stage, Files.createDirectory(folder), ports)) {
       try {
-        new Schedule(stage, cluster, backups).run();
+        if (stage.plan.instances().isOn()) {
+          new InstanceSchedule(stage, cluster).run();
+        } else {
+          new Schedule(stage, cluster, backups).run();
+        }
       } finally {
         stage.choices.setOpen(false);
         stage.links.heal();

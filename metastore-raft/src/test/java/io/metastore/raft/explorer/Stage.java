@@ -31,6 +31,7 @@ final class Stage {
   final LogInvariants logs = new LogInvariants(trace);
   final ReplicaInvariants replicas = new ReplicaInvariants(trace, logs);
   final ElectionInvariants elections;
+  final InstanceInvariants instances;
   final Links links;
   final Slowness slowness = new Slowness();
   final Tasks tasks = new Tasks();
@@ -46,6 +47,7 @@ final class Stage {
     this.tempo = tempo;
     this.links = new Links(tempo);
     this.plan = plan;
+    this.instances = new InstanceInvariants(trace, plan.instances().voters());
     this.choices = new Choices(plan.seed(), replayed, trace);
     // The founders elect their first leader before a log has a configuration.
     this.elections =

@@ -34,6 +34,9 @@
  * io.metastore.raft.explorer.Restoration} the voters return to older copies, and a replica does
  * not.
  *
+ * <p><b>Instances.</b> An {@link io.metastore.raft.explorer.InstanceSchedule} has automatic
+ * membership in place of an operator. An instance keeps its name here when it gets a new id.
+ *
  * <p><b>Checks.</b> Each {@link io.metastore.raft.explorer.Invariant} of Raft is checked at the
  * message or the change that would violate it, long before a client could notice. These checks use
  * the order of causes and no clock, so a slow machine finds less but reports nothing wrong. Only

@@ -7,6 +7,8 @@ import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
 import io.metastore.api.PrefixCache;
 import io.metastore.api.Txn;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.UnavailableException;
 import io.vertx.core.Completable;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -75,7 +77,7 @@ final class JoinedNode implements AutoCloseable {
     return subscriptions;
   }
 
-  /** Removes a consumer. If the store has no leader, this succeeds, and the key goes later. */
+  /** Removes a consumer. If the store has no leader, this soon fails, and the key goes later. */
   void unsubscribe(String address, RegistrationInfo consumer, Completable<Void> done) {
     CountDownLatch answered = new CountDownLatch(1);
     Promise<Void> removal = Promise.promise();
@@ -86,7 +88,19 @@ final class JoinedNode implements AutoCloseable {
         (nothing, failure) -> {
           var unused = failure == null ? removal.tryComplete() : removal.tryFail(failure);
         });
-    calls.start(() -> leaderWait.await(answered), (inTime, failure) -> removal.tryComplete());
+    calls.start(
+        () -> leaderWait.await(answered),
+        (inTime, failure) -> {
+          if (failure != null) {
+            // The consumer has left together with the node.
+            removal.tryComplete();
+          } else if (!inTime) {
+            removal.tryFail(
+                new UnavailableException(
+                    ErrorCode.NO_LEADER,
+                    "the store has no leader, so the consumer is removed from it later"));
+          }
+        });
   }
 
   StoreCalls calls() {

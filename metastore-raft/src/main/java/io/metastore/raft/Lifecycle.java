@@ -168,6 +168,10 @@ final class Lifecycle {
     stopRequested.join();
     try {
       if (autopilot != null) {
+        // The leadership ends here, before the planned steps.
+        if (!outcome.isDone()) {
+          closing.runNow("lease checkpoints", this::checkpointLeases);
+        }
         autopilot.leave(outcome::isDone);
       }
       Optional<Exception> failure = closing.run();

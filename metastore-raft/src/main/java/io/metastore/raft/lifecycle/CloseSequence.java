@@ -66,6 +66,11 @@ public final class CloseSequence {
     planned.add(new Step(part, () -> cancel(part, scope)));
   }
 
+  /** Runs a step ahead of the sequence. {@link #run()} returns its failure. */
+  public void runNow(String part, TaskScope.Task action) {
+    run(new Step(part, () -> runForked(part, action)));
+  }
+
   private void cancel(String part, TaskScope scope) {
     scope.cancel();
     awaitEnd(part, scope);

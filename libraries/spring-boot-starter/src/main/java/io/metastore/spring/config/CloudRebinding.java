@@ -1,8 +1,11 @@
 package io.metastore.spring.config;
 
+import java.util.Arrays;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Spring Cloud's refresh of a {@code @ConfigurationProperties} bean: it is destroyed, bound and
@@ -28,6 +31,14 @@ final class CloudRebinding {
         && rebinder.getBeanNames().contains(name)
         && !rebinder.getNeverRefreshable().contains(name)
         && !rebinder.getNeverRefreshable().contains(type.getName());
+  }
+
+  /** Returns true if Spring calls a method of such a bean after it has set the properties. */
+  static boolean hasInitializer(Class<?> type) {
+    return InitializingBean.class.isAssignableFrom(type)
+        || Arrays.stream(ReflectionUtils.getAllDeclaredMethods(type))
+            .flatMap(method -> Arrays.stream(method.getAnnotations()))
+            .anyMatch(mark -> mark.annotationType().getSimpleName().equals("PostConstruct"));
   }
 
   static void refresh(ConfigurableApplicationContext context, String name, Object bean) {

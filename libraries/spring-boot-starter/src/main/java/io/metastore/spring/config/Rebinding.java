@@ -120,7 +120,9 @@ final class Rebinding {
           follows = true;
         }
       }
-      if (!isReadOnce(type) && CloudRebinding.covers(context, bean.getName(), type)) {
+      // Only where a copy is not enough, because Boot's binder empties the lists that are in use.
+      boolean needsMore = !follows || CloudRebinding.hasInitializer(type);
+      if (needsMore && !isReadOnce(type) && CloudRebinding.covers(context, bean.getName(), type)) {
         initializations.add(() -> CloudRebinding.refresh(context, bean.getName(), live));
         follows = true;
       }

@@ -7,6 +7,7 @@ import io.metastore.api.Metastore;
 import io.metastore.spring.Applications;
 import io.metastore.testkit.Await;
 import java.nio.file.Path;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -50,6 +51,19 @@ final class CloudRefreshIT {
     public void close() {}
   }
 
+  /** Properties without an initialization. */
+  static class Doors {
+    private volatile List<String> banned = List.of();
+
+    List<String> getBanned() {
+      return banned;
+    }
+
+    void setBanned(List<String> banned) {
+      this.banned = banned;
+    }
+  }
+
   @EnableAutoConfiguration
   static class Application {
     final Queue<Object> events = new ConcurrentLinkedQueue<>();
@@ -70,6 +84,12 @@ final class CloudRefreshIT {
     @ConfigurationProperties("pool")
     Pool pool() {
       return new Pool();
+    }
+
+    @Bean
+    @ConfigurationProperties("doors")
+    Doors doors() {
+      return new Doors();
     }
 
     @EventListener
@@ -105,6 +125,13 @@ final class CloudRefreshIT {
           List.copyOf(context.getBean("shop", Shop.class).titles));
       assertEquals(1, context.getBean("other", Shop.class).titles.size());
       assertEquals(1, context.getBean("pool", Shop.class).titles.size());
+
+      store.put(DOCUMENT, "doors.banned=thief");
+      Await.until("the third refresh", () -> events.size() == 6);
+      Iterator<String> reader = context.getBean(Doors.class).getBanned().iterator();
+      store.put(DOCUMENT, "doors.banned=thief\ndoors.colour=red");
+      Await.until("the fourth refresh", () -> events.size() == 8);
+      assertEquals("thief", reader.next(), "a list is not filled again under its reader");
     }
   }
 

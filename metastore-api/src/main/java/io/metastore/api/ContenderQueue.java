@@ -38,8 +38,6 @@ final class ContenderQueue {
    */
   private static final Duration BRIEF_HOLD = Duration.ofSeconds(1);
 
-  private static final Consumer<KeyValue> NO_CHECK = other -> {};
-
   /**
    * Place at the front of the queue.
    *
@@ -53,20 +51,22 @@ final class ContenderQueue {
   private final Bytes rivals;
   private final Duration ttl;
   private final int width;
-  private final Consumer<KeyValue> checkOfOthers;
+  private final @Nullable Consumer<KeyValue> checkOfOthers;
 
   /** Creates a queue with a front of one. */
   ContenderQueue(Metastore store, String name) {
-    this(store, name, 1, NO_CHECK);
+    this(store, name, 1, null);
   }
 
   /**
    * Creates a queue.
    *
    * @param width number of places at the front
-   * @param checkOfOthers throws if a contender must not wait behind the given one
+   * @param checkOfOthers throws if a contender must not wait behind the given one; null for no
+   *     check
    */
-  ContenderQueue(Metastore store, String name, int width, Consumer<KeyValue> checkOfOthers) {
+  ContenderQueue(
+      Metastore store, String name, int width, @Nullable Consumer<KeyValue> checkOfOthers) {
     this(
         store,
         Bytes.of(Arguments.present(name, "name") + "/"),
@@ -82,7 +82,7 @@ final class ContenderQueue {
       Bytes rivals,
       Duration ttl,
       int width,
-      Consumer<KeyValue> checkOfOthers) {
+      @Nullable Consumer<KeyValue> checkOfOthers) {
     this.store = store;
     this.prefix = prefix;
     this.rivals = rivals;
@@ -184,7 +184,7 @@ final class ContenderQueue {
 
   private Optional<Front> advance(Contender contender) {
     // A view serves neither a semaphore nor readers.
-    if (width > 1 || !checkOfOthers.equals(NO_CHECK) || isOfReaders() || !contender.canUseView()) {
+    if (width > 1 || checkOfOthers != null || isOfReaders() || !contender.canUseView()) {
       return advanceAlone(contender);
     }
     return RecipeSession.of(store)
@@ -224,7 +224,9 @@ final class ContenderQueue {
     TxnResult now = firstRead != null ? firstRead : contender.readInPlace(place, nearest);
     while (true) {
       List<KeyValue> ahead = now.range(0).entries();
-      ahead.forEach(checkOfOthers);
+      if (checkOfOthers != null) {
+        ahead.forEach(checkOfOthers);
+      }
       if (ahead.size() < width) {
         return Optional.of(hold(contender, place, now.revision()));
       }

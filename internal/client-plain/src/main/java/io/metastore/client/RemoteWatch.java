@@ -243,6 +243,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
         checkHistory(response);
       } else if (response.getEventsCount() > 0 && !receiver.isReady()) {
         awaitingReceiver = true;
+        position.continueAt(Math.max(wantedFrom, response.getEvents(0).getKv().getModRevision()));
         shared.pause(this);
       } else if (response.getFragment() && !receiver.takesFragments()) {
         fragments.addAll(response.getEventsList());

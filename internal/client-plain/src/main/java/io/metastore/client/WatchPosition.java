@@ -41,12 +41,17 @@ final class WatchPosition {
         : Optional.of(response.toBuilder().clearEvents().addAllEvents(later).build());
   }
 
+  /** Moves to the first revision that the reader lacks, even if progress has overtaken it. */
+  void continueAt(long revision) {
+    startRevision = revision;
+  }
+
   /** Moves past a response that the watch delivers. */
   void advance(WatchResponse response) {
     quietRevision = 0;
     see(response.getHeader());
     if (response.getEventsCount() > 0) {
-      pass(response.getEventsList().getLast().getKv().getModRevision());
+      continueAt(response.getEventsList().getLast().getKv().getModRevision() + 1);
     } else if (!response.getCreated() || startRevision == 0) {
       // A progress notification, or the creation of a watch without a start revision.
       pass(response.getHeader().getRevision());

@@ -32,6 +32,14 @@ final class WatchPositionTest {
   }
 
   @Test
+  void eventCorrectsTheProgressThatHasOvertakenIt() {
+    position.advance(WatchResponse.newBuilder().setHeader(at(10)).build());
+    Event overtaken = Event.newBuilder().setKv(KeyValue.newBuilder().setModRevision(7)).build();
+    position.advance(WatchResponse.newBuilder().addEvents(overtaken).build());
+    assertEquals(8, position.startRevision());
+  }
+
+  @Test
   void progressOfALaggingMemberRepeatsNoEvents() {
     position.advance(WatchResponse.newBuilder().setHeader(at(2)).build());
     assertEquals(5, position.startRevision());

@@ -20,8 +20,12 @@ import io.metastore.core.message.WatchResponse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,6 +37,9 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 final class WatchStreamsTest {
   private final CountDownLatch askedForProgress = new CountDownLatch(1);
+  private final BlockingQueue<Long> startRevisions = new LinkedBlockingQueue<>();
+  private final AtomicReference<List<WatchResponse>> atNextProgress =
+      new AtomicReference<>(List.of());
   private Server server;
   private Metastore store;
 
@@ -61,7 +68,9 @@ final class WatchStreamsTest {
       public void onMessage(WatchRequest request) {
         if (request.hasProgressRequest()) {
           askedForProgress.countDown();
+          atNextProgress.getAndSet(List.of()).forEach(call::sendMessage);
         } else if (request.hasCreateRequest()) {
+          startRevisions.add(request.getCreateRequest().getStartRevision());
           WatchResponse empty =
               WatchResponse.newBuilder()
                   .setWatchId(nextId++)
@@ -92,6 +101,51 @@ final class WatchStreamsTest {
     for (int i = 0; i < watches.size(); i++) {
       assertEquals("k" + i, watches.get(i).next().key().utf8());
     }
+  }
+
+  private static WatchResponse response(long id, long revision, int events) {
+    Event event = Event.newBuilder().setKv(KeyValue.newBuilder().setModRevision(revision)).build();
+    return WatchResponse.newBuilder()
+        .setWatchId(id)
+        .setHeader(ResponseHeader.newBuilder().setRevision(revision))
+        .addAllEvents(Collections.nCopies(events, event))
+        .build();
+  }
+
+  /** Returns a watch whose first event is taken. */
+  private Watch begun(int number) {
+    Watch watch = watch(number);
+    assertEquals(2, watch.next().revision());
+    return watch;
+  }
+
+  @Test
+  void pauseLosesNoEventThatProgressHasOvertaken() throws InterruptedException {
+    Watch slow = begun(0);
+    Watch other = begun(1);
+    startRevisions.clear();
+    int full = 1000;
+    atNextProgress.set(
+        List.of(response(0, 3, full), response(-1, 9, 0), response(0, 4, 1), response(1, 4, 1)));
+    slow.requestProgress();
+    assertEquals(4, other.next().revision());
+    for (int i = 0; i < full; i++) {
+      assertEquals(3, slow.next().revision());
+    }
+    assertEquals(4, startRevisions.take());
+  }
+
+  @Test
+  void failingActionEndsNoOtherWatch() {
+    Watch other = begun(0);
+    Watch failing = begun(1);
+    failing.onActivity(
+        () -> {
+          throw new IllegalStateException("expected by the test");
+        });
+    atNextProgress.set(List.of(response(1, 3, 1), response(0, 3, 1)));
+    other.requestProgress();
+    assertEquals(3, other.next().revision());
   }
 
   @Test

@@ -252,7 +252,17 @@ final class TypedWatch implements Watch {
       lock.unlock();
     }
     onEnd.accept(this);
-    onActivity.run();
+    reportActivity();
+  }
+
+  /** Runs the reader's action, whose failure would otherwise end all watches of the stream. */
+  private void reportActivity() {
+    try {
+      onActivity.run();
+    } catch (RuntimeException | Error e) {
+      System.getLogger(Watch.class.getName())
+          .log(System.Logger.Level.WARNING, "the action of a watch has failed", e);
+    }
   }
 
   private void receive(WatchResponse response) {
@@ -330,7 +340,7 @@ final class TypedWatch implements Watch {
       } else {
         receive(response);
         if (response.getEventsCount() > 0 || (response.getCreated() && reconnections() > 0)) {
-          onActivity.run();
+          reportActivity();
         }
       }
     }

@@ -30,6 +30,7 @@ final class Contender {
   private final Metastore store;
   private final RecipeSession session;
   private final Lease lease;
+  private final SpareLeases.GrantContext context;
   // Null if no other call has the lease.
   private final @Nullable KeyClaim claim;
   private final Bytes key;
@@ -56,6 +57,7 @@ final class Contender {
     this.store = store;
     this.session = RecipeSession.of(store);
     this.lease = lease;
+    this.context = SpareLeases.GrantContext.of(store);
     this.claim = claim;
     this.key = claim == null ? Place.keyOf(prefix, lease) : claim.key();
     this.value = value;
@@ -168,7 +170,7 @@ final class Contender {
   private void giveBack(Place place, Duration ttl) {
     try {
       if (lease.isAlive() && place.delete(store)) {
-        session.spares().giveBack(lease, ttl);
+        session.spares().giveBack(lease, ttl, context);
         return;
       }
     } catch (MetastoreException e) {

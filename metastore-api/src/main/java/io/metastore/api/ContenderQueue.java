@@ -130,7 +130,8 @@ final class ContenderQueue {
    */
   Optional<Front> awaitFront(Bytes value, long nanos) {
     long start = System.nanoTime();
-    Optional<Lease> spare = RecipeSession.of(store).spares().take(ttl);
+    Optional<Lease> spare =
+        RecipeSession.of(store).spares().take(ttl, SpareLeases.GrantContext.of(store));
     if (spare.isPresent()) {
       Contender contender = new Contender(store, prefix, spare.get(), null, value, start, nanos);
       try {

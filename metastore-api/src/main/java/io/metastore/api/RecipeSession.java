@@ -48,6 +48,11 @@ final class RecipeSession implements RecipeSlot.Content {
         : new RecipeSession(new RecipeSlot(RecipeSession::delayOnAThread), 0);
   }
 
+  /** Returns the timeout of a store's calls; zero if it is unknown. */
+  static Duration timeoutOf(Metastore store) {
+    return Namespace.wholeStore(store) instanceof RecipeHost host ? host.timeout() : Duration.ZERO;
+  }
+
   private static CompletableFuture<Void> delayOnAThread(Duration time) {
     return CompletableFuture.runAsync(
         () -> LockSupport.parkNanos(time.toNanos()), task -> Background.start("delay", task));

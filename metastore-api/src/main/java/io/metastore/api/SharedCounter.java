@@ -4,7 +4,6 @@ import io.metastore.api.Additions.Addition;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnknownOutcomeException;
-import io.metastore.api.host.RecipeHost;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,9 +32,8 @@ public final class SharedCounter {
   SharedCounter(Metastore store, String key) {
     this.store = store;
     this.key = Arguments.notEmpty(key, "key");
-    Duration timeout =
-        Namespace.wholeStore(store) instanceof RecipeHost host ? host.timeout() : Duration.ZERO;
-    identity = new Identity(Namespace.wholeKey(store, Bytes.of(key)), timeout);
+    identity =
+        new Identity(Namespace.wholeKey(store, Bytes.of(key)), RecipeSession.timeoutOf(store));
     additions = RecipeSession.of(store).additions();
   }
 

@@ -1,5 +1,6 @@
 package io.metastore.api;
 
+import io.metastore.api.host.LeaseTimeSkips;
 import io.metastore.api.host.RecipeSlot;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -19,8 +20,19 @@ final class SpareLeases {
   /** A lease that nobody takes is closed after this time, or at most twice this time. */
   private static final Duration IDLE = Duration.ofSeconds(1);
 
+  /**
+   * What two calls must have in common to use the same lease, besides the TTL.
+   *
+   * @param timeout that of the store, with which the lease will be revoked
+   */
+  record GrantContext(Duration timeout, long timeSkips) {
+    static GrantContext of(Metastore store) {
+      return new GrantContext(RecipeSession.timeoutOf(store), LeaseTimeSkips.count());
+    }
+  }
+
   /** Lease with the TTL that was requested for it, which the store may have raised. */
-  private record Spare(Lease lease, Duration ttl, long sinceNanos) {}
+  private record Spare(Lease lease, Duration ttl, GrantContext context, long sinceNanos) {}
 
   private final RecipeSlot slot;
   private final int sizeMax;
@@ -40,12 +52,12 @@ final class SpareLeases {
   }
 
   /** Takes a lease, which the caller must close or give back. Somebody may have revoked it. */
-  Optional<Lease> take(Duration ttl) {
+  Optional<Lease> take(Duration ttl, GrantContext context) {
     lock.lock();
     try {
       for (Iterator<Spare> all = spares.iterator(); all.hasNext(); ) {
         Spare spare = all.next();
-        if (spare.ttl().equals(ttl) && spare.lease().isAlive()) {
+        if (spare.ttl().equals(ttl) && spare.context().equals(context) && spare.lease().isAlive()) {
           all.remove();
           return Optional.of(spare.lease());
         }
@@ -57,11 +69,11 @@ final class SpareLeases {
   }
 
   /** Keeps a lease, or closes it if there is no room. */
-  void giveBack(Lease lease, Duration ttl) {
+  void giveBack(Lease lease, Duration ttl, GrantContext context) {
     lock.lock();
     try {
       if (areKept() && spares.size() < sizeMax) {
-        spares.addFirst(new Spare(lease, ttl, System.nanoTime()));
+        spares.addFirst(new Spare(lease, ttl, context, System.nanoTime()));
         scheduleSweep();
         return;
       }

@@ -5,6 +5,7 @@ import io.metastore.api.Metastore;
 import io.metastore.api.OpenOptions;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.api.error.UnknownOutcomeException;
+import io.metastore.api.host.LeaseTimeSkips;
 import io.metastore.testkit.network.FreePorts;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -200,6 +201,7 @@ public final class TestStore implements AutoCloseable {
   public void skipLeaseTime(Duration time) {
     Duration skipped = time.compareTo(SKIP_MAX) > 0 ? SKIP_MAX : time;
     members.forEach(member -> member.skipLeaseTime(skipped));
+    LeaseTimeSkips.add();
   }
 
   /**

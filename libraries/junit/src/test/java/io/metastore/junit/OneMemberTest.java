@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Keys;
 import io.metastore.api.Lease;
+import io.metastore.api.Lock;
 import io.metastore.api.Metastore;
 import io.metastore.api.Put;
 import io.metastore.api.Watch;
@@ -71,6 +72,19 @@ class OneMemberTest {
       kept = client.leaseStatus(lease).orElseThrow().remaining().toHours() <= 6;
     }
     assertTrue(kept);
+  }
+
+  @Test
+  void skippedTimeDoesNotCountForALaterHolder(TestStore store, Metastore client) {
+    Patient.put(client, "/ready", "1");
+    Metastore patient = client.withTimeout(Duration.ofMinutes(2));
+    Lock lock = patient.lock("/lock").withTtl(Duration.ofHours(10));
+    lock.acquire().close();
+    store.skipLeaseTime(Duration.ofHours(9));
+    try (Lock.Held held = lock.acquire()) {
+      long lease = patient.get(held.key()).orElseThrow().lease();
+      assertTrue(patient.leaseStatus(lease).orElseThrow().remaining().toHours() >= 9);
+    }
   }
 
   @Test

@@ -143,6 +143,11 @@ final class SharedLeasesTest {
   }
 
   @Test
+  void leaseDoesNotPassToACallWithAnotherTimeout() {
+    assertNotEquals(leaseOfABriefHold(lock), leaseOfABriefHold(store.withTimeout(LONG).lock("/l")));
+  }
+
+  @Test
   void revokedSpareLeaseIsReplaced() {
     long spare = leaseOfABriefHold(lock);
     store.revokeLease(spare);

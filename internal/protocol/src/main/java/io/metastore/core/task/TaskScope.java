@@ -46,7 +46,7 @@ public final class TaskScope implements AutoCloseable {
   private final Set<Thread> threads = new HashSet<>();
   // Tasks that wait for the others in join() or close().
   private final Set<Thread> waiting = new HashSet<>();
-  private final Set<CompletableFuture<Void>> untilCancel = new HashSet<>();
+  private final List<CompletableFuture<Void>> untilCancel = new ArrayList<>();
   private @Nullable Throwable failure;
   private boolean cancelled;
   // True if a task failed before the scope was cancelled, and neither a listener nor the owner

@@ -175,6 +175,15 @@ final class AutoClusterIT {
     assertRefused("another cluster token", AutoCluster.of("other", all.settings.addresses()));
   }
 
+  @Test
+  void aCopyOfTheDirectoryOfARunningInstanceIsRefused() throws Exception {
+    all.open("a", all.settings.withFounders(1));
+    all.stop(List.of("a"));
+    DataCopies.copy(temp.resolve("a"), temp.resolve("new"));
+    all.start("a");
+    assertRefused("is a copy of the other", all.settings);
+  }
+
   private void assertRefused(String reason, AutoCluster settings) {
     var refusal = assertThrows(RefusedException.class, () -> all.open("new", settings));
     assertTrue(refusal.getMessage().contains(reason), refusal::getMessage);

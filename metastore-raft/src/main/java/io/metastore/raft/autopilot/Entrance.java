@@ -104,6 +104,10 @@ public final class Entrance {
 
   private boolean isRemoved(InstanceState self) throws StartException, InterruptedException {
     Survey found = survey(self.toBuilder());
+    Optional<String> conflict = found.conflictWithCopy(self.getMember());
+    if (conflict.isPresent()) {
+      throw new StartException(conflict.get());
+    }
     if (found.any(other -> other.getRemoved() && other.getHasLeader())) {
       return true;
     }

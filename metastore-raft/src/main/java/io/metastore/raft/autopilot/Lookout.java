@@ -103,7 +103,9 @@ final class Lookout {
   private void reportRival(Survey found, ConsensusStatus status) {
     found
         .rivalOf(status.clusterId())
-        .ifPresent(rival -> waitLog.report(Survey.rivalry(rival), found));
+        .map(Survey::rivalry)
+        .or(() -> found.conflictWithCopy(status.memberId()))
+        .ifPresent(conflict -> waitLog.report(conflict, found));
   }
 
   /** Logs how to recover. Returns true if this instance has the order to do so. */

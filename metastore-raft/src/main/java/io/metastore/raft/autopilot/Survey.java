@@ -83,7 +83,8 @@ record Survey(Map<String, InstanceState> answers, Map<String, String> unclear) {
             probe.send(address, PeerRequest.newBuilder().setInstance(own), ClusterProbe.STEP_MAX);
         if (!answer.hasInstance()) {
           found.unclear.put(address, answer.getRefusal());
-        } else if (!answer.getInstance().getName().equals(own.getName())) {
+        } else if (!answer.getInstance().getName().equals(own.getName())
+            || !answer.getInstance().getAddress().equals(own.getAddress())) {
           found.answers.put(address, answer.getInstance());
           answer.getInstance().getOthersList().forEach(this::begin);
         }
@@ -130,6 +131,17 @@ record Survey(Map<String, InstanceState> answers, Map<String, String> unclear) {
     return states()
         .filter(other -> other.getHasLeader() && other.getCluster() != cluster)
         .findFirst();
+  }
+
+  /** Describes the conflict with another instance that has the given id; empty if none has. */
+  Optional<String> conflictWithCopy(long member) {
+    return states()
+        .filter(other -> other.getMember() == member)
+        .findFirst()
+        .map(
+            twin ->
+                "instance %s also runs at %s, so one data directory is a copy of the other: stop the instance with the copy, and empty its data directory"
+                    .formatted(twin.getName(), twin.getAddress()));
   }
 
   static String rivalry(InstanceState rival) {

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -42,8 +43,11 @@ final class ContenderQueue {
    * Place at the front of the queue.
    *
    * @param release leaves the queue; may be run again only after it has thrown
+   * @param keyShown set when the holder has asked for its key. It can then find the lease, and
+   *     attach keys that must end with the hold
    */
-  record Front(Metastore store, Place place, Runnable release, Tenure tenure) {}
+  record Front(
+      Metastore store, Place place, Runnable release, Tenure tenure, AtomicBoolean keyShown) {}
 
   private final Metastore store;
   private final Bytes prefix;
@@ -242,15 +246,16 @@ final class ContenderQueue {
     // A holder on a closing store could not release its place.
     RecipeSession.of(store).requireOpen();
     long since = System.nanoTime();
+    AtomicBoolean keyShown = new AtomicBoolean();
     Runnable release =
         () -> {
-          if (System.nanoTime() - since < BRIEF_HOLD.toNanos()) {
+          if (System.nanoTime() - since < BRIEF_HOLD.toNanos() && !keyShown.get()) {
             contender.leaveKeepingLease(true, ttl);
           } else {
             contender.leave(true);
           }
         };
-    return new Front(store, place, release, Tenure.begin(store, place, seen));
+    return new Front(store, place, release, Tenure.begin(store, place, seen), keyShown);
   }
 
   /** Reads the first entry. */

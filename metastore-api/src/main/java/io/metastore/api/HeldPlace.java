@@ -18,6 +18,7 @@ abstract sealed class HeldPlace implements AutoCloseable
 
   /** Returns the key that represents the holder in the store. */
   public Bytes key() {
+    front.keyShown().set(true);
     return front.place().key();
   }
 

@@ -72,7 +72,8 @@ public final class Lock {
 
   /**
    * Waits for the lock, on a lease that no other holder uses meanwhile. Its TTL is 60 seconds, or
-   * that of {@link #withTtl}. The lease may serve a later call, so attach no keys to it.
+   * that of {@link #withTtl}. The lease may serve a later call, unless the holder has asked for its
+   * key.
    *
    * @throws RefusedException if the lease ends, or the key in the queue is deleted, while waiting
    */

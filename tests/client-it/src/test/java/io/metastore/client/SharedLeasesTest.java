@@ -13,6 +13,7 @@ import io.metastore.api.Keys;
 import io.metastore.api.Lease;
 import io.metastore.api.Lock;
 import io.metastore.api.Metastore;
+import io.metastore.api.Put;
 import io.metastore.api.Range;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
@@ -62,8 +63,20 @@ final class SharedLeasesTest {
 
   private long leaseOfABriefHold(Lock of) {
     try (Lock.Held held = of.acquire()) {
-      return store.get(held.key()).orElseThrow().lease();
+      return store.range(Range.of(Keys.all())).entries().stream()
+          .filter(entry -> entry.createRevision() == held.revision())
+          .findFirst()
+          .orElseThrow()
+          .lease();
     }
+  }
+
+  @Test
+  void keysOnTheLeaseOfAHolderEndWithItsHold() {
+    try (Lock.Held held = lock.acquire()) {
+      store.put(Put.of("/mine", "v").withLease(store.get(held.key()).orElseThrow().lease()));
+    }
+    assertEquals(0, keys(store));
   }
 
   @Test

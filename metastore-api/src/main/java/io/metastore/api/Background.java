@@ -3,6 +3,7 @@ package io.metastore.api;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 
 /** Threads of the recipes, and their clean-up after an interrupt. */
 final class Background {
@@ -18,12 +19,13 @@ final class Background {
    * only beyond the limit, because that waits while the program computes on all carrier threads.
    */
   static Thread start(String kind, Runnable task) {
+    return prepare(kind, task).get();
+  }
+
+  /** Returns a {@link #start} for later. The thread inherits from the caller of this method. */
+  static Supplier<Thread> prepare(String kind, Runnable task) {
     Semaphore free =
         PLATFORM_THREADS.computeIfAbsent(kind, first -> new Semaphore(PLATFORM_THREADS_MAX));
-    if (!free.tryAcquire()) {
-      // A virtual thread outside a scope: recipes see only the Metastore interface.
-      return Thread.ofVirtual().name("metastore-" + kind).start(task);
-    }
     Runnable counted =
         () -> {
           try {
@@ -33,7 +35,14 @@ final class Background {
           }
         };
     // A platform thread needs no carrier, unlike a virtual thread of a scope.
-    return Thread.ofPlatform().daemon().name("metastore-" + kind).start(counted);
+    Thread platform = Thread.ofPlatform().daemon().name("metastore-" + kind).unstarted(counted);
+    // A virtual thread outside a scope: recipes see only the Metastore interface.
+    Thread virtual = Thread.ofVirtual().name("metastore-" + kind).unstarted(task);
+    return () -> {
+      Thread chosen = free.tryAcquire() ? platform : virtual;
+      chosen.start();
+      return chosen;
+    };
   }
 
   /** Runs a clean-up that calls the store, also on an interrupted thread. Keeps the interrupt. */

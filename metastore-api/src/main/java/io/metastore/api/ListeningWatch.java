@@ -10,6 +10,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +33,7 @@ public final class ListeningWatch implements AutoCloseable {
   private final Keys keys;
   private final WatchListener listener;
   private final CountDownLatch ended = new CountDownLatch(1);
-  private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
+
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock: true while a thread reads the watch, and after the end.
   private boolean running;
@@ -42,6 +43,8 @@ public final class ListeningWatch implements AutoCloseable {
   private volatile boolean keepsThread;
   // The fields below are written by the watch's present thread, or before that starts.
   private long reconnections;
+  // Has the class loader and the inheritable values of the creator, not those of whoever wakes it.
+  private volatile Supplier<Thread> nextThread = prepareThread();
   private volatile long revision;
   private volatile @Nullable WatchOutcome outcome;
 
@@ -66,13 +69,17 @@ public final class ListeningWatch implements AutoCloseable {
     return started;
   }
 
+  private Supplier<Thread> prepareThread() {
+    return Background.prepare("watch-listener", this::run);
+  }
+
   private void wake() {
     lock.lock();
     try {
       woken = true;
       if (!running) {
         revision = watch.revision();
-        Background.start("watch-listener", this::run);
+        Thread unused = nextThread.get();
         running = true;
       }
     } finally {
@@ -92,7 +99,7 @@ public final class ListeningWatch implements AutoCloseable {
   }
 
   private void run() {
-    Thread.currentThread().setContextClassLoader(loader);
+    nextThread = prepareThread();
     try {
       deliver().ifPresent(this::end);
     } catch (RuntimeException | Error e) {

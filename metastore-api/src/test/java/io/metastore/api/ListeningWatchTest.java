@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -67,6 +69,9 @@ final class ListeningWatchTest {
   void threadEndsWhileTheWatchIsQuietAndNoCallIsLost() throws InterruptedException {
     QuietWatch quiet = new QuietWatch();
     BlockingQueue<Thread> callers = new LinkedBlockingQueue<>();
+    ThreadLocal<String> tenant = new InheritableThreadLocal<>();
+    Set<String> tenants = ConcurrentHashMap.newKeySet();
+    tenant.set("creator");
     WatchListener listener =
         new WatchListener() {
           @Override
@@ -74,11 +79,13 @@ final class ListeningWatchTest {
 
           @Override
           public void reconnected() {
+            tenants.add(String.valueOf(tenant.get()));
             callers.add(Thread.currentThread());
           }
         };
     ListeningWatch watch =
         ListeningWatch.start(options -> quiet, WatchOptions.of(Keys.all()), listener);
+    tenant.set("waker");
     for (int i = 1; i <= 100; i++) {
       quiet.reconnections = i;
       quiet.action.run();
@@ -91,5 +98,6 @@ final class ListeningWatchTest {
     watch.close();
     assertTrue(watch.awaitEnd(Duration.ofMinutes(1)));
     assertEquals(0, callers.size());
+    assertEquals(Set.of("creator"), tenants);
   }
 }

@@ -61,12 +61,18 @@ public abstract sealed class MetastoreException extends io.metastore.api.Metasto
    */
   public MetastoreException withCallerTrace() {
     String message = String.valueOf(getMessage());
-    return switch (this) {
-      case io.metastore.api.RefusedException refused -> new RefusedException(code, message);
-      case io.metastore.api.UnavailableException away -> new UnavailableException(code, message);
-      case io.metastore.api.UnknownOutcomeException unknown ->
-          new UnknownOutcomeException(code, message);
-    };
+    MetastoreException copy =
+        switch (this) {
+          case io.metastore.api.RefusedException refused -> new RefusedException(code, message);
+          case io.metastore.api.UnavailableException away ->
+              new UnavailableException(code, message);
+          case io.metastore.api.UnknownOutcomeException unknown ->
+              new UnknownOutcomeException(code, message);
+        };
+    if (getCause() != null) {
+      copy.initCause(getCause());
+    }
+    return copy;
   }
 
   /** Returns the reason of the failure. */

@@ -39,7 +39,7 @@ final class Responses {
       return answer.get(timeout.plus(GRACE).toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof MetastoreException failure) {
-        throw Failures.withCause(failure.withCallerTrace(), failure.getCause());
+        throw failure.withCallerTrace();
       }
       throw Failures.withCause(unexpected(e.getCause()), e.getCause());
     } catch (TimeoutException e) {

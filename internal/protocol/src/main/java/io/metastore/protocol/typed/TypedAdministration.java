@@ -18,7 +18,6 @@ import io.metastore.core.message.MemberRemoveRequest;
 import io.metastore.core.message.MemberUpdateRequest;
 import io.metastore.core.message.MoveLeaderRequest;
 import io.metastore.core.message.StatusResponse;
-import io.metastore.core.task.Failures;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.file.NewFile;
 import java.io.BufferedOutputStream;
@@ -281,7 +280,7 @@ record TypedAdministration(AdminCalls calls, Supplier<List<URI>> endpoints, Task
       }
       saved.complete();
     } catch (MetastoreException e) {
-      throw Failures.withCause(e.withCallerTrace(), e.getCause());
+      throw e.withCallerTrace();
     }
   }
 

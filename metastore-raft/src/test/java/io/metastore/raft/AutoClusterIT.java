@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.AccessControl;
 import io.metastore.api.AutoCluster;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
@@ -63,6 +64,11 @@ final class AutoClusterIT {
     all.start("a", "b", "c", "d", "e", "f");
     all.awaitMembers(3, 3);
     all.store("a").put("first", "v");
+    AccessControl access = all.store("a").admin().access();
+    access.addUserWithoutPassword("root");
+    access.addRole("root");
+    access.grantRole("root", "root");
+    access.enable();
     all.stop(all.voters());
     all.awaitMembers(3, 0);
     all.stop(all.names().subList(0, 2));
@@ -186,6 +192,6 @@ final class AutoClusterIT {
 
   private void assertRefused(String reason, AutoCluster settings) {
     var refusal = assertThrows(RefusedException.class, () -> all.open("new", settings));
-    assertTrue(refusal.getMessage().contains(reason), refusal::getMessage);
+    assertTrue(refusal.toString().contains(reason), refusal::getMessage);
   }
 }

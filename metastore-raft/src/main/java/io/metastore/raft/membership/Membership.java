@@ -24,6 +24,7 @@ import io.metastore.raft.peer.PeerClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -141,9 +142,11 @@ public final class Membership implements AutoCloseable {
 
   /** Starts the tasks that deal with nodes outside the cluster. */
   public void startProbing(TaskScope scope, ClusterProbe probe) {
+    // Instances must add themselves. Their token has no default, so it serves as their credential.
+    BooleanSupplier needsCredential = () -> instances == null && views.auth().enabled();
     joinRequests =
         new JoinRequestHandler(
-            options, newMembers, () -> views.auth().enabled(), upgrades::version, probe, scope);
+            options, newMembers, needsCredential, upgrades::version, probe, scope);
     if (options.cluster().entry().foundsProvisionally() && identity.founders().size() > 1) {
       FounderCheck check = new FounderCheck(identity, probe);
       scope.fork("founder-check", () -> check.run(options.member().dataDirectory()));

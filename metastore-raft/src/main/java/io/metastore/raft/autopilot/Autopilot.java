@@ -4,6 +4,7 @@ import io.metastore.api.AutoCluster;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.consensus.ConsensusStatus;
+import io.metastore.core.member.MemberTable;
 import io.metastore.core.message.InstanceState;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
@@ -145,7 +146,8 @@ public final class Autopilot {
   private boolean awaitsFounders(long now) {
     return own.membership().hasFounded()
         && own.log().voters().size() < Math.min(settings.founders(), settings.voters())
-        && now - startNanos < settings.replaceAfter().toNanos();
+        && (now - startNanos < settings.replaceAfter().toNanos()
+            || own.membership().table().stream().anyMatch(MemberTable::awaitsPromotion));
   }
 
   /** Reports to the leader. Returns its verdict; empty if no leader answers. */
@@ -196,7 +198,11 @@ public final class Autopilot {
     long answered = began;
     while (!removed.isDone()) {
       Optional<InstanceState> verdict = report();
-      if (verdict.filter(said -> said.getRemoved() || said.getAllStop()).isPresent()) {
+      if (verdict.filter(InstanceState::getRemoved).isPresent()) {
+        own.membership().rejected();
+        return true;
+      }
+      if (verdict.filter(InstanceState::getAllStop).isPresent()) {
         if (own.status().get().isLeader() && own.membership().table().size() > 1) {
           // The others must get this verdict too.
           TaskScope.pause(LOOK_INTERVAL.toNanos());

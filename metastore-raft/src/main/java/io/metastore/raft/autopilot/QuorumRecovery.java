@@ -66,8 +66,14 @@ final class QuorumRecovery {
         .filter(latest -> !latest.getIssuedCode().isEmpty())
         .map(
             latest ->
-                "%s. If most of them are lost for good, start any instance with the recovery code %s. The cluster then goes on with the data of instance %s, which may lack the latest writes"
-                    .formatted(wait, latest.getIssuedCode(), latest.getName()))
+                "%s. If most of them are lost for good, start any instance with the recovery code %s. The cluster then goes on with the data of instance %s, which %s"
+                    .formatted(
+                        wait,
+                        latest.getIssuedCode(),
+                        latest.getName(),
+                        latest.getLast().getTerm() == 0
+                            ? "has received no data at all"
+                            : "may lack the latest writes"))
         .orElse(wait);
   }
 

@@ -113,11 +113,13 @@ final class ConfigurationWaiter {
             new PeerPoll<>(options.member().name(), "the others to commit the removal", removed)
                 .firstAnswer(questions);
       } catch (InterruptedException e) {
-        LogLine.warn(LOG)
-            .addKeyValue("name", options.member().name())
-            .log(
-                "this member stopped before its removal was committed: start it again if the"
-                    + " others have no leader");
+        if (!removed.isDone()) {
+          LogLine.warn(LOG)
+              .addKeyValue("name", options.member().name())
+              .log(
+                  "this member stopped before its removal was committed: start it again if the"
+                      + " others have no leader");
+        }
         throw e;
       }
     }

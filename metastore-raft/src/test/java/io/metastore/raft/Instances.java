@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -50,7 +51,7 @@ final class Instances implements AutoCloseable {
   }
 
   void stop(Collection<String> names) throws Exception {
-    together(names, name -> running.remove(name).store().close());
+    together(names, name -> Objects.requireNonNull(running.remove(name)).store().close());
   }
 
   /** Stops instances without a handover. */
@@ -70,12 +71,12 @@ final class Instances implements AutoCloseable {
   }
 
   Metastore store(String name) {
-    return running.get(name).store();
+    return Objects.requireNonNull(running.get(name)).store();
   }
 
   /** Returns the node with which an instance has opened. */
   RaftNode node(String name) {
-    return (RaftNode) running.get(name).node();
+    return (RaftNode) Objects.requireNonNull(running.get(name)).node();
   }
 
   List<String> names() {

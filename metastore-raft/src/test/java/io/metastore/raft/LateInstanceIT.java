@@ -13,6 +13,7 @@ import io.metastore.raft.transport.PeerListener;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +36,7 @@ final class LateInstanceIT {
         PeerListener listener =
             PeerListener.open(
                 "late",
-                List.of(new InetSocketAddress("127.0.0.1", port)),
+                List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)),
                 LocalPeer.unsecured(new Greeting(0, ID)),
                 (from, kind, body) -> {
                   throw new IOException("it is in no cluster yet");

@@ -38,7 +38,7 @@ final class AutoClusterSettingsTest {
         ON + "listen-peer-urls=http://127.0.0.1:1,http://127.0.0.1:2|must be one URL",
       })
   void aContradictionIsNamed(String flags, String reason) {
-    String message = assertThrows(ConfigException.class, () -> parse(flags)).getMessage();
+    String message = assertThrows(ConfigException.class, () -> parse(flags)).toString();
     assertTrue(message.contains(reason), message);
   }
 

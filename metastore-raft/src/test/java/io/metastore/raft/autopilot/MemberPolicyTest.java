@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Follows the policy from random states to its end, and checks each step. */
@@ -60,7 +61,8 @@ final class MemberPolicyTest {
     for (int id = 0, count = voters + random.nextInt(6); id < count; id++) {
       // A leader has a healthy majority.
       boolean healthy = 2 * id <= voters || random.nextBoolean();
-      Fitness fitness = healthy ? Fitness.HEALTHY : Fitness.values()[random.nextInt(4)];
+      Fitness fitness =
+          healthy ? Fitness.HEALTHY : List.of(Fitness.values()).get(random.nextInt(4));
       seats.add(new Seat(id, id < voters, fitness, random.nextDouble() < leaving));
     }
     Collections.shuffle(seats, random);
@@ -68,7 +70,7 @@ final class MemberPolicyTest {
   }
 
   private static MemberPolicy checkedStep(MemberPolicy before, Move move) {
-    Supplier<String> where = () -> move + " in " + before;
+    Supplier<@Nullable String> where = () -> move + " in " + before;
     List<Seat> seats = new ArrayList<>(before.seats());
     Seat moved = seats.stream().filter(seat -> seat.id() == move.member()).findFirst().get();
     seats.remove(moved);
@@ -91,7 +93,7 @@ final class MemberPolicyTest {
   }
 
   private static void checkEnd(MemberPolicy first, MemberPolicy end) {
-    Supplier<String> where = () -> first + " ends as " + end;
+    Supplier<@Nullable String> where = () -> first + " ends as " + end;
     if (first.allStop()) {
       assertEquals(first, end);
     } else if (count(end, seat -> seat.fitness() == Fitness.BEHIND) == 0) {

@@ -27,7 +27,7 @@ final class CheckpointProposer {
 
   /** Completes when all checkpoints so far have their outcome. */
   private final AtomicReference<CompletableFuture<Void>> allAnswered =
-      new AtomicReference<>(CompletableFuture.completedFuture(null));
+      new AtomicReference<>(CompletableFuture.allOf());
 
   CheckpointProposer(Consensus consensus, LongSupplier clock) {
     this.consensus = consensus;

@@ -28,17 +28,6 @@ final class Pods implements AutoCloseable {
   private static final Pattern UNUSED_JAR =
       Pattern.compile("spring-cloud|spring-web|actuator|tomcat|validat|jackson|junit");
 
-  // The election timeout is long, because an election that nobody has asked for may fail calls.
-  private static final String SETTINGS =
-      """
-      spring.config.import=metastore:
-      logging.level.io.metastore.spring.config=warn
-      spring.task.scheduling.pool.size=4
-      metastore.auto-cluster.token=deployments
-      metastore.auto-cluster.addresses=program.test:%d
-      metastore.auto-cluster.election-timeout=%s
-      """;
-
   final List<Pod> all = new ArrayList<>();
   final List<Pod> running = new ArrayList<>();
 
@@ -49,8 +38,19 @@ final class Pods implements AutoCloseable {
   Pods(Path folder) throws IOException {
     this.folder = folder;
     classPath = jars(folder);
+    // The election timeout is long, because an election that nobody has asked for may fail calls.
     String election = System.getProperty("metastore.deployments.election-timeout", "4s");
-    Files.writeString(folder.resolve("application.properties"), SETTINGS.formatted(port, election));
+    Files.writeString(
+        folder.resolve("application.properties"),
+        """
+      spring.config.import=metastore:
+      logging.level.io.metastore.spring.config=warn
+      spring.task.scheduling.pool.size=4
+      metastore.auto-cluster.token=deployments
+      metastore.auto-cluster.addresses=program.test:%d
+      metastore.auto-cluster.election-timeout=%s
+      """
+            .formatted(port, election));
     publish(List.of());
   }
 

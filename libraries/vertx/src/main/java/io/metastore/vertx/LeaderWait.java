@@ -44,6 +44,10 @@ final class LeaderWait {
     try {
       long now = System.nanoTime();
       if (now - lookedNanos > LOOK_INTERVAL.toNanos()) {
+        if (ledNanos == lookedNanos) {
+          // The leader of the last look may have led until now.
+          ledNanos = now;
+        }
         // After a long time without a look, the count begins anew.
         boolean led = now - lookedNanos > OUTAGE_MAX.toNanos() || mayHaveLeader();
         lookedNanos = System.nanoTime();

@@ -12,6 +12,7 @@ import io.metastore.api.error.UnavailableException;
 import io.vertx.core.Completable;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.shareddata.AsyncMap;
 import io.vertx.core.shareddata.Counter;
 import io.vertx.core.spi.cluster.NodeListener;
@@ -37,6 +38,7 @@ final class JoinedNode implements AutoCloseable {
   private final StoreCalls calls;
   private final ClusterLocks locks;
   private final LeaderWait leaderWait;
+  private final Vertx vertx;
 
   /** Joins, and blocks for that. After a failure, nothing is left running. */
   JoinedNode(
@@ -51,6 +53,7 @@ final class JoinedNode implements AutoCloseable {
     store.txn(
         Txn.when(Compare.createRevision(Keys.prefix(KeyLayout.NODES)).equalTo(0L))
             .then(Delete.of(Keys.prefix(StoredMap.prefix(KeyLayout.SYNC_MAPS, FAILOVER_MAP)))));
+    this.vertx = vertx;
     leaderWait = new LeaderWait(whole);
     keys = new NodeKeys(store);
     registration = store.registry(KeyLayout.NODES).withTtl(ttl).register(id, "", keys::moveTo);
@@ -77,8 +80,15 @@ final class JoinedNode implements AutoCloseable {
     return subscriptions;
   }
 
-  /** Removes a consumer. If the store has no leader, this soon fails, and the key goes later. */
+  /**
+   * Removes a consumer. While Vert.x closes without a leader, this soon fails, and the key goes
+   * later.
+   */
   void unsubscribe(String address, RegistrationInfo consumer, Completable<Void> done) {
+    if (!(vertx instanceof VertxInternal whole && whole.closeFuture().isClosed())) {
+      subscriptions.remove(address, consumer, done);
+      return;
+    }
     CountDownLatch answered = new CountDownLatch(1);
     Promise<Void> removal = Promise.promise();
     removal.future().onComplete(result -> answered.countDown()).onComplete(done);

@@ -21,8 +21,11 @@ final class EmbeddedNotices {
     }
     boolean automatic =
         Binder.get(environment)
-            .bind("metastore.auto-cluster.addresses", Bindable.listOf(String.class))
-            .isBound();
+                .bind("metastore.auto-cluster.addresses", Bindable.listOf(String.class))
+                .isBound()
+            && Binder.get(environment)
+                .bind("metastore.auto-cluster.enabled", Boolean.class)
+                .orElse(true);
     if (embedded.cluster() == null && !automatic) {
       LOG.info(
           "The embedded store is in no cluster. Other instances of this application do not share its keys and locks");

@@ -91,7 +91,8 @@ final class ActuatorIT {
                 remote,
                 "vault=SECRET",
                 "metastore.auto-cluster.enabled=false",
-                "metastore.auto-cluster.token=private",
+                "secret=private",
+                "metastore.auto-cluster.token=${secret}",
                 "metastore.remote.password=${vault}",
                 "spring.jmx.enabled=true",
                 "management.endpoints.jmx.exposure.include=env,health",
@@ -126,6 +127,7 @@ final class ActuatorIT {
       assertEquals("******", shown(endpoint, "metastore.remote.password"));
       assertEquals("******", shown(endpoint, "vault"));
       assertEquals("******", shown(endpoint, "metastore.auto-cluster.token"));
+      assertEquals("******", shown(endpoint, "secret"));
 
       test.members().getFirst().stop();
       assertEquals("DOWN", health(context, "status"));

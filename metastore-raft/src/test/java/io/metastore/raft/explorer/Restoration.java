@@ -52,7 +52,9 @@ final class Restoration {
   static Optional<Restoration> of(Stage stage, Cluster cluster, List<Member> members) {
     Optional<Member> replica = members.stream().filter(Member::isReplica).findFirst();
     // A change of members that is still under way could end a member, or add one that is down.
+    // A removal may also have ended since the members were listed.
     if (replica.isEmpty()
+        || members.stream().anyMatch(Member::isRemovalAsked)
         || stage.requests.get() > 0
         || new Dice(stage.plan.seed(), "last part").chance(0.5)) {
       return Optional.empty();

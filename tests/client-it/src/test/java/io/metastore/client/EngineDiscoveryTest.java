@@ -29,7 +29,7 @@ final class EngineDiscoveryTest {
   }
 
   private static void assertWorks() {
-    try (Metastore store = Metastore.open(OpenOptions.inMemory())) {
+    try (Metastore store = Metastore.open(Patient.inMemory())) {
       store.put("/a", "1");
       assertEquals("1", store.get("/a").orElseThrow().valueText());
     }

@@ -4,11 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.testkit.ShortJvm;
 import java.io.File;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.regex.Pattern;
@@ -33,8 +30,7 @@ final class PureClientTest {
             .filter(NOT_NEEDED.asMatchPredicate().negate())
             .collect(Collectors.joining(File.pathSeparator));
     assertFalse(classPath.matches(".*(metastore-|internal/)core.*"), classPath);
-    InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    try (Metastore server = Metastore.open(OpenOptions.inMemory().servingClients(any))) {
+    try (Metastore server = Patient.openServer()) {
       String url = server.endpoints().getFirst().toString();
       Process process =
           new ProcessBuilder(ShortJvm.command("-cp", classPath, Program.class.getName(), url))
@@ -52,7 +48,7 @@ final class PureClientTest {
 
     /** Takes the URL of a server. */
     public static void main(String[] arguments) {
-      try (Metastore store = Metastore.connect(arguments[0])) {
+      try (Metastore store = Metastore.connect(Patient.to(arguments[0]))) {
         store.put("from", "client");
       }
     }

@@ -6,14 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchRequest;
 import io.metastore.core.message.WatchResponse;
 import io.metastore.protocol.typed.WatchSink;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -72,8 +69,7 @@ final class RemoteWatchTest {
   @Tag("long")
   void aResponseInFragmentsIsPassedOnWholeUnlessTheReceiverTakesThem(boolean fragments)
       throws Exception {
-    InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    try (Metastore server = Metastore.open(OpenOptions.inMemory().servingClients(any))) {
+    try (Metastore server = Patient.openServer()) {
       for (int i = 0; i < 3; i++) {
         server.put("k" + i, "v".repeat(1 << 20));
       }
@@ -107,8 +103,7 @@ final class RemoteWatchTest {
 
   @Test
   void readerMayBecomeReadyAfterTheConnectionClosed() throws Exception {
-    InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    try (Metastore server = Metastore.open(OpenOptions.inMemory().servingClients(any))) {
+    try (Metastore server = Patient.openServer()) {
       ClusterConnection connection =
           new ClusterConnection(ConnectOptions.to(server.endpoints().getFirst().toString()));
       SlowReceiver receiver = new SlowReceiver(1);

@@ -54,10 +54,10 @@ final class StreamMemoryTest {
     /** Writes the data, then reads all of it, embedded and over the network. */
     public static void main(String[] arguments) {
       OpenOptions options =
-          OpenOptions.at(Path.of(arguments[0]))
+          Patient.at(Path.of(arguments[0]))
               .servingClients(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       try (Metastore store = Metastore.open(options);
-          Metastore remote = Metastore.connect(store.endpoints().getFirst().toString())) {
+          Metastore remote = Patient.connect(store)) {
         for (int i = 0; i < SMALL; i += 100) {
           store.txn(
               Txn.when()

@@ -53,7 +53,7 @@ final class ConnectFailuresTest {
   @Test
   void writeThatWasNotSentFailsAsUnavailable() throws Exception {
     try (Metastore store = connect(FreePorts.next())) {
-      assertThrows(UnavailableException.class, () -> store.put("/a", "1"));
+      HastyWrite.assertUnavailable(store);
       assertThrows(UnavailableException.class, () -> store.get("/a"));
     }
   }

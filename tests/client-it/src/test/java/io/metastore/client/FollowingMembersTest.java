@@ -120,8 +120,7 @@ final class FollowingMembersTest {
       other.clusterId = 2;
       awaitEndpoints(store, given);
       assertTrue(warnings.await(other.url()).contains("another cluster"));
-      Metastore hasty = store.withTimeout(Duration.ofMillis(300));
-      assertThrows(UnavailableException.class, () -> hasty.put("k", "v"));
+      HastyWrite.assertUnavailable(store.withTimeout(Duration.ofMillis(300)));
       assertEquals(0, other.count(PutRequest.class));
 
       given.state = FakeMember.State.SERVING;
@@ -189,7 +188,9 @@ final class FollowingMembersTest {
       own.close();
       Metastore hasty = store.withTimeout(Duration.ofMillis(700));
       assertThrows(UnavailableException.class, () -> hasty.get("k"));
-      assertEquals(foreign.accepted.size(), foreign.count(AuthStatusRequest.class));
+      assertTrue(
+          foreign.accepted.stream().allMatch(AuthStatusRequest.class::isInstance),
+          foreign.accepted::toString);
       assertEquals(List.of(given), store.endpoints());
     }
   }

@@ -64,6 +64,10 @@ final class WrongTlsTest {
     return connect(scheme, server.endpoints().getFirst().getPort());
   }
 
+  private static void put(Metastore store) {
+    throw HastyWrite.assertUnavailable(store);
+  }
+
   private static void awaitReason(String reason, Executable call) {
     Await.until(
         "the client says: " + reason,
@@ -75,7 +79,7 @@ final class WrongTlsTest {
     try (Metastore store = connect("http")) {
       awaitReason("the server needs TLS; use https://", () -> store.get("k"));
       awaitReason("the server needs TLS; use https://", () -> store.watch(Keys.all()));
-      awaitReason("the server needs TLS; use https://", () -> store.put("k", ""));
+      awaitReason("the server needs TLS; use https://", () -> put(store));
     }
   }
 
@@ -103,7 +107,7 @@ final class WrongTlsTest {
     try (Metastore store = connect("https")) {
       for (Executable call :
           List.<Executable>of(
-              () -> store.get("k"), () -> store.put("k", ""), () -> store.watch(Keys.all()))) {
+              () -> store.get("k"), () -> put(store), () -> store.watch(Keys.all()))) {
         Await.until(
             "the cause",
             () ->

@@ -126,9 +126,11 @@ final class FailoverTest {
 
   @Test
   void idleWatchLeavesAFrozenMember() {
+    other.state = State.LEARNER;
     try (Watch watch = store.watch(Keys.all())) {
       Await.until("the watch begins", () -> watch.revision() == 10);
       own.state = State.FROZEN;
+      other.state = State.SERVING;
       Await.until("the watch moves", () -> other.count(WatchRequest.class) > 0);
       // The silent member may be gone, and the other one restored from a copy.
       Await.until("the move counts", () -> watch.reconnections() > 0);

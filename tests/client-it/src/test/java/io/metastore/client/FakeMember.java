@@ -20,6 +20,7 @@ import io.metastore.core.message.ResponseHeader;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.core.message.TxnResponse;
 import io.metastore.core.message.WatchResponse;
+import io.metastore.testkit.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -194,5 +195,7 @@ final class FakeMember implements AutoCloseable {
   @Override
   public void close() {
     server.shutdownNow();
+    // Another thread closes the connections, and they are served until then.
+    Await.until("the server has ended", server::isTerminated);
   }
 }

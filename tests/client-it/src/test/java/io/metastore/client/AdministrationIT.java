@@ -14,10 +14,10 @@ import io.metastore.api.OpenOptions;
 import io.metastore.api.OpenOptions.Member;
 import io.metastore.api.StatusReport;
 import io.metastore.api.error.RefusedException;
-import java.io.IOException;
+import io.metastore.testkit.Await;
+import io.metastore.testkit.network.FreePorts;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,7 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -40,10 +39,8 @@ final class AdministrationIT {
     opened.forEach(Metastore::close);
   }
 
-  private static URI free() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0)) {
-      return URI.create("http://127.0.0.1:" + socket.getLocalPort());
-    }
+  private static URI free() {
+    return URI.create("http://127.0.0.1:" + FreePorts.next());
   }
 
   private Metastore open(Member member) {
@@ -55,16 +52,18 @@ final class AdministrationIT {
     return opened.getLast();
   }
 
-  private static void awaitVoters(Metastore store, int count) throws InterruptedException {
-    long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-    while (store.admin().members().stream().filter(member -> !member.learner()).count() != count) {
-      assertTrue(System.nanoTime() - deadline < 0, "voters: " + count);
-      Thread.sleep(50);
-    }
+  private static void awaitVoters(Metastore store, int count) {
+    Await.until(
+        "voters: " + count,
+        () ->
+            Await.answer("the members", store.admin()::members).stream()
+                    .filter(member -> !member.learner())
+                    .count()
+                == count);
   }
 
   @Test
-  void sameOptionsFoundAClusterAndTakeAnEmptyMemberBackAndOthersJoin() throws Exception {
+  void sameOptionsFoundAClusterAndTakeAnEmptyMemberBackAndOthersJoin() {
     URI first = free();
     Map<String, URI> urls = Map.of("a", first, "b", free(), "c", free());
     Function<String, Member> same =
@@ -72,9 +71,10 @@ final class AdministrationIT {
     Metastore a = open(same.apply("a"));
     open(same.apply("b"));
     Metastore c = open(same.apply("c"));
-    a.put("k", "v");
+    Await.answer("a put", () -> a.put("k", "v"));
     c.close();
-    assertEquals("v", open(same.apply("c")).get("k").orElseThrow().valueText());
+    Metastore emptied = open(same.apply("c"));
+    assertEquals("v", Await.answer("a get", () -> emptied.get("k")).orElseThrow().valueText());
 
     Member stranger = Member.joining("d", free(), "other", first);
     assertTrue(
@@ -87,12 +87,15 @@ final class AdministrationIT {
 
     Metastore d = open(Member.joining("d", free(), "t", first));
     awaitVoters(a, 4);
-    assertEquals("v", d.async().get("k").get().orElseThrow().valueText());
     assertEquals(
-        4,
-        a.admin().memberStatuses().values().stream()
-            .filter(StatusReport.Answered.class::isInstance)
-            .count());
+        "v", Await.answer("a get", () -> d.async().get("k").join()).orElseThrow().valueText());
+    Await.until(
+        "all members answer",
+        () ->
+            Await.answer("the statuses", a.admin()::memberStatuses).values().stream()
+                    .filter(StatusReport.Answered.class::isInstance)
+                    .count()
+                == 4);
     long id = d.status().member().id();
     CountDownLatch leads = new CountDownLatch(1);
     d.admin()
@@ -102,9 +105,24 @@ final class AdministrationIT {
                 leads.countDown();
               }
             });
-    d.admin().moveLeader(id);
-    assertTrue(leads.await(1, TimeUnit.MINUTES));
-    a.admin().removeMember(id);
+    // Repeated, because another member may be elected before the listener is told.
+    Await.until(
+        "the listener is told",
+        () ->
+            Await.answer(
+                "the leadership moves",
+                () -> {
+                  d.admin().moveLeader(id);
+                  return leads.getCount() == 0;
+                }));
+    Await.answer(
+        "the removal",
+        () -> {
+          if (a.admin().members().stream().anyMatch(member -> member.id() == id)) {
+            a.admin().removeMember(id);
+          }
+          return id;
+        });
     awaitVoters(a, 3);
   }
 
@@ -133,7 +151,7 @@ final class AdministrationIT {
           store.admin().memberStatuses().firstEntry().getValue() instanceof StatusReport.Answered);
       Path file = folder.resolve(name + ".snapshot");
       store.admin().saveSnapshot(file);
-      OpenOptions copy = OpenOptions.inMemory().withDirectory(folder.resolve(name));
+      OpenOptions copy = Patient.inMemory().withDirectory(folder.resolve(name));
       Administration.restoreSnapshot(file, copy);
       try (Metastore restored = Metastore.open(copy)) {
         assertEquals("v", restored.get("k").orElseThrow().valueText());

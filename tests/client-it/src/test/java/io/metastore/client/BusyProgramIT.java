@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Test of a program whose only carrier thread is taken for good. */
 @Timeout(300)
 final class BusyProgramIT {
-  private static final Duration TTL = Duration.ofSeconds(10);
+  private static final Duration TTL = Duration.ofSeconds(15);
   private static final Duration BUSY = Duration.ofSeconds(30);
 
   @Test
@@ -85,7 +85,7 @@ final class BusyProgramIT {
       CountDownLatch told = new CountDownLatch(locks.size());
       locks.forEach(lock -> lock.onLost(told::countDown));
 
-      PrefixCache embedded = stores.getLast().cache("/e");
+      PrefixCache embedded = Await.answer("a cache", () -> stores.getLast().cache("/e"));
       do {
         String value = Long.toString(System.nanoTime());
         Await.answer("a put", () -> stores.get(1).put("/e" + value, ""));
@@ -98,7 +98,9 @@ final class BusyProgramIT {
       Await.until("the cache follows", () -> cache.get("/c/a").isPresent());
       remote.delete(locks.getFirst().key());
 
-      stores.getLast().leases().forEach(stores.getLast()::revokeLease);
+      for (long lease : Await.answer("the leases", stores.getLast()::leases)) {
+        Await.answer("a revocation", () -> stores.getLast().revokeLease(lease));
+      }
       assertTrue(told.await(1, TimeUnit.MINUTES), told::toString);
       stores.forEach(Metastore::close);
       Runtime.getRuntime().halt(0);

@@ -123,9 +123,16 @@ final class ClientClusterIT {
   void clientWithAUserSurvivesTheLossOfItsMember() {
     putUntilAcknowledged(member("m1"), "/a", "1");
     AccessControl access = member("m1").withTimeout(Duration.ofMinutes(1)).admin().access();
-    access.addUser("root", "secret");
-    access.grantRole("root", "root");
-    access.enable();
+    Await.answer(
+        "authentication is on",
+        () -> {
+          if (access.users().isEmpty()) {
+            access.addUser("root", "secret");
+          }
+          access.grantRole("root", "root");
+          access.enable();
+          return true;
+        });
     try (Metastore client = Metastore.connect(allMembers().asUser("root", "secret"));
         Lease lease = Await.answer("a lease", () -> client.lease(Duration.ofHours(1)));
         Watch watch = client.watch(WatchOptions.of(Keys.one("/a")).from(1))) {

@@ -150,9 +150,14 @@ final class ActuatorIT {
 
         denied.set(true);
         Await.until("a warning", () -> log.getAll().contains("keeps its values until the store"));
-        StoreProbe stale = StoreProbe.of(real, imports);
-        assertEquals("DOWN", stale.status());
-        assertTrue(stale.details().containsKey("staleConfiguration"), stale::toString);
+        // A pause of the machine may have caused that warning before the denial.
+        Await.until(
+            "the stale configuration is in the health",
+            () -> {
+              StoreProbe probe = StoreProbe.of(real, imports);
+              return probe.status().equals("DOWN")
+                  && probe.details().containsKey("staleConfiguration");
+            });
         real.put("/config/application/title", "two");
 
         denied.set(false);

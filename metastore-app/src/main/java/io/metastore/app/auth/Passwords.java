@@ -13,7 +13,8 @@ import java.util.function.Supplier;
 /**
  * Hashing and checking of passwords with bcrypt, in etcd's format ({@code $2a$}). Each operation
  * takes tens of milliseconds of processor time by design. Therefore at most half of the processors
- * execute them, and the number of waiting operations is limited.
+ * execute them, and the number of waiting operations is limited. Only the repeated check of a right
+ * password is cheap.
  *
  * <p>Thread-safe. No public method blocks.
  */
@@ -30,6 +31,7 @@ public final class Passwords implements AutoCloseable {
 
   private final int cost;
   private final ThreadPool threads;
+  private final AcceptedPasswords accepted = new AcceptedPasswords(Passwords::matchesByBcrypt);
 
   /**
    * Creates the threads for the operations.
@@ -68,8 +70,16 @@ public final class Passwords implements AutoCloseable {
     return run(() -> matchesNow(password, hash));
   }
 
-  /** Like {@link #matches}, for work that {@link #run} executes. */
-  static boolean matchesNow(String password, byte[] hash) {
+  /**
+   * Like {@link #matches}, for work that {@link #run} executes. A remembered password must wait for
+   * its turn too. Otherwise a client could tell a wrong guess by its delay, and cancel the login
+   * before it counts as a failure.
+   */
+  boolean matchesNow(String password, byte[] hash) {
+    return accepted.matches(password, hash);
+  }
+
+  private static boolean matchesByBcrypt(String password, byte[] hash) {
     return hash.length > 0
         && BCrypt.verifyer(
                 BCrypt.Version.VERSION_2A,

@@ -7,6 +7,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryPool;
@@ -73,7 +74,8 @@ final class CallMemoryLimit implements ServerInterceptor {
     Runnable free = reserve(call, CALL_BYTES + RequestHeaders.bytes(headers));
     if (free == null) {
       String method = call.getMethodDescriptor().getFullMethodName();
-      call.close(ClientRetries.status(method, ErrorCode.REQUEST_TOO_MANY_REQUESTS), new Metadata());
+      Status full = ClientRetries.status(method, ErrorCode.REQUEST_TOO_MANY_REQUESTS);
+      call.close(ClientRetries.repeatableIfLogin(method, full, headers), new Metadata());
       return new ServerCall.Listener<>() {};
     }
     // gRPC calls exactly one of these two methods, when the call has ended.

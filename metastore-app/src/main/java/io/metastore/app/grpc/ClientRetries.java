@@ -1,5 +1,6 @@
 package io.metastore.app.grpc;
 
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.app.grpc.stub.AuthGrpc;
@@ -23,6 +24,7 @@ final class ClientRetries {
   static final Duration WAIT_MAX = Duration.ofMillis(500);
 
   private static final String WATCH = WatchGrpc.getWatchMethod().getFullMethodName();
+  private static final String LOGIN = AuthGrpc.getAuthenticateMethod().getFullMethodName();
   private static final Set<String> REPEATED =
       Set.of(
           WATCH,
@@ -30,7 +32,7 @@ final class ClientRetries {
           LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName(),
           LeaseGrpc.getLeaseTimeToLiveMethod().getFullMethodName(),
           ClusterGrpc.getMemberListMethod().getFullMethodName(),
-          AuthGrpc.getAuthenticateMethod().getFullMethodName());
+          LOGIN);
 
   private ClientRetries() {}
 
@@ -45,9 +47,31 @@ final class ClientRetries {
    * there.
    */
   static Status status(String method, ErrorCode reason) {
-    boolean passing = reason == ErrorCode.REQUEST_TOO_MANY_REQUESTS || reason == ErrorCode.CORRUPT;
-    return passing && method.equals(WATCH)
+    return isTroubleOfMember(reason) && method.equals(WATCH)
         ? Status.UNAVAILABLE.withDescription(reason.text())
         : Statuses.of(reason);
+  }
+
+  /**
+   * Rewords the failure of a Go client's login if the next attempt may succeed. Returns any other
+   * status as it is.
+   *
+   * <p>That client logs in before it resumes a stream. If the login fails, it closes the watches
+   * for good, unless the status is UNAVAILABLE and the text is none of etcd's.
+   */
+  static Status repeatableIfLogin(String method, Status status, Metadata headers) {
+    if (!method.equals(LOGIN) || !RequestHeaders.isGoClient(headers)) {
+      return status;
+    }
+    ErrorCode reason = ErrorCode.ofText(String.valueOf(status.getDescription()));
+    boolean passing =
+        Statuses.of(reason).getCode() == Status.Code.UNAVAILABLE
+            || isTroubleOfMember(reason)
+            || reason == ErrorCode.AUTH_OLD_REVISION;
+    return passing ? Status.UNAVAILABLE.withDescription(reason.text() + ": log in again") : status;
+  }
+
+  private static boolean isTroubleOfMember(ErrorCode reason) {
+    return reason == ErrorCode.REQUEST_TOO_MANY_REQUESTS || reason == ErrorCode.CORRUPT;
   }
 }

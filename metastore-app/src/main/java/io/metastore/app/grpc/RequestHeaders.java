@@ -45,13 +45,22 @@ final class RequestHeaders {
 
   /**
    * Returns true if the client opens a stream of watches or renewals again, and its program sees no
-   * error. etcd's Go client does, and only it sends an API version. Our Java client does too. jetcd
-   * passes each end of a stream to its program as an error, and many other clients do not resume.
+   * error. etcd's Go client and our Java client do. jetcd passes each end of a stream to its
+   * program as an error, and many other clients do not resume.
    */
   static boolean resumesStreams(Metadata headers) {
+    return isGoClient(headers) || isOurClient(headers);
+  }
+
+  /** Returns true for etcd's Go client. Only that client sends an API version. */
+  static boolean isGoClient(Metadata headers) {
+    return headers.containsKey(API_VERSION);
+  }
+
+  /** Returns true for our Java client. */
+  static boolean isOurClient(Metadata headers) {
     String agent = headers.get(USER_AGENT);
-    return headers.containsKey(API_VERSION)
-        || (agent != null && agent.startsWith("metastore-java "));
+    return agent != null && agent.startsWith("metastore-java ");
   }
 
   /** Reader of a text that may not be ASCII. gRPC's own would replace such characters. */

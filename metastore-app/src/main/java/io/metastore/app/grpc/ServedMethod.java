@@ -87,12 +87,21 @@ record ServedMethod(
    * A starting member may not have heard it yet.
    */
   Status streamEnd(ErrorCode reason, Metadata headers) {
-    boolean resumable =
-        reason == ErrorCode.NO_LEADER
-            && (!RequestHeaders.demandsLeader(headers)
-                || callers.storeLags()
-                || callers.memberIsStarting());
+    boolean resumable = reason == ErrorCode.NO_LEADER && !isNoLeaderFinal(headers);
     return ClientRetries.status(name, resumable ? ErrorCode.TIMEOUT_WAIT_APPLIED_INDEX : reason);
+  }
+
+  /** Returns the status that ends a failed unary call. A stream may depend on that of a login. */
+  Status callEnd(Status failure, Metadata headers) {
+    return ErrorCode.NO_LEADER.text().equals(failure.getDescription()) && isNoLeaderFinal(headers)
+        ? failure
+        : ClientRetries.repeatableIfLogin(name, failure, headers);
+  }
+
+  private boolean isNoLeaderFinal(Metadata headers) {
+    return RequestHeaders.demandsLeader(headers)
+        && !callers.storeLags()
+        && !callers.memberIsStarting();
   }
 
   /** Counts a request and checks it. Returns the status to refuse it with, or null. */

@@ -209,14 +209,14 @@ final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandle
       } else if (call.isCancelled()) {
         method.cancelled(); // onCancel does not count a call that was already executing
       } else {
-        method.close(call, Statuses.of(failure, method.name()));
+        method.close(call, method.callEnd(Statuses.of(failure, method.name()), headers));
       }
     }
 
     private void end(Status status) {
       if (!ended) {
         ended = true;
-        method.close(call, status);
+        method.close(call, method.callEnd(status, headers));
       }
     }
   }

@@ -49,7 +49,11 @@ final class LoginsOverNodeTest {
             CallOptions.DEFAULT.withDeadlineAfter(2, TimeUnit.MINUTES));
 
     Login() {
-      call.start(this, new Metadata());
+      this(new Metadata());
+    }
+
+    Login(Metadata headers) {
+      call.start(this, headers);
       call.request(1);
     }
 
@@ -97,6 +101,20 @@ final class LoginsOverNodeTest {
   void rightPasswordsAtOnceAllSucceedAndGuessesStayLimited() {
     assertEquals(LOGINS, countAtOnce("right", Status.Code.OK));
     assertEquals(2, countAtOnce("wrong", Status.Code.INVALID_ARGUMENT));
+  }
+
+  @Test
+  @Tag("long")
+  void goClientMayRepeatALoginAboveTheLimit() {
+    int attempts = 0;
+    Status status;
+    do {
+      Login login = new Login(LoginRefusalsTest.goHeaders());
+      login.send("wrong");
+      status = login.end.join();
+    } while (status.getCode() == Status.Code.INVALID_ARGUMENT && ++attempts < LOGINS);
+    assertEquals(Status.Code.UNAVAILABLE, status.getCode());
+    assertEquals(ErrorCode.OTHER, ErrorCode.ofText(String.valueOf(status.getDescription())));
   }
 
   @Test

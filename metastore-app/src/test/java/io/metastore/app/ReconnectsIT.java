@@ -99,11 +99,27 @@ final class ReconnectsIT {
   }
 
   private static String nextEvent(Etcdctl.Session etcdctl) throws InterruptedException {
-    String line = etcdctl.next();
-    while (line.startsWith("progress notify")) {
-      line = etcdctl.next();
+    return etcdctl.next(3);
+  }
+
+  @Test
+  void aQuietWatchOfTheGoClientGetsNoEmptyResponseAndMovesAfterItsNextEvent() throws Exception {
+    long first = store.put("/k", "0").revision();
+    store.put("/other", "");
+    try (Etcdctl.Session etcdctl = Etcdctl.of(node).start("watch", "/k", "--rev=" + first)) {
+      assertEquals("PUT /k 0", nextEvent(etcdctl));
+      String asked = "metastore_client_reconnects_requested_total";
+      double before = metric(asked, "age");
+      Await.until(
+          "the server has asked clients in several rounds",
+          () -> {
+            store.put("/other", "");
+            return metric(asked, "age") >= before + 4;
+          });
+      store.put("/k", "1");
+      assertEquals("PUT /k 1", nextEvent(etcdctl));
+      Await.until("the watch has moved", () -> endedStreams("Watch") >= 1);
     }
-    return line + " " + etcdctl.next(2);
   }
 
   @Test

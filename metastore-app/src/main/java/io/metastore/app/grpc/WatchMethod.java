@@ -58,9 +58,14 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
   /** Tries to end the streams that their clients will resume on new connections. */
   void handOver() {
     for (Call call : open) {
-      if (GrpcConnections.isLeaving(call.connection)
-          && RequestHeaders.resumesStreams(call.headers)) {
+      if (!GrpcConnections.isLeaving(call.connection)) {
+        continue;
+      }
+      if (RequestHeaders.isOurClient(call.headers)) {
         call.stream.handOver();
+      } else if (RequestHeaders.isGoClient(call.headers)) {
+        // It passes each notice to its program, which may expect an event in every response.
+        call.stream.handOverSilently();
       }
     }
   }

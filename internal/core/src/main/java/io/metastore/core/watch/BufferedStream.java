@@ -171,13 +171,7 @@ final class BufferedStream implements ServedWatchStream {
 
   /** Makes a synced watcher lagging, because it missed the events after a position of the hub. */
   void markLagging(Watcher watch, long position) {
-    locked(
-        () -> {
-          if (watch.state == Watcher.State.SYNCED) {
-            watch.state = Watcher.State.LAGGING;
-            watch.next = Math.max(watch.next, position + 1);
-          }
-        });
+    locked(() -> watch.markLagging(position));
   }
 
   /** Ends a watcher that needs compacted revisions. */
@@ -199,8 +193,8 @@ final class BufferedStream implements ServedWatchStream {
   }
 
   /** Ends the stream after notices, if each watcher has received everything up to a position. */
-  void handOverAt(long position) {
-    locked(() -> notice(() -> requests.handOver(position)));
+  void handOverAt(long position, boolean silent) {
+    locked(() -> notice(() -> requests.handOver(position, silent)));
   }
 
   /**
@@ -363,7 +357,12 @@ final class BufferedStream implements ServedWatchStream {
 
   @Override
   public void handOver() {
-    hub.postIfRoom(new HubMessage.HandoverRequested(this));
+    hub.postIfRoom(new HubMessage.HandoverRequested(this, false));
+  }
+
+  @Override
+  public void handOverSilently() {
+    locked(requests::askForSilentHandover);
   }
 
   @Override

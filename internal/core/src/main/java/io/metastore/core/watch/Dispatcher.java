@@ -81,7 +81,8 @@ final class Dispatcher {
       case HubMessage.Backlogged backlogged ->
           timers.checkForStall(backlogged.stream(), backlogged.sent());
       case HubMessage.ProgressRequested asked -> asked.stream().reportProgressOfAll(position);
-      case HubMessage.HandoverRequested asked -> asked.stream().handOverAt(position);
+      case HubMessage.HandoverRequested asked ->
+          asked.stream().handOverAt(position, asked.silent());
       case HubMessage.ProgressWanted wants -> timers.startNotices(wants.stream());
     }
   }

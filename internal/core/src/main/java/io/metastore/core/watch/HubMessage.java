@@ -32,7 +32,7 @@ sealed interface HubMessage {
   record ProgressRequested(BufferedStream stream) implements HubMessage {}
 
   /** Request to end a stream whose client will continue on another one. */
-  record HandoverRequested(BufferedStream stream) implements HubMessage {}
+  record HandoverRequested(BufferedStream stream, boolean silent) implements HubMessage {}
 
   /** Request for periodic notices of progress, by the first watcher of a stream that wants them. */
   record ProgressWanted(BufferedStream stream) implements HubMessage {}

@@ -31,4 +31,10 @@ public interface ServedWatchStream extends WatchStream {
    * {@code STOPPED}. Nothing happens while a watch or the client is behind, so repeat the call.
    */
   default void handOver() {}
+
+  /**
+   * Like {@link #handOver}, but only watches that asked for notices of progress get one. Nothing
+   * happens while any other watch would need a notice to resume at the current revision.
+   */
+  default void handOverSilently() {}
 }

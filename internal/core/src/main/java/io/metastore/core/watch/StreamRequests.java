@@ -144,16 +144,38 @@ final class StreamRequests {
    * quiet watch would resume at a revision that may be compacted. A watcher with an event at the
    * position gets no notice: older clients of etcd resume at the revision of a notice, and would
    * receive that event twice.
+   *
+   * @param silent true if the stream must stay rather than send a notice that was not asked for
    */
-  void handOver(long position) {
-    List<Watcher> begun = watches.running();
-    begun.removeIf(watch -> watch.state == Watcher.State.CANCELED || watch.beginsAfter(position));
+  void handOver(long position, boolean silent) {
+    if (silent && needsUnaskedNotice(position)) {
+      return;
+    }
+    List<Watcher> begun = begunAt(position);
     if (begun.stream().allMatch(watch -> watch.isAt(position))) {
       begun.stream()
           .filter(watch -> !watch.hadEventAt(position))
           .forEach(watch -> outbox.add(new Outgoing.Progress(position, watch.id())));
       outbox.add(new Outgoing.End(stream));
     }
+  }
+
+  /** Asks the hub, unless it would refuse: streams that stay for days must not fill its mailbox. */
+  void askForSilentHandover() {
+    if (!needsUnaskedNotice(hub.state().revision())) {
+      hub.postIfRoom(new HubMessage.HandoverRequested(stream, true));
+    }
+  }
+
+  private boolean needsUnaskedNotice(long position) {
+    return begunAt(position).stream()
+        .anyMatch(watch -> !watch.notifiesProgress() && !watch.hadEventAt(position));
+  }
+
+  private List<Watcher> begunAt(long position) {
+    List<Watcher> begun = watches.running();
+    begun.removeIf(watch -> watch.state == Watcher.State.CANCELED || watch.beginsAfter(position));
+    return begun;
   }
 
   /** Cancels a watcher. As in etcd, an unknown id is ignored. */

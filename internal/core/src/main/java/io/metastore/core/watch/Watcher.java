@@ -176,6 +176,14 @@ final class Watcher extends Subscriber {
     }
   }
 
+  /** Makes a synced watcher lagging, because it missed the events after a position of the hub. */
+  void markLagging(long position) {
+    if (state == State.SYNCED) {
+      state = State.LAGGING;
+      next = Math.max(next, position + 1);
+    }
+  }
+
   /**
    * Returns true if a notice of progress at the hub's position would be true for this watcher. A
    * watcher that was created or caught up while the hub lagged is ahead of that position, and the

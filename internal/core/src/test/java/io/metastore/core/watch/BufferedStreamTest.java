@@ -155,11 +155,11 @@ final class BufferedStreamTest {
   @Test
   void aHandoverWaitsForALaggingWatch() {
     client.go();
-    stream.handOverAt(4);
+    stream.handOverAt(4, false);
     stream.drain();
     assertEquals(Optional.empty(), client.ended());
     assertTrue(stream.sync(watch, 4, List.of(), 0));
-    stream.handOverAt(4);
+    stream.handOverAt(4, false);
     stream.drain();
     assertEquals(List.of(4L), revisionsOfNotices());
     assertEquals(Optional.of(ErrorCode.STOPPED), client.ended());
@@ -177,7 +177,7 @@ final class BufferedStreamTest {
     assertTrue(stream.sync(watch, 2, List.of(), 0));
     Event event = Event.newBuilder().setKv(KeyValue.newBuilder().setModRevision(4)).build();
     assertTrue(stream.offerLive(watch, 3, 4, List.of(event), 1000));
-    stream.handOverAt(4);
+    stream.handOverAt(4, false);
     stream.drain();
     assertEquals(
         List.of("0 has 1 at 4", "7 has 0 at 4"),
@@ -195,11 +195,34 @@ final class BufferedStreamTest {
   }
 
   @Test
+  void aSilentHandoverWaitsUntilNoWatchNeedsAnUnaskedNotice() throws Exception {
+    client.go();
+    client.request(Client.key("notified").setWatchId(7).setProgressNotify(true));
+    Watcher notified = ((HubMessage.SyncRequested) hub.mailbox().take()).watch();
+    assertTrue(stream.sync(notified, 2, List.of(), 0));
+    assertTrue(stream.sync(watch, 2, List.of(), 0));
+    stream.handOverAt(3, true);
+    stream.drain();
+    assertTrue(client.next().getCreated());
+    assertEquals(0, client.unread());
+    assertEquals(Optional.empty(), client.ended());
+
+    Event event = Event.newBuilder().setKv(KeyValue.newBuilder().setModRevision(4)).build();
+    assertTrue(stream.offerLive(watch, 4, 4, List.of(event), 1000));
+    stream.handOverAt(4, true);
+    stream.drain();
+    assertEquals(1, client.next().getEventsCount());
+    assertEquals(7, client.next().getWatchId());
+    assertEquals(0, client.unread());
+    assertEquals(Optional.of(ErrorCode.STOPPED), client.ended());
+  }
+
+  @Test
   void aHandoverIsDroppedWithTheEventsBeforeIt() {
     assertTrue(stream.sync(watch, 1, List.of(), 0));
     assertTrue(stream.offerLive(watch, 2, 4, EVENTS, 1000));
     client.take(1);
-    stream.handOverAt(4);
+    stream.handOverAt(4, false);
     client.stop();
     stall();
     client.go();

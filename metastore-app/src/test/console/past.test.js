@@ -80,3 +80,35 @@ test('one user deletes a prefix; another finds who and when, and restores it to 
   await visit(ann, 'keys?key=app/config/web');
   await see(ann.locator('pre'), 'replicas: 3');
 });
+
+test('a lock shows who holds it, since the handover and not since the request', async (t) => {
+  for (const [user, lease] of [['ann', 'a1'], ['bob', 'b2']]) {
+    await call(member, 'POST', `/leases?ttl=36000&id=${lease}`, { token: tokens[user] });
+    await put(user, `app/leader/${lease}?lease=${lease}`, `host-${lease}`);
+  }
+  const page = await signedIn(t, 'root', 'locks');
+  const lock = page.locator('tr', { hasText: 'app/leader' });
+  const holder = lock.locator('td').nth(1);
+  await see(holder, 'ann');
+  await see(holder, 'host-a1');
+  await see(lock.locator('.queue'), 'bob');
+  await audit(page, 'lock-holder');
+
+  await call(member, 'DELETE', '/locks/app/leader?lease=a1', { token: tokens.ann });
+  await see(holder, 'bob');
+  const { versions } = await (await call(member, 'GET', '/history/app/leader/a1', { token: tokens.root })).json();
+  assert.equal(await lock.locator('time').getAttribute('datetime'), versions[0].time);
+});
+
+test('the history of a deleted key is found as what fills the store', async (t) => {
+  for (let i = 0; i < 3; i++) await put('ann', 'app/status:agent', 'x'.repeat(100_000));
+  await call(member, 'DELETE', '/kv/app/status:agent', { token: tokens.ann });
+  const page = await signedIn(t, 'root', 'locks');
+  await see(page, 'app/leader');
+  // The answer of a store that is too large to be measured unasked.
+  await page.route(/usage\/$/, (route) => route.fulfill({ json: { keys: 0, complete: true, prefixes: [] } }));
+  await visit(page, 'cluster');
+  await button(page, 'Measure everything').click();
+  await see(page.locator('.ranking li', { hasText: 'app/status:agent' }), '100 % history');
+  await audit(page, 'largest-prefixes');
+});

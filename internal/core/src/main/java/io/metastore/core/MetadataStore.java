@@ -17,6 +17,8 @@ import io.metastore.core.message.HashKVRequest;
 import io.metastore.core.message.HashKVResponse;
 import io.metastore.core.message.HashRequest;
 import io.metastore.core.message.HashResponse;
+import io.metastore.core.message.KeySizesRequest;
+import io.metastore.core.message.KeySizesResponse;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.LeaseGrantResponse;
 import io.metastore.core.message.LeaseKeepAliveRequest;
@@ -213,6 +215,11 @@ public interface MetadataStore {
   /** Returns the revision that the store had at a time. Linearizable. The default refuses. */
   default CompletableFuture<RevisionAtResponse> revisionAt(
       RevisionAtRequest request, Duration timeout) {
+    return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NOT_CAPABLE));
+  }
+
+  /** Returns a page of the sizes of keys and their history. The default refuses. */
+  default CompletableFuture<KeySizesResponse> keySizes(KeySizesRequest request, Duration timeout) {
     return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NOT_CAPABLE));
   }
 }

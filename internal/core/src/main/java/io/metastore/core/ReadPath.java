@@ -14,6 +14,8 @@ import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.DowngradeInfo;
 import io.metastore.core.message.HashKVResponse;
 import io.metastore.core.message.HashResponse;
+import io.metastore.core.message.KeySizesRequest;
+import io.metastore.core.message.KeySizesResponse;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.RangeStreamResponse;
@@ -23,6 +25,7 @@ import io.metastore.core.message.StatusResponse;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
 import io.metastore.core.mvcc.DiskReaders;
+import io.metastore.core.mvcc.KeySizes;
 import io.metastore.core.mvcc.Prefetch;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.ReplyRoom;
@@ -237,7 +240,7 @@ final class ReadPath {
                     .build());
   }
 
-  /** Runs a linearizable read of the origins of revisions, after a check of the caller. */
+  /** Runs a linearizable read of the history, after a check of the caller. */
   <R> CompletableFuture<R> origins(
       Consumer<Permissions> check, Duration timeout, Function<PublishedView, R> read) {
     Supplier<R> checked =
@@ -250,6 +253,11 @@ final class ReadPath {
     return views.isDistrusted()
         ? distrusted()
         : consensus.readBarrier().await(timeout).thenCompose(passed -> runOnScanThread(checked));
+  }
+
+  /** Reads a page of the sizes of keys. */
+  CompletableFuture<KeySizesResponse> keySizes(KeySizesRequest request, Duration timeout) {
+    return origins(may -> may.check(request), timeout, view -> KeySizes.read(view, request));
   }
 
   /** Hashes the history up to a revision. */

@@ -24,6 +24,8 @@ import io.metastore.core.message.HashKVRequest;
 import io.metastore.core.message.HashKVResponse;
 import io.metastore.core.message.HashRequest;
 import io.metastore.core.message.HashResponse;
+import io.metastore.core.message.KeySizesRequest;
+import io.metastore.core.message.KeySizesResponse;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.LeaseGrantResponse;
 import io.metastore.core.message.LeaseKeepAliveRequest;
@@ -308,6 +310,11 @@ public final class ReplicatedStore implements MetadataStore {
     var clock = parts.consensus().clock();
     return reads.origins(
         Permissions::requireUser, timeout, view -> OriginQueries.revisionAt(view, request, clock));
+  }
+
+  @Override
+  public CompletableFuture<KeySizesResponse> keySizes(KeySizesRequest request, Duration timeout) {
+    return reads.keySizes(request, timeout);
   }
 
   @Override

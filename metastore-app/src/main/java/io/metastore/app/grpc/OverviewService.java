@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Overview service: the caller's permissions, the state of all members, and the origins of
- * revisions. Thread-safe.
+ * Overview service: the caller's permissions, the state of all members, the sizes of keys, and the
+ * origins of revisions. Thread-safe.
  */
 final class OverviewService {
   private final EtcdServices.Stores stores;
@@ -42,6 +42,7 @@ final class OverviewService {
                 (caller, request, timeout) -> stores.reports().cluster(timeout)));
     methods.addStored(service, OverviewGrpc.getOriginsMethod(), MetadataStore::origins);
     methods.addStored(service, OverviewGrpc.getRevisionAtMethod(), MetadataStore::revisionAt);
+    methods.addStored(service, OverviewGrpc.getKeySizesMethod(), MetadataStore::keySizes);
     return service.build();
   }
 

@@ -130,8 +130,8 @@ final class HistoryResource {
         parameters.time("until").map(TypedTime::instant));
   }
 
-  private static void origin(JsonGenerator json, @Nullable RevisionOrigin origin)
-      throws IOException {
+  /** Writes the fields of an origin, if it is known. */
+  static void origin(JsonGenerator json, @Nullable RevisionOrigin origin) throws IOException {
     if (origin == null) {
       return;
     }

@@ -5,6 +5,8 @@ import io.metastore.api.Bytes;
 import io.metastore.api.KeyValue;
 import io.metastore.api.Keys;
 import io.metastore.api.Range;
+import io.metastore.api.RangeResult;
+import io.metastore.api.RevisionOrigin;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.app.http.HttpReply;
@@ -24,6 +26,7 @@ import java.util.TreeSet;
 final class LockSurvey {
   private static final int LEASES_MAX = 1000;
   private static final int PLACES_MAX = 100;
+  private static final int VALUE_BYTES_MAX = 256;
 
   private LockSurvey() {}
 
@@ -47,14 +50,10 @@ final class LockSurvey {
                             name(key, lease.times().getID())
                                 .map(store::keep)
                                 .ifPresent(names::add)));
-    List<Map.Entry<Bytes, List<Place>>> locks = new ArrayList<>();
-    for (Bytes name : names.stream().limit(limit).toList()) {
-      List<Place> queue = queue(store, name);
-      if (!queue.isEmpty()) {
-        complete &= queue.size() <= PLACES_MAX;
-        locks.add(Map.entry(name, queue.stream().limit(PLACES_MAX).toList()));
-      }
-    }
+    LockHandovers handovers = new LockHandovers(store.typed());
+    List<HeldLock> locks =
+        names.stream().limit(limit).flatMap(name -> read(store, handovers, name).stream()).toList();
+    complete &= locks.stream().allMatch(lock -> lock.queue().size() <= PLACES_MAX);
     return LeaseSurvey.mark(
         ResponseJson.list(locks, LockSurvey::write), complete && names.size() <= limit);
   }
@@ -77,34 +76,69 @@ final class LockSurvey {
     }
   }
 
-  /** Returns the holder and the first waiters; none if the client may not read all of them. */
-  private static List<Place> queue(CallerStore store, Bytes name) {
-    Range places =
-        Range.of(Keys.prefix(name.concat(Bytes.of("/"))))
-            .ascending(Range.SortBy.CREATE_REVISION)
-            .limit(PLACES_MAX + 1);
+  /**
+   * Lock with its holder and its first waiters.
+   *
+   * @param value the holder's value; empty if it is long
+   * @param heldSince revision at which the holder got the lock
+   * @param origins origins of that revision and of the places, as far as the history has them
+   */
+  private record HeldLock(
+      Bytes name,
+      List<Place> queue,
+      Bytes value,
+      long heldSince,
+      Map<Long, RevisionOrigin> origins) {}
+
+  /** Reads a lock; empty if it is free, or if the client may not read all its keys. */
+  private static Optional<HeldLock> read(CallerStore store, LockHandovers handovers, Bytes name) {
+    Keys keys = Keys.prefix(name.concat(Bytes.of("/")));
+    Range places = Range.of(keys).ascending(Range.SortBy.CREATE_REVISION).limit(PLACES_MAX + 1);
     try {
-      return store.typed().range(places).entries().stream().map(Place::of).toList();
+      RangeResult found = store.typed().range(places);
+      if (found.entries().isEmpty()) {
+        return Optional.empty();
+      }
+      KeyValue holder = found.entries().getFirst();
+      Bytes value = holder.value().size() <= VALUE_BYTES_MAX ? holder.value() : Bytes.EMPTY;
+      long since = handovers.find(keys, holder.createRevision(), found.revision());
+      List<Place> queue = found.entries().stream().map(Place::of).toList();
+      List<Long> revisions = new ArrayList<>(List.of(since));
+      queue.forEach(place -> revisions.add(place.revision()));
+      return Optional.of(
+          new HeldLock(name, queue, value, since, store.typed().origins(keys, revisions)));
     } catch (MetastoreException e) {
       if (e.code() != ErrorCode.PERMISSION_DENIED) {
         throw e;
       }
-      return List.of();
+      return Optional.empty();
     }
   }
 
-  private static void write(JsonGenerator json, Map.Entry<Bytes, List<Place>> lock)
-      throws IOException {
+  private static void write(JsonGenerator json, HeldLock lock) throws IOException {
     json.writeStartObject();
-    ResponseJson.bytes(json, "name", lock.getKey());
+    ResponseJson.bytes(json, "name", lock.name());
     ResponseJson.objects(
         json,
         "queue",
-        lock.getValue(),
+        lock.queue().stream().limit(PLACES_MAX).toList(),
         (out, place) -> {
           out.writeStringField("lease", ResponseJson.id(place.lease()));
           out.writeNumberField("revision", place.revision());
+          HistoryResource.origin(out, lock.origins().get(place.revision()));
         });
+    if (!lock.value().isEmpty()) {
+      ResponseJson.bytes(json, "value", lock.value());
+    }
+    if (lock.heldSince() != LockHandovers.UNKNOWN) {
+      json.writeObjectFieldStart("held_since");
+      json.writeNumberField("revision", lock.heldSince());
+      RevisionOrigin handover = lock.origins().get(lock.heldSince());
+      if (handover != null) {
+        json.writeStringField("time", handover.time().toString());
+      }
+      json.writeEndObject();
+    }
     json.writeEndObject();
   }
 }

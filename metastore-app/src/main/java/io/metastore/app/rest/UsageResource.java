@@ -8,12 +8,15 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * Resource {@code /usage/{key}}: the folders of a prefix with their keys and bytes.
  *
- * <p>The work is bounded whatever the size of the store. Numbers of keys come from the count index.
- * The bytes of a folder are estimated from its first keys, and all samples share one {@link
+ * <p>Without the parameter {@code full}, the work is bounded whatever the size of the store.
+ * Numbers of keys come from the count index, and bytes from a {@link SizeSurvey}. If that gives up,
+ * the bytes of a folder are estimated from its first keys, and all samples share one {@link
  * ScanBudget}. A folder with most of the keys, such as {@code /registry/}, is replaced by its own
  * folders.
  */
@@ -29,9 +32,10 @@ final class UsageResource {
   /**
    * Folder with its size.
    *
-   * @param sampled number of keys that were read; 0 if the size is unknown
+   * @param bytes size of the current versions; 0 if it is unknown
+   * @param exact false if the size is estimated, and that of the history is unknown
    */
-  private record Measured(KeyTree.Child folder, long sampled, long bytes) {}
+  private record Measured(KeyTree.Child folder, long bytes, long historyBytes, boolean exact) {}
 
   private UsageResource(CallerStore store, ReadableKeys keys) {
     this.store = store;
@@ -40,9 +44,9 @@ final class UsageResource {
 
   /** Answers GET. */
   static void read(ApiRequest request) {
-    request.parameters().only();
+    boolean full = request.parameters().only("full").flag("full");
     Bytes prefix = request.key();
-    request.work(store -> new UsageResource(store, store.readable(prefix, 0)).of(prefix));
+    request.work(store -> new UsageResource(store, store.readable(prefix, 0)).of(prefix, full));
   }
 
   private KeyTree children(Bytes prefix) {
@@ -53,7 +57,7 @@ final class UsageResource {
     return tree.children().stream().filter(KeyTree.Child::isFolder).toList();
   }
 
-  private HttpReply of(Bytes prefix) {
+  private HttpReply of(Bytes prefix, boolean full) {
     KeyTree top = children(prefix);
     List<KeyTree.Child> folders = new ArrayList<>(folders(top));
     Comparator<KeyTree.Child> largestFirst = Comparator.comparingLong(folder -> -folder.keys());
@@ -70,16 +74,28 @@ final class UsageResource {
       folders.addAll(folders(inner));
       folders.sort(largestFirst);
     }
-    List<Measured> sizes = folders.stream().map(this::measure).toList();
+    Optional<SizeSurvey> survey =
+        full || top.keys() <= SizeSurvey.RECORDS_MAX
+            ? SizeSurvey.of(store, keys, folders.stream().map(KeyTree.Child::path).toList(), full)
+            : Optional.empty();
+    Map<Bytes, SizeSurvey.FolderBytes> counted = survey.map(SizeSurvey::folders).orElse(Map.of());
+    List<Measured> sizes = folders.stream().map(folder -> measure(folder, counted)).toList();
     return ResponseJson.object(
         json -> {
           json.writeNumberField("keys", top.keys());
           json.writeBooleanField("complete", top.next().isEmpty());
           ResponseJson.objects(json, "prefixes", sizes, UsageResource::write);
+          if (survey.isPresent()) {
+            ResponseJson.objects(json, "largest", survey.get().largest(), UsageResource::writeRank);
+          }
         });
   }
 
-  private Measured measure(KeyTree.Child folder) {
+  private Measured measure(KeyTree.Child folder, Map<Bytes, SizeSurvey.FolderBytes> counted) {
+    SizeSurvey.FolderBytes size = counted.getOrDefault(folder.path(), SizeSurvey.FolderBytes.NONE);
+    if (size.current() > 0) {
+      return new Measured(folder, size.current(), size.history(), /* exact= */ true);
+    }
     int keysBefore = budget.keys();
     long bytesBefore = budget.bytes();
     if (budget.hasRoom()) {
@@ -94,15 +110,27 @@ final class UsageResource {
     }
     int sampled = budget.keys() - keysBefore;
     double mean = (double) (budget.bytes() - bytesBefore) / Math.max(1, sampled);
-    return new Measured(folder, sampled, Math.round(mean * folder.keys()));
+    return new Measured(folder, Math.round(mean * folder.keys()), 0, /* exact= */ false);
   }
 
   private static void write(JsonGenerator json, Measured size) throws IOException {
     ResponseJson.bytes(json, "key", size.folder().path());
     json.writeNumberField("keys", size.folder().keys());
-    if (size.sampled() > 0) {
+    if (size.bytes() > 0) {
       json.writeNumberField("bytes", size.bytes());
     }
-    json.writeBooleanField("exact", size.sampled() == size.folder().keys());
+    if (size.exact()) {
+      json.writeNumberField("history_bytes", size.historyBytes());
+    }
+    json.writeBooleanField("exact", size.exact());
+  }
+
+  private static void writeRank(JsonGenerator json, LargestPrefixes.Ranked size)
+      throws IOException {
+    ResponseJson.bytes(json, "key", Bytes.copyOf(size.prefix().toByteArray()));
+    json.writeBooleanField(
+        "prefix", !size.single() || size.prefix().size() == SizeSurvey.KEY_BYTES_MAX);
+    json.writeNumberField("bytes", size.bytes());
+    json.writeNumberField("history_bytes", size.historyBytes());
   }
 }

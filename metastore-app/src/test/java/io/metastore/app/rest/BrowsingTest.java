@@ -5,12 +5,22 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
+import io.metastore.app.grpc.stub.OverviewGrpc;
 import io.metastore.app.rest.RestServer.Answer;
+import io.metastore.core.message.KeySizesRequest;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -88,10 +98,18 @@ final class BrowsingTest {
           text(server.send("GET", "/search/?text=secret&values", ann)));
       assertEquals(
           "200 {'keys':4,'complete':true,'prefixes':[{'key':'app/a/','keys':3,'bytes':42,"
-              + "'exact':true},{'key':'app/c/','keys':1,'bytes':12,'exact':true}]}",
+              + "'history_bytes':0,'exact':true},"
+              + "{'key':'app/c/','keys':1,'bytes':12,'history_bytes':0,'exact':true}],'largest':["
+              + "{'key':'app/','prefix':true,'bytes':54,'history_bytes':0},"
+              + "{'key':'app/a/','prefix':true,'bytes':42,'history_bytes':0},"
+              + "{'key':'app/a/lock/a1','prefix':false,'bytes':18,'history_bytes':0},"
+              + "{'key':'app/a/1','prefix':false,'bytes':12,'history_bytes':0},"
+              + "{'key':'app/a/2','prefix':false,'bytes':12,'history_bytes':0},"
+              + "{'key':'app/c/1','prefix':false,'bytes':12,'history_bytes':0}]}",
           text(server.send("GET", "/usage/", ann)));
       assertEquals(
-          "200 [{'name':'app/a/lock','queue':[{'lease':'a1','revision':8}]}]",
+          "200 [{'name':'app/a/lock','queue':[{'lease':'a1','revision':8,T}],"
+              + "'value':'value','held_since':{'revision':8,T}}]",
           text(server.send("GET", "/locks", ann)));
       String leases = text(server.send("GET", "/leases?details", ann));
       assertTrue(leases.contains("'key_count':2") && !leases.matches(".*(secret|a2).*"), leases);
@@ -122,7 +140,28 @@ final class BrowsingTest {
         assertEquals(401, server.send("GET", path).status(), path);
       }
       assertTrue(text(server.send("GET", "/locks", login(server, "root"))).contains("secret/lock"));
+      assertOnlyReadableSizes(server, ann[1].replace("Bearer ", ""));
       assertOnlyReadableOrigins(server);
+    }
+  }
+
+  private static void assertOnlyReadableSizes(RestServer server, String token) {
+    Metadata headers = new Metadata();
+    headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
+    ManagedChannel channel =
+        Grpc.newChannelBuilderForAddress(
+                "127.0.0.1", server.address().getPort(), InsecureChannelCredentials.create())
+            .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
+            .build();
+    try {
+      var overview = OverviewGrpc.newBlockingStub(channel);
+      var request = KeySizesRequest.newBuilder().setKey(ByteString.copyFromUtf8("app/a/1"));
+      assertEquals(1, overview.keySizes(request.build()).getSizesCount());
+      KeySizesRequest wide = request.setRangeEnd(ByteString.copyFromUtf8("app0")).build();
+      var refused = assertThrows(StatusRuntimeException.class, () -> overview.keySizes(wide));
+      assertEquals(Status.Code.PERMISSION_DENIED, refused.getStatus().getCode());
+    } finally {
+      channel.shutdownNow();
     }
   }
 
@@ -174,6 +213,50 @@ final class BrowsingTest {
           "200 {'restored':2,'transactions':1,'revision':156}",
           text(server.send("POST", "/restore/a/?prefix&revision=3&base=155")));
       assertEquals("200 value", server.send("GET", "/kv/a/2").text());
+    }
+  }
+
+  @Test
+  void historyCountsTowardsItsPrefixAcrossPages() throws Exception {
+    try (RestServer server = new RestServer(folder)) {
+      put(server, "a/1", "a/2", "z/1");
+      for (int i = 0; i < 7; i++) { // a page ends after five
+        server.send("PUT", "/kv/s/k", new byte[1_000_000]);
+      }
+      server.send("PUT", "/kv/gone", new byte[100_000]);
+      server.send("DELETE", "/kv/gone");
+      assertEquals(
+          "200 {'keys':4,'complete':true,'prefixes':["
+              + "{'key':'a/','keys':2,'bytes':16,'history_bytes':0,'exact':true},"
+              + "{'key':'s/','keys':1,'bytes':1000003,'history_bytes':6000018,'exact':true},"
+              + "{'key':'z/','keys':1,'bytes':8,'history_bytes':0,'exact':true}],'largest':["
+              + "{'key':'s/k','prefix':false,'bytes':1000003,'history_bytes':6000018},"
+              + "{'key':'gone','prefix':false,'bytes':0,'history_bytes':100008}]}",
+          text(server.send("GET", "/usage/")));
+    }
+  }
+
+  @Test
+  void aLockIsHeldSinceTheLastOlderKeyWasDeleted() throws Exception {
+    try (RestServer server = new RestServer(folder)) {
+      for (String lease : List.of("a", "b", "c")) {
+        server.send("POST", "/leases?ttl=600&id=" + lease);
+        put(server, "job/" + lease + "?lease=" + lease);
+      }
+      server.send("DELETE", "/leases/b"); // revision 5: a waiter gives up
+      put(server, "other");
+      server.send("DELETE", "/locks/job?lease=a"); // revision 7
+      put(server, "job/a?lease=a", "other", "other", "other");
+      assertEquals(
+          "200 [{'name':'job','queue':[{'lease':'c','revision':4,T},{'lease':'a','revision':8,T}],"
+              + "'value':'value','held_since':{'revision':7,T}}]",
+          text(server.send("GET", "/locks")));
+
+      server.sendText("POST", "/v3/kv/compaction", "{\"revision\":10}");
+      assertEquals(
+          "200 [{'name':'job','queue':[{'lease':'c','revision':4},{'lease':'a','revision':8}],"
+              + "'value':'value'}]",
+          text(server.send("GET", "/locks")));
     }
   }
 

@@ -7,6 +7,7 @@ import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.StorageView;
 import io.metastore.core.message.Compare;
 import io.metastore.core.message.DeleteRangeRequest;
+import io.metastore.core.message.KeySizesRequest;
 import io.metastore.core.message.OriginsRequest;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.RangeRequest;
@@ -133,6 +134,11 @@ public final class Permissions {
 
   /** Checks a question about the origins of changes, which needs the same as a read of the keys. */
   public void check(OriginsRequest request) {
+    requireRead(request.getKey(), request.getRangeEnd());
+  }
+
+  /** Checks a request for the sizes of keys. */
+  public void check(KeySizesRequest request) {
     requireRead(request.getKey(), request.getRangeEnd());
   }
 

@@ -1,38 +1,48 @@
 // Page of the locks and elections, with their holders and waiters.
 
 import { list } from '../core/api.js';
-import { useLoad } from '../core/load.js';
+import { fromText } from '../core/bytes.js';
+import { useLoad, useTick } from '../core/load.js';
 import { html } from '../core/preact.js';
 import { link } from '../core/route.js';
 import { useApp } from '../core/session.js';
+import { ago, localTime } from '../core/units.js';
 import { Table } from '../parts/layout.js';
 import { Empty, loaded } from '../parts/states.js';
 import { Name } from '../parts/text.js';
 
 /** @import {Bytes} from '../core/bytes.js' */
-/** @typedef {{lease: string, revision: number}} Contender */
-/** @typedef {{name: Bytes, queue: Contender[]}} Lock */
+/** @typedef {{lease: string, revision: number, time?: string, user?: string}} Contender */
+/** @typedef {{name: Bytes, queue: Contender[], value?: Bytes, held_since?: {time?: string}}} Lock */
 
 /** @param {Contender} contender */
-const contender = ({ lease, revision }) => html`
-  <a class="name" href=${link('leases', { id: lease })}>${lease}</a>
-  ${' '}<span class="muted">since revision ${revision}</span>
+const who = ({ lease, user }) => html`
+  ${user && html`<${Name} of=${fromText(user)} />${' '}`}
+  <span class="muted">lease</span>${' '}<a class="name" href=${link('leases', { id: lease })}>${lease}</a>
 `;
 
+/** @param {Contender} contender */
+const asked = ({ revision, time }) => html`<div class="muted">asked ${time ? ago(time) : `at revision ${revision}`}</div>`;
+
+/** @param {string} time */
+const when = (time) => html`<div>${ago(time)}</div><time class="muted" datetime=${time}>${localTime(time)}</time>`;
+
 /** @param {Lock} lock */
-const row = ({ name, queue: [holder, ...waiters] }) => html`
+const row = ({ name, queue: [holder, ...waiters], value, held_since: since }) => html`
   <tr key=${name}>
     <td class="grow"><a href=${link('keys', { prefix: `${name}/` })}><${Name} of=${name} /></a></td>
-    <td class="tight">${contender(holder)}</td>
+    <td class="tight">${value && html`<div><${Name} of=${value} /></div>`}${who(holder)}</td>
+    <td class="when">${since?.time ? when(since.time) : html`<div>unknown</div>${asked(holder)}`}</td>
     <td class="tight">
       ${waiters.length === 0
         ? html`<span class="muted">nobody</span>`
-        : html`<ol class="queue">${waiters.map((waiter) => html`<li>${contender(waiter)}</li>`)}</ol>`}
+        : html`<ol class="queue">${waiters.map((waiter) => html`<li>${who(waiter)}${asked(waiter)}</li>`)}</ol>`}
     </td>
   </tr>
 `;
 
 export function LocksPage() {
+  useTick(10_000);
   /** @param {AbortSignal} signal @returns {Promise<{items: Lock[], complete: boolean}>} */
   const read = (signal) => list('../locks', signal);
   return html`
@@ -41,7 +51,7 @@ export function LocksPage() {
       ${loaded(useLoad(read, [], useApp().pulse), ({ items, complete }) => html`
         ${items.length === 0
           ? html`<${Empty} icon="lock" title="No locks are held">Locks and elections show up here with their queues.<//>`
-          : html`<${Table} label="Locks" columns=${['Lock', 'Held by lease', 'Waiting']}>${items.map(row)}<//>`}
+          : html`<${Table} label="Locks" columns=${['Lock', 'Held by', 'Since', 'Waiting']}>${items.map(row)}<//>`}
         ${!complete && html`<div class="card-foot muted">There may be more locks or waiters than these.</div>`}
       `)}
     </section>

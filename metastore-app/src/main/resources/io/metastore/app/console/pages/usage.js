@@ -2,7 +2,7 @@
 
 import { address, get } from '../core/api.js';
 import { useLoad } from '../core/load.js';
-import { html } from '../core/preact.js';
+import { html, useState } from '../core/preact.js';
 import { link } from '../core/route.js';
 import { number, size } from '../core/units.js';
 import { Card } from '../parts/layout.js';
@@ -10,20 +10,31 @@ import { Empty, loaded } from '../parts/states.js';
 import { Name } from '../parts/text.js';
 
 /** @import {Bytes} from '../core/bytes.js' */
-/** @typedef {{key: Bytes, keys: number, bytes?: number, exact: boolean}} Prefix */
+/** @typedef {{key: Bytes, keys?: number, bytes?: number, history_bytes?: number, prefix?: boolean}} Prefix */
 
 const SHOWN = 8;
 
+/** @param {Prefix} prefix */
+function sizeText({ bytes = 0, history_bytes: history }) {
+  if (history === undefined) return `≈ ${size(bytes)}`;
+  const percent = Math.floor((100 * history) / (bytes + history));
+  return `${size(bytes + history)}${percent ? `, ${percent} % history` : ''}`;
+}
+
+/** Returns the page of a key, or of the nearest folder. @param {Prefix} prefix */
+const placeOf = ({ key, prefix }) => (prefix === false ? { key } : { prefix: key.slice(0, key.lastIndexOf('/') + 1) });
+
 /** @param {{title: string, prefixes: Prefix[], by: 'keys' | 'bytes'}} props */
 function Ranking({ title, prefixes, by }) {
-  const amount = (/** @type {Prefix} */ prefix) => prefix[by] ?? 0;
+  /** @param {Prefix} prefix */
+  const amount = ({ keys = 0, bytes = 0, history_bytes: history = 0 }) => (by === 'keys' ? keys : bytes + history);
   const top = prefixes.filter(amount).sort((a, b) => amount(b) - amount(a)).slice(0, SHOWN);
   const item = (/** @type {Prefix} */ prefix) => html`
     <li>
-      <a href=${link('keys', { prefix: prefix.key })}><${Name} of=${prefix.key} /></a>
-      <span class="number">
-        ${by === 'keys' ? number(prefix.keys) : `${prefix.exact ? '' : '≈ '}${size(amount(prefix))}`}
-      </span>
+      <a href=${link('keys', placeOf(prefix))}>
+        <${Name} of=${prefix.key} />${prefix.prefix && !prefix.key.endsWith('/') && '…'}
+      </a>
+      <span class="number">${by === 'keys' ? number(amount(prefix)) : sizeText(prefix)}</span>
       <progress aria-hidden="true" max=${amount(top[0])} value=${amount(prefix)}></progress>
     </li>
   `;
@@ -31,22 +42,29 @@ function Ranking({ title, prefixes, by }) {
 }
 
 export function Usage() {
-  /** @param {AbortSignal} signal @returns {Promise<{complete: boolean, prefixes: Prefix[]}>} */
-  const read = (signal) => get(address('usage/'), signal);
-  const load = useLoad(read, []);
+  const [full, setFull] = useState(false);
+  /** @param {AbortSignal} signal @returns {Promise<{complete: boolean, prefixes: Prefix[], largest?: Prefix[]}>} */
+  const read = (signal) => get(address('usage/', '', { full }), signal);
+  const load = useLoad(read, [full]);
+  const action =
+    load.data && !load.data.largest
+      ? html`<button onClick=${() => setFull(true)}>Measure everything</button>`
+      : html`<button onClick=${load.reload}>Measure again</button>`;
   return html`
-    <${Card} title="Largest prefixes" actions=${html`<button onClick=${load.reload}>Measure again</button>`}>
-      ${loaded(load, ({ complete, prefixes }) =>
-        prefixes.length === 0
-          ? html`<${Empty} icon="folder" title="No prefixes">Keys with a slash will show up here.<//>`
+    <${Card} title="Largest prefixes" actions=${action}>
+      ${loaded(load, ({ complete, prefixes, largest }) =>
+        prefixes.length === 0 && largest?.length === 0
+          ? html`<${Empty} icon="folder" title="No prefixes">Keys with a common beginning will show up here.<//>`
           : html`
               <div class="columns padded">
                 <${Ranking} title="Most keys" prefixes=${prefixes} by="keys" />
-                <${Ranking} title="Most bytes" prefixes=${prefixes} by="bytes" />
+                <${Ranking} title="Most bytes" prefixes=${largest ?? prefixes} by="bytes" />
               </div>
               <div class="card-foot muted">
-                Sizes with ≈ are estimated from the first keys of the prefix.
-                ${!complete && ' Only the first 100 entries of the top level were looked at.'}
+                ${largest
+                  ? 'Sizes include the history, and are before compression.'
+                  : 'This store is large, so sizes are estimates without the history. “Measure everything” reads all of it.'}
+                ${!complete && ' Keys were counted only for the first 100 entries of the top level.'}
               </div>
             `,
       )}

@@ -17,6 +17,7 @@ import io.metastore.core.quota.ContentSize;
 import io.metastore.core.quota.Quota;
 import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.task.TaskScope;
+import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.apply.ApplyLoop;
 import io.metastore.raft.apply.Flusher;
 import io.metastore.raft.apply.LogRetention;
@@ -35,12 +36,16 @@ import io.metastore.raft.snapshot.StoreSnapshots;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Work of a member on its own store: flushes, compaction, indexes, the quota and snapshots.
  * Thread-safe.
  */
 final class StoreUpkeep {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreUpkeep.class);
+
   private final NodeOptions options;
   private final StoreFolders folders;
   private final boolean replica;
@@ -89,7 +94,13 @@ final class StoreUpkeep {
     contents = new ContentSize(views::acquire, viewsHeld, System::nanoTime);
     // A replica has no quota, because its alarm would stop the puts of the whole cluster.
     long quotaBytes = replica ? Quota.UNLIMITED : options.maintenance().quotaBytes();
-    quota = new Quota(quotaBytes, () -> engine.sizes().totalBytes(), System::nanoTime, contents);
+    quota =
+        new Quota(
+            quotaBytes,
+            () -> engine.sizes().totalBytes(),
+            System::nanoTime,
+            contents,
+            engine::reclaimSpace);
   }
 
   /** Returns the parts that serve the maintenance requests of clients. */
@@ -133,12 +144,31 @@ final class StoreUpkeep {
       RatisRaftLog log) {
     peerSnapshots.start(scope);
     flusher.start(scope, retention::flushed);
-    compactor.start(scope, applyLoop::applyMaintenance, flusher::removed);
+    compactor.start(scope, applyLoop::applyMaintenance, this::purged);
     countIndexer.start(scope, applyLoop::applyMaintenance);
     new KeyIndexer(views::acquire, views.operations(), System::nanoTime)
         .start(scope, applyLoop::applyMaintenance);
     new StoreMaintenance(store, log::status, views, quota, options.metrics())
         .start(options.maintenance(), contents, log::leadsReplicas, scope);
+  }
+
+  private void purged(boolean awaited) {
+    flusher.removed(awaited);
+    // No writes come that would make the engine free the space.
+    if (quota.awaitsSpace(views.state())) {
+      var unused =
+          quota
+              .reclaimSpace()
+              .whenComplete(
+                  (done, failure) -> {
+                    if (failure != null) {
+                      LogLine.warn(LOG)
+                          .addKeyValue("error", failure.toString())
+                          .log(
+                              "cannot free the space of compacted data; a defragmentation tries again");
+                    }
+                  });
+    }
   }
 
   Flusher flusher() {

@@ -218,6 +218,40 @@ final class NodeMaintenanceTest {
     }
   }
 
+  @Test
+  void aFewLargeDeletedValuesGiveTheirSpaceBack() throws Exception {
+    Random random = new Random(1);
+    NodeOptions options = options(temp.resolve("data"), "rocksdb");
+    try (Node node = Node.start(options)) {
+      assertTrue(node.awaitReady(TIMEOUT));
+      for (int key = 0; key < 5; key++) {
+        result(putRandom(node, key, random));
+      }
+      compactAll(node, /* physical= */ true); // writes the values to a file
+      for (int key = 0; key < 30; key++) { // so that the next file has a small share of deletes
+        put(node, "small" + key, "v");
+      }
+      for (int key = 0; key < 5; key++) {
+        delete(node, "k" + key);
+      }
+    }
+    try (Node node = Node.start(withMaintenance(options, QUOTA_BYTES, false))) {
+      assertTrue(node.awaitReady(TIMEOUT));
+      var unused = Nodes.all(node); // waits for the replay of the log
+      assertEquals(ErrorCode.NO_SPACE, refusal(putRandom(node, 0, random)));
+      compactAll(node, /* physical= */ false);
+
+      TestThreads.await(
+          "space comes back", () -> node.store().status().getDbSize() < QUOTA_BYTES / 2);
+    }
+  }
+
+  private static void compactAll(Node node, boolean physical) throws Exception {
+    long head = node.store().status().getHeader().getRevision();
+    var compaction = CompactionRequest.newBuilder().setRevision(head).setPhysical(physical);
+    result(node.store().compact(compaction.build(), TIMEOUT));
+  }
+
   private static NodeOptions withMaintenance(NodeOptions options, long quotaBytes, boolean disarm) {
     return Nodes.withMaintenance(
         options, new MaintenanceOptions(Duration.ZERO, 0, quotaBytes, disarm));

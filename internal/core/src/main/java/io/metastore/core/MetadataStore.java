@@ -136,6 +136,14 @@ public interface MetadataStore {
    */
   CompletableFuture<CompactionResponse> compact(CompactionRequest request, Duration timeout);
 
+  /**
+   * Frees the space of compacted data if this member is at its quota, which may take longer than
+   * the timeout. Needs no leader, and checks no permission. The default does nothing.
+   */
+  default CompletableFuture<Void> defragment(Duration timeout) {
+    return CompletableFuture.completedFuture(null);
+  }
+
   /** Lists, raises or disarms alarms. */
   CompletableFuture<AlarmResponse> alarm(AlarmRequest request, Duration timeout);
 

@@ -339,6 +339,11 @@ public final class ReplicatedStore implements MetadataStore {
   }
 
   @Override
+  public CompletableFuture<Void> defragment(Duration timeout) {
+    return Defragmentation.start(parts, timeout);
+  }
+
+  @Override
   public CompletableFuture<HashKVResponse> hashKv(HashKVRequest request, Duration timeout) {
     return reads.hashKv(request.getRevision());
   }

@@ -109,6 +109,7 @@ final class StoreRig implements AutoCloseable {
 
   final FakeConsensus consensus = new FakeConsensus();
   final Deque<Runnable> scans = new ArrayDeque<>();
+  final CompletableFuture<Void> reclaimed = new CompletableFuture<>();
   final SlowDisk disk;
   final CountingEngine engine;
   final PublishedStore published;
@@ -176,7 +177,8 @@ final class StoreRig implements AutoCloseable {
         new ReplicatedStore.Maintenance(
             () -> new StorageSizes(500, 200),
             new Compactor(published::acquire, System::nanoTime),
-            new Quota(quotaBytes, () -> 500, System::nanoTime),
+            new Quota(
+                quotaBytes, () -> 500, System::nanoTime, (cost, quota) -> false, () -> reclaimed),
             Engines.snapshots(published::acquire)),
         settings);
   }

@@ -2,6 +2,7 @@ package io.metastore.api.storage;
 
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Open store of a storage engine: ordered keyspaces with atomic batches and point-in-time views.
@@ -55,6 +56,19 @@ public interface StorageEngine extends AutoCloseable {
    * @throws StorageException if the copy could not be written; it is then removed
    */
   void checkpoint(Path directory);
+
+  /**
+   * Starts to free the space of all that was deleted or overwritten before this call, except what
+   * open views need. A member calls it at its quota, when no further commits may come. It must not
+   * block; commits and reads continue meanwhile. The default does nothing, which suits an engine
+   * that frees space at once.
+   *
+   * @return completes when the engine has freed what it can, or is closed; fails with a {@link
+   *     StorageException}
+   */
+  default CompletableFuture<Void> reclaimSpace() {
+    return CompletableFuture.completedFuture(null);
+  }
 
   /** Returns the amount of data. Must be cheap enough for one call per second. */
   StorageSizes sizes();

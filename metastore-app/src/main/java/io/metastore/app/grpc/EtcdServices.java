@@ -300,13 +300,15 @@ public final class EtcdServices implements AutoCloseable {
         service,
         MaintenanceGrpc.getDowngradeMethod(),
         admin((caller, request, timeout) -> callers.store(caller).downgrade(request, timeout)));
-    // The storage engines free disk space by themselves. etcd's response has no header either.
+    // etcd's response has no header either.
     methods.add(
         service,
         MaintenanceGrpc.getDefragmentMethod(),
         admin(
             (caller, request, timeout) ->
-                CompletableFuture.completedFuture(DefragmentResponse.getDefaultInstance())));
+                store
+                    .defragment(timeout)
+                    .thenApply(done -> DefragmentResponse.getDefaultInstance())));
     service.addMethod(RequestMarshaller.reading(MaintenanceGrpc.getSnapshotMethod()), snapshot);
     return service.build();
   }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -184,6 +185,13 @@ public final class ReplaceableEngine implements StorageEngine {
   @Override
   public boolean hasSlowReads() {
     return current.engine.hasSlowReads();
+  }
+
+  @Override
+  public CompletableFuture<Void> reclaimSpace() {
+    try (Shared shared = acquire()) {
+      return shared.engine.reclaimSpace();
+    }
   }
 
   @Override

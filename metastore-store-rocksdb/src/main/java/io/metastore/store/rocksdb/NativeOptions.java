@@ -13,6 +13,7 @@ import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.DataBlockIndexType;
@@ -52,6 +53,7 @@ final class NativeOptions implements AutoCloseable {
   private final Options ofAllFamilies;
   private final WriteOptions write;
   private final FlushOptions flush;
+  private final CompactRangeOptions fullMerge;
 
   NativeOptions(RocksDbSettings settings, boolean create) {
     this.settings = settings;
@@ -68,6 +70,8 @@ final class NativeOptions implements AutoCloseable {
     // The Raft log is the write-ahead log.
     write = own(new WriteOptions().setDisableWAL(true));
     flush = own(new FlushOptions().setWaitForFlush(true));
+    // The flag must exist before a merge begins, so that the close can set it.
+    fullMerge = own(new CompactRangeOptions().setCanceled(false));
   }
 
   private static ColumnFamilyOptions withoutSetters() {
@@ -236,6 +240,10 @@ final class NativeOptions implements AutoCloseable {
 
   FlushOptions flush() {
     return flush;
+  }
+
+  CompactRangeOptions fullMerge() {
+    return fullMerge;
   }
 
   Cache cache() {

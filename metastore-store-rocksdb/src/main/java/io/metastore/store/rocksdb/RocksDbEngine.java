@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.ReentrantLock;
@@ -21,6 +22,7 @@ import org.rocksdb.RocksDBException;
 final class RocksDbEngine implements StorageEngine {
   private final Path directory;
   private final Database database;
+  private final FullMerges merges;
 
   // Entered by a call for its duration, and by a view from its opening until it is freed.
   private final CountDownLatch empty = new CountDownLatch(1);
@@ -43,6 +45,7 @@ final class RocksDbEngine implements StorageEngine {
     this.directory = directory;
     this.database = database;
     this.fileRate = new FileWriteRate(database.options().fileRate(), this::isStalled);
+    this.merges = new FullMerges(directory, database, gate, this::flush);
   }
 
   static RocksDbEngine open(Path directory, RocksDbSettings settings) {
@@ -191,6 +194,16 @@ final class RocksDbEngine implements StorageEngine {
   }
 
   @Override
+  public CompletableFuture<Void> reclaimSpace() {
+    enter();
+    try {
+      return merges.request();
+    } finally {
+      gate.leave();
+    }
+  }
+
+  @Override
   public StorageSizes sizes() {
     enter();
     try {
@@ -227,6 +240,7 @@ final class RocksDbEngine implements StorageEngine {
       return;
     }
     try {
+      merges.cancel();
       views.forEach(RocksDbView::close);
       awaitUninterruptibly(empty);
       database.close();

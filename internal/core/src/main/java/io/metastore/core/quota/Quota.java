@@ -1,8 +1,12 @@
 package io.metastore.core.quota;
 
+import io.metastore.core.message.AlarmType;
+import io.metastore.core.mvcc.StoreState;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Size limit of this member's store. It reads the store's size from the engine at most ten times
@@ -33,6 +37,7 @@ public final class Quota {
   }
 
   private final Contents contents;
+  private final Supplier<CompletableFuture<Void>> reclaim;
   private final long quotaBytes;
   private final LongSupplier sizeBytes;
   private final LongSupplier nanoTime;
@@ -47,11 +52,26 @@ public final class Quota {
    * @param nanoTime a monotonic clock
    */
   public Quota(long quotaBytes, LongSupplier sizeBytes, LongSupplier nanoTime) {
-    this(quotaBytes, sizeBytes, nanoTime, (cost, quota) -> false);
+    this(
+        quotaBytes,
+        sizeBytes,
+        nanoTime,
+        (cost, quota) -> false,
+        () -> CompletableFuture.completedFuture(null));
   }
 
-  /** Creates a quota that does not count what the engine keeps for readers. */
-  public Quota(long quotaBytes, LongSupplier sizeBytes, LongSupplier nanoTime, Contents contents) {
+  /**
+   * Creates a quota that does not count what the engine keeps for readers.
+   *
+   * @param reclaim makes the engine free the space of removed data
+   */
+  public Quota(
+      long quotaBytes,
+      LongSupplier sizeBytes,
+      LongSupplier nanoTime,
+      Contents contents,
+      Supplier<CompletableFuture<Void>> reclaim) {
+    this.reclaim = reclaim;
     this.contents = contents;
     this.quotaBytes = quotaBytes == 0 ? DEFAULT_BYTES : quotaBytes;
     this.sizeBytes = sizeBytes;
@@ -83,6 +103,16 @@ public final class Quota {
   /** Returns true if there is enough space for the alarm to end automatically. */
   public boolean hasRoomAgain() {
     return quotaBytes < 0 || sizeBytes.getAsLong() < quotaBytes * DISARM_BELOW;
+  }
+
+  /** Returns true if NOSPACE is raised, and this member's size may be a reason for it. */
+  public boolean awaitsSpace(StoreState state) {
+    return quotaBytes > 0 && Alarms.isRaised(state.alarms(), AlarmType.NOSPACE) && !isHalfEmpty();
+  }
+
+  /** Makes the engine free the space of removed data, which may rewrite the whole store. */
+  public CompletableFuture<Void> reclaimSpace() {
+    return reclaim.get();
   }
 
   boolean isHalfEmpty() {

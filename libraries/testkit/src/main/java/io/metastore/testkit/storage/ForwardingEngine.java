@@ -6,6 +6,7 @@ import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Engine that forwards every call to another engine. A test extends it and overrides the methods
@@ -37,6 +38,11 @@ public abstract class ForwardingEngine implements StorageEngine {
   @Override
   public void checkpoint(Path directory) {
     engine.checkpoint(directory);
+  }
+
+  @Override
+  public CompletableFuture<Void> reclaimSpace() {
+    return engine.reclaimSpace();
   }
 
   @Override

@@ -1,0 +1,94 @@
+package io.metastore.store.rocksdb;
+
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Merges of all levels, on request. RocksDB's own merges follow the number of deletes and not their
+ * size, so without further commits a few large deleted values would keep their space.
+ *
+ * <p>Thread-safe. One merge runs at a time, and all who ask meanwhile share the next one.
+ */
+final class FullMerges {
+  private static final Logger LOG = LoggerFactory.getLogger(FullMerges.class);
+
+  private final Path directory;
+  private final Database database;
+  private final Gate gate;
+  private final Runnable flush;
+  private final ReentrantLock running = new ReentrantLock();
+  // The merge that has not begun yet, if there is one.
+  private final AtomicReference<@Nullable CompletableFuture<Void>> next = new AtomicReference<>();
+
+  FullMerges(Path directory, Database database, Gate gate, Runnable flush) {
+    this.directory = directory;
+    this.database = database;
+    this.gate = gate;
+    this.flush = flush;
+  }
+
+  /** Returns the end of a merge that begins after this call. */
+  CompletableFuture<Void> request() {
+    CompletableFuture<Void> merged = new CompletableFuture<>();
+    CompletableFuture<Void> waiting = next.compareAndExchange(null, merged);
+    if (waiting != null) {
+      return waiting.copy();
+    }
+    // A platform thread for one long native call. An engine has no scope; its gate waits instead.
+    Thread.ofPlatform().name("rocksdb-merge").daemon().start(() -> run(merged));
+    return merged.copy();
+  }
+
+  /** Ends the running merge early. Called once, after the gate was closed. */
+  void cancel() {
+    database.options().fullMerge().setCanceled(true);
+  }
+
+  private void run(CompletableFuture<Void> merged) {
+    running.lock();
+    try {
+      next.set(null);
+      merge();
+      merged.complete(null);
+    } catch (RuntimeException e) {
+      if (gate.isClosed()) {
+        merged.complete(null);
+      } else {
+        merged.completeExceptionally(e);
+      }
+    } finally {
+      running.unlock();
+    }
+  }
+
+  private void merge() {
+    if (!gate.tryEnter()) {
+      return;
+    }
+    try {
+      flush.run();
+      CompactRangeOptions options = database.options().fullMerge();
+      for (ColumnFamilyHandle family : database.families()) {
+        // A merge writes its files before it deletes the old ones, and a full disk stops RocksDB.
+        long needed = 2 * database.rocks().getLongProperty(family, "rocksdb.live-sst-files-size");
+        if (needed <= directory.toFile().getUsableSpace()) {
+          database.rocks().compactRange(family, null, null, options);
+        } else {
+          LOG.warn("some files in {} are not merged: that needs {} free bytes", directory, needed);
+        }
+      }
+    } catch (RocksDBException e) {
+      throw RocksDbErrors.using(directory, "merge files", e);
+    } finally {
+      gate.leave();
+    }
+  }
+}

@@ -1,6 +1,8 @@
 package io.metastore.raft;
 
+import io.metastore.api.file.FileTrees;
 import io.metastore.raft.directory.LogMark;
+import io.metastore.testkit.Await;
 import io.metastore.testkit.storage.TestThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,6 +36,21 @@ final class DataCopies {
         copyFile(entry, target);
       }
     }
+  }
+
+  /** Copies the directory of a node that may be removing files, as after a snapshot. */
+  static void copyChanging(Path from, Path to) {
+    Await.answer(
+        "a copy of " + from,
+        () -> {
+          try {
+            FileTrees.delete(to);
+            copy(from, to);
+            return to;
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
   }
 
   private static void copyFile(Path from, Path to) throws IOException {

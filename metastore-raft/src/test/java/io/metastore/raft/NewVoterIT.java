@@ -8,8 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.file.FileTrees;
 import io.metastore.core.message.MemberPromoteRequest;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -81,7 +79,7 @@ class NewVoterIT {
         TestCluster.until(
             "the snapshot has replaced its store",
             () -> held.times() > 0 && Files.notExists(cluster.data(NEW).resolve("store")));
-        TestCluster.until("its data is copied", () -> copyRunning(cluster.data(NEW)));
+        DataCopies.copyChanging(cluster.data(NEW), unaware());
       }
       restartUnaware(cluster);
       if (heartbeat) {
@@ -96,17 +94,6 @@ class NewVoterIT {
   /** Returns the copy of the new member's data from before it became a voter. */
   private Path unaware() {
     return temp.resolve("unaware");
-  }
-
-  /** Returns false if the member has removed a file meanwhile. */
-  private boolean copyRunning(Path data) {
-    try {
-      FileTrees.delete(unaware());
-      DataCopies.copy(data, unaware());
-      return true;
-    } catch (IOException | UncheckedIOException e) {
-      return false;
-    }
   }
 
   private static long add(TestCluster cluster, boolean learner) throws Exception {

@@ -91,7 +91,7 @@ final class StartingMemberIT {
           long applied = ((RaftNode) member.node()).views.state().appliedIndex();
           until("the mark is written", () -> DataCopies.mark(temp.resolve("j")) >= applied);
         }
-        DataCopies.copy(temp.resolve("j"), temp.resolve("crashed"));
+        DataCopies.copyChanging(temp.resolve("j"), temp.resolve("crashed"));
       }
     }
     try (Metastore alone = patient(open(joiner(role), "crashed", engine))) {

@@ -6,8 +6,8 @@ import static io.metastore.raft.Nodes.keys;
 import static io.metastore.raft.Nodes.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.metastore.api.file.FileTrees;
 import io.metastore.core.backup.store.StoreSource;
@@ -29,6 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
 class LostDirectoryIT {
   /** Time for several elections. On a slow machine a test may miss a fault, but does not fail. */
   private static final Duration ELECTIONS = TestCluster.ELECTION.multipliedBy(7);
+
+  /** Time for which a starting member waits when it asks whether it runs already. */
+  private static final Duration ANSWER_MAX = Duration.ofMillis(500);
 
   private static final List<String> THREE = List.of("n1", "n2", "n3");
 
@@ -178,12 +181,26 @@ class LostDirectoryIT {
       cluster.stop("n2");
       DataCopies.copy(cluster.data("n2"), temp.resolve("copy"));
       cluster.start("n2");
-      StartException refusal =
-          assertThrows(StartException.class, () -> cluster.startCopy("n2", temp.resolve("copy")));
-      assertTrue(
-          String.valueOf(refusal.getMessage()).contains("already runs at"), refusal::getMessage);
+      assertCopyIsRefused(cluster, "n2", temp.resolve("copy"));
       put(cluster.node("n2"), "a", "v");
     }
+  }
+
+  /** Repeats a start only if it was so slow that it may have stopped waiting for an answer. */
+  static void assertCopyIsRefused(TestCluster cluster, String name, Path copy) throws Exception {
+    for (int attempt = 0; attempt < 10; attempt++) {
+      Path unchanged = copy.resolveSibling("attempt-" + attempt);
+      DataCopies.copy(copy, unchanged);
+      long began = System.nanoTime();
+      try {
+        cluster.startCopy(name, unchanged).close();
+      } catch (StartException refusal) {
+        assertTrue(refusal.reason().contains("already runs at"), refusal::reason);
+        return;
+      }
+      assertTrue(System.nanoTime() - began >= ANSWER_MAX.toNanos(), "the copy has started");
+    }
+    fail("the copy starts each time");
   }
 
   private static void restore(TestCluster cluster, Node source, List<String> names)

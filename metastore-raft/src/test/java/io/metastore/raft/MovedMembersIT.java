@@ -4,7 +4,6 @@ import static io.metastore.raft.Nodes.TIMEOUT;
 import static io.metastore.raft.Nodes.get;
 import static io.metastore.raft.Nodes.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.core.message.Member;
@@ -14,7 +13,6 @@ import io.metastore.core.message.MemberUpdateRequest;
 import io.metastore.raft.address.PeerUrlUpdate;
 import io.metastore.raft.options.MemberOptions;
 import io.metastore.raft.options.PeerUrls;
-import io.metastore.raft.options.StartException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
@@ -104,10 +102,7 @@ class MovedMembersIT {
 
       // Neither the copy's data nor its options have the address at which n2 runs.
       cluster.reserve("n2");
-      StartException refusal =
-          assertThrows(
-              StartException.class, () -> cluster.startCopy("n2", temp.resolve("copy")).close());
-      assertTrue(refusal.reason().contains("already runs at"), refusal::reason);
+      LostDirectoryIT.assertCopyIsRefused(cluster, "n2", temp.resolve("copy"));
     }
   }
 

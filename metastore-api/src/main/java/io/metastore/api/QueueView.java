@@ -2,11 +2,13 @@ package io.metastore.api;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -20,6 +22,9 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 final class QueueView {
   private final ReentrantLock lock = new ReentrantLock();
+  private final Condition ending = lock.newCondition();
+  // Number of the watch's notices that are not handled yet.
+  private final AtomicInteger notices = new AtomicInteger();
   // The revision in which each key was created, in that order. Guarded by lock, like all below.
   private final LinkedHashMap<Bytes, Long> keys = new LinkedHashMap<>();
   private final Map<Bytes, Condition> waiters = new HashMap<>();
@@ -36,21 +41,47 @@ final class QueueView {
       change(first.revision(), () -> first.entries().forEach(this::add));
       // Not from the next revision: Contender has the reason.
       try (Watch watch = store.watch(WatchOptions.of(all).from(first.revision()))) {
-        while (!ended && watch.outcome().isEmpty()) {
-          Optional<WatchEvent> next = watch.poll(ContenderQueue.CHECK_INTERVAL);
-          if (watch.reconnections() > 0 || isIdle()) {
-            return;
-          }
-          if (next.isPresent() && next.get().revision() > first.revision()) {
-            WatchEvent event = next.get();
-            change(watch.revision() >= event.revision() ? event.revision() : 0, () -> apply(event));
-          }
+        if (watch.onActivity(() -> takeEvents(watch, first.revision()))) {
+          awaitEndOrIdleness();
         }
       }
     } catch (MetastoreException e) {
       // Each waiter meets the failure itself, if it lasts.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     } finally {
       end();
+    }
+  }
+
+  /**
+   * Runs on the store's threads, so that only the next holder is woken. They must not wait for each
+   * other, so a second one leaves its work to the first.
+   */
+  private void takeEvents(Watch watch, long after) {
+    if (notices.getAndIncrement() > 0) {
+      return;
+    }
+    try {
+      do {
+        applyEvents(watch, after);
+      } while (notices.decrementAndGet() > 0);
+    } catch (MetastoreException interrupted) {
+      end();
+    }
+  }
+
+  private void applyEvents(Watch watch, long after) {
+    while (!ended) {
+      Optional<WatchEvent> next = watch.poll(Duration.ZERO);
+      if (watch.reconnections() > 0 || watch.outcome().isPresent()) {
+        end();
+      } else if (next.isEmpty()) {
+        return;
+      } else if (next.get().revision() > after) {
+        WatchEvent event = next.get();
+        change(watch.revision() >= event.revision() ? event.revision() : 0, () -> apply(event));
+      }
     }
   }
 
@@ -87,11 +118,13 @@ final class QueueView {
     }
   }
 
-  private boolean isIdle() {
+  private void awaitEndOrIdleness() throws InterruptedException {
+    long interval = ContenderQueue.CHECK_INTERVAL.toNanos();
     lock.lock();
     try {
-      return waiters.isEmpty()
-          && System.nanoTime() - lastUseNanos >= ContenderQueue.CHECK_INTERVAL.toNanos();
+      while (!ended && (!waiters.isEmpty() || System.nanoTime() - lastUseNanos < interval)) {
+        long unused = ending.awaitNanos(interval);
+      }
     } finally {
       lock.unlock();
     }
@@ -102,6 +135,7 @@ final class QueueView {
     lock.lock();
     try {
       ended = true;
+      ending.signal();
       waiters.values().forEach(Condition::signal);
     } finally {
       lock.unlock();

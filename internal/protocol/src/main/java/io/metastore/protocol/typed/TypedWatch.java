@@ -51,6 +51,8 @@ final class TypedWatch implements Watch {
   private long received;
   // Size of the events that have arrived since the queue was empty.
   private long arrivedBytes;
+  // True if the stream has found the queue full, and waits for a notice.
+  private boolean paused;
   // True once the store has confirmed the watch.
   private boolean created;
 
@@ -153,7 +155,7 @@ final class TypedWatch implements Watch {
   }
 
   private Optional<WatchEvent> take() {
-    boolean emptied;
+    boolean resume = false;
     WatchEvent event;
     lock.lock();
     try {
@@ -161,9 +163,10 @@ final class TypedWatch implements Watch {
       if (event == null) {
         return Optional.empty();
       }
-      emptied = waiting.isEmpty();
       // A revision is complete when the last event of its last fragment is taken.
-      if (emptied) {
+      if (waiting.isEmpty()) {
+        resume = paused;
+        paused = false;
         revision = received;
         arrivedBytes = 0;
       } else if (waiting.getFirst().revision() > event.revision()) {
@@ -172,7 +175,7 @@ final class TypedWatch implements Watch {
     } finally {
       lock.unlock();
     }
-    if (emptied) {
+    if (resume) {
       stream.ready();
     }
     return Optional.of(event);
@@ -322,7 +325,10 @@ final class TypedWatch implements Watch {
     public boolean isReady() {
       lock.lock();
       try {
-        return waiting.size() < WAITING_MAX && arrivedBytes < WAITING_BYTES_MAX && outcome == null;
+        boolean ready =
+            waiting.size() < WAITING_MAX && arrivedBytes < WAITING_BYTES_MAX && outcome == null;
+        paused |= !ready;
+        return ready;
       } finally {
         lock.unlock();
       }

@@ -65,11 +65,27 @@ final class TypedWatchTest {
     return WatchResponse.newBuilder().addEvents(Event.newBuilder().setKv(kv)).build();
   }
 
+  private static WatchResponse largePut(long revision) {
+    WatchResponse.Builder large = put(revision).toBuilder();
+    large.getEventsBuilder(0).getKvBuilder().setValue(ByteString.copyFrom(new byte[4 << 20]));
+    return large.build();
+  }
+
+  @Test
+  void streamThatHasNotPausedIsNotWoken() {
+    TypedWatch watch = open();
+    receivers.getFirst().send(put(2));
+    assertTrue(receivers.getFirst().isReady());
+    assertEquals(2, watch.next().revision());
+    assertEquals(List.of("request"), said);
+  }
+
   @Test
   void streamIsResumedWhenTheQueueIsEmpty() {
     TypedWatch watch = open();
     receivers.getFirst().send(put(2));
-    receivers.getFirst().send(put(3));
+    receivers.getFirst().send(largePut(3));
+    assertFalse(receivers.getFirst().isReady());
     assertEquals(2, watch.next().revision());
     assertEquals(List.of("request"), said);
     assertEquals(3, watch.next().revision());
@@ -79,9 +95,7 @@ final class TypedWatchTest {
   @Test
   void aFewLargeEventsFillTheQueue() {
     TypedWatch watch = open();
-    WatchResponse.Builder large = put(2).toBuilder();
-    large.getEventsBuilder(0).getKvBuilder().setValue(ByteString.copyFrom(new byte[4 << 20]));
-    receivers.getFirst().send(large.build());
+    receivers.getFirst().send(largePut(2));
     assertFalse(receivers.getFirst().isReady());
     assertEquals(2, watch.next().revision());
     assertTrue(receivers.getFirst().isReady());

@@ -9,6 +9,7 @@
 #   ROUNDS     runs of each product; the table has their medians (2)
 #   WARM_UP    seconds of load before the measurement (30)
 #   MEASURED   seconds of each of the four loads (6)
+#   OPTIONS    file with options for the JVM of each product, such as conf/jvm.options (none)
 #   PORT       first of nine free ports (26710)
 #   LIB        the folder lib of a MetaStore distribution (that of this build)
 set -euo pipefail
@@ -30,6 +31,7 @@ done
 for setting in ROUNDS WARM_UP MEASURED PORT; do
   [[ ${!setting} =~ ^[1-9][0-9]*$ ]] || refuse "$setting must be a positive number, not '${!setting}'"
 done
+[[ -z ${OPTIONS:-} || -f $OPTIONS ]] || refuse "OPTIONS must be a file, not '$OPTIONS'"
 built=("$here"/../../metastore-app/target/metastore-*/lib)
 lib=${LIB:-${built[-1]}}
 [[ -d $lib ]] || refuse "$lib is missing: run ./mvnw -DskipTests package, or set LIB"
@@ -41,19 +43,20 @@ peers="$target/dependency/*"
 ours=$(find "$lib/" -name '*.jar' ! -name 'logback-*' | paste -sd: -)
 if [[ $here/recipes/pom.xml -nt $target/dependency ]]; then
   rm -rf "$target"
-  "$here/../../mvnw" --batch-mode --quiet -f "$here/recipes/pom.xml" dependency:copy-dependencies >&2
+  "$here/../../mvnw" --batch-mode --quiet -f "$here/recipes/pom.xml" dependency:copy-dependencies \
+    -DincludeScope=runtime -DexcludeGroupIds=ch.qos.logback >&2
 fi
 # Not in the temporary folder, which may be in memory.
 work=$(mktemp -d "$target/run.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 figures=$work/figures.tsv
-"${tools}javac" -proc:none -d "$work/classes" -cp "$ours:$peers" "$here"/recipes/src/recipes/*.java
+"${tools}javac" -proc:none -d "$work/classes" -cp "$ours:$peers" "$here"/recipes/src/test/java/recipes/*.java
 
 for ((round = 1; round <= ROUNDS; round++)); do
   for product in "${products[@]}"; do
     if [[ $product == MetaStore ]]; then jars=$ours; else jars=$peers; fi
-    "${tools}java" -Xmx2g --enable-native-access=ALL-UNNAMED -cp "$work/classes:$jars" recipes.Comparison \
-      "$product" "$work/data" "$PORT" "$WARM_UP" "$MEASURED" >"$work/output"
+    "${tools}java" ${OPTIONS:+"@$OPTIONS"} -Xmx2g --enable-native-access=ALL-UNNAMED -cp "$work/classes:$jars" \
+      recipes.Comparison "$product" "$work/data" "$PORT" "$WARM_UP" "$MEASURED" >"$work/output"
     rm -rf "$work/data"
     while IFS=$'\t' read -r figure value; do
       record "$product" all "$round" "$figure" "$value"

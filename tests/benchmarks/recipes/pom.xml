@@ -3,12 +3,15 @@
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.metastore</groupId>
+    <artifactId>metastore</artifactId>
+    <version>0.4.0-SNAPSHOT</version>
+    <relativePath>../../../pom.xml</relativePath>
+  </parent>
 
-  <!-- The libraries that recipes.sh compares MetaStore with. The main build does not depend on them. -->
-  <groupId>io.metastore.benchmarks</groupId>
-  <artifactId>recipes</artifactId>
-  <version>1</version>
-  <packaging>pom</packaging>
+  <!-- The libraries that recipes.sh compares MetaStore with. This is no module, so the main build does not fetch them. -->
+  <artifactId>metastore-recipes-benchmark</artifactId>
 
   <dependencies>
     <dependency>
@@ -29,15 +32,23 @@
     </dependency>
   </dependencies>
 
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.11.0</version>
-        <configuration>
-          <excludeGroupIds>ch.qos.logback</excludeGroupIds>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
+  <profiles>
+    <profile>
+      <!-- Needs ./mvnw -DskipTests install. -->
+      <id>lint</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.metastore</groupId>
+          <artifactId>metastore-api</artifactId>
+          <version>${project.version}</version>
+        </dependency>
+        <!-- The classes of ZooKeeper have these annotations. -->
+        <dependency>
+          <groupId>com.github.spotbugs</groupId>
+          <artifactId>spotbugs-annotations</artifactId>
+          <version>4.8.6</version>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

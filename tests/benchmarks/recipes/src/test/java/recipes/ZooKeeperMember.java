@@ -23,7 +23,8 @@ record ZooKeeperMember(CuratorFramework client) implements Member {
       Map<String, Object> settings = Map.of("clientPortAddress", "127.0.0.1");
       int own = port + 3 * i;
       servers.add(
-          new InstanceSpec(data, own, own + 1, own + 2, false, i + 1, -1, -1, settings, "127.0.0.1"));
+          new InstanceSpec(
+              data, own, own + 1, own + 2, false, i + 1, -1, -1, settings, "127.0.0.1"));
     }
     new TestingCluster(servers).start();
     List<Member> members = new ArrayList<>();

@@ -37,9 +37,10 @@ record MetastoreMember(Metastore store) implements Member {
   }
 
   @Override
+  @SuppressWarnings("try") // The action does not need the hold.
   public Call lock(String name, Runnable action) {
     return () -> {
-      try (Lock.Held held = store.lock(name).acquire()) {
+      try (Lock.Held unused = store.lock(name).acquire()) {
         action.run();
       }
     };

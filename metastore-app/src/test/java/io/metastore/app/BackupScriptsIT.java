@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Backup and restore by the scripts of the operations manual, as they are written there, while
  * processes are killed.
  */
+@Tag("operations")
 final class BackupScriptsIT {
   private static final int WRITES_FIRST = 100;
   private static final Path SCRIPTS = Path.of("../examples/backup").toAbsolutePath();

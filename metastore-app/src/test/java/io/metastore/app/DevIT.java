@@ -17,12 +17,14 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests of the command {@code metastore dev}, with members that end and are started again. */
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("operations")
 final class DevIT {
   private static final Path ETCDCTL = Path.of("/usr/bin/etcdctl");
   private static final long DEADLINE_SECONDS = 300;

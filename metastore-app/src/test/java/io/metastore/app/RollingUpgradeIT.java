@@ -54,6 +54,7 @@ final class RollingUpgradeIT {
   @TempDir private Path temp;
 
   @Test
+  @Tag("operations")
   void clusterRollsForwardAndBackUntilItIsFinalized() throws Exception {
     upgradeFrom("0.3.0", 5);
   }

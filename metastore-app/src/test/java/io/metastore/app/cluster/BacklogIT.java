@@ -36,6 +36,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that members with a small heap do not fill it with what they cannot pass on yet, and that
  * they continue afterwards.
  */
+@Tag("loads")
 final class BacklogIT {
   private static final ByteString VALUE = ByteString.copyFrom(new byte[1_000_000]);
 

@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests of {@code --peer-transport} with processes of the distribution. */
+@Tag("operations")
 final class PeerTransportIT {
   private static final Map<String, String> GRPC = Map.of("METASTORE_PEER_TRANSPORT", "grpc");
 

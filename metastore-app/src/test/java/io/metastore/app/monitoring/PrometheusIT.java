@@ -22,10 +22,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The alerts and the dashboard on a real Prometheus that scrapes real members. */
+@Tag("operations")
 final class PrometheusIT {
   private static final Pattern METRIC = Pattern.compile("\\b(metastore|etcd)_\\w+");
   private static final Pattern LEGEND_LABEL = Pattern.compile("\\{\\{(\\w+)}}");

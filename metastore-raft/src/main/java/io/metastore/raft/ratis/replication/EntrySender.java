@@ -213,7 +213,7 @@ public final class EntrySender extends LogAppenderBase {
   /**
    * Called before the follower's copy of an entry counts for the majority. A member of release
    * 0.2.0 or earlier may hold a read lease from an earlier leader. That member answers reads
-   * without asking anybody, and relies on every new leader to commit nothing at first (ADR 44).
+   * without asking anybody, and relies on every new leader to commit nothing at first (ADR 67).
    */
   void awaitEarlierReadLeases() throws InterruptedException {
     TaskScope.pause(senders.readLeaseMax().toNanos() - (System.nanoTime() - createdNanos));

@@ -91,17 +91,13 @@ final class DeepLoad {
     }
     for (String member : cluster.names()) {
       Map<String, Long> versions = new HashMap<>();
-      cluster.await("a last read through " + member, () -> read(member, versions));
+      for (KeyValue found : cluster.client(member).withPrefix(prefix)) {
+        versions.put(found.getKey().toStringUtf8(), found.getVersion());
+      }
       acknowledged.forEach(
           key -> assertEquals(1L, versions.get(key), () -> key + " at " + member + " is lost"));
       versions.forEach((key, version) -> assertEquals(1L, version, () -> key + " came twice"));
     }
     System.out.println(prefix + ": " + acknowledged.size() + " acknowledged puts");
-  }
-
-  private boolean read(String member, Map<String, Long> versions) {
-    List<KeyValue> found = cluster.client(member).withPrefix(prefix);
-    found.forEach(kv -> versions.put(kv.getKey().toStringUtf8(), kv.getVersion()));
-    return !found.isEmpty();
   }
 }

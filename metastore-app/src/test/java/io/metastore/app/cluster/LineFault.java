@@ -29,7 +29,7 @@ enum LineFault implements FaultRun.Trouble {
         for (int i = 0; i < BALLASTS; i++) {
           cluster.await("ballast", () -> writer.run("ballast", put).isAcknowledged());
         }
-        writer.compact(writer.revision().orElseThrow());
+        cluster.await("a compaction", () -> MemberFault.compacts(writer));
       }
     }
 

@@ -34,6 +34,7 @@ import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.StatusRequest;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.core.message.TxnRequest;
+import io.metastore.testkit.Await;
 import io.metastore.testkit.history.Action;
 import io.metastore.testkit.history.Outcome;
 import java.net.ConnectException;
@@ -148,19 +149,15 @@ final class MemberClient implements AutoCloseable {
         .put(put(key, key));
   }
 
-  /** Returns all keys with a prefix, without values; empty if the member does not answer. */
+  /** Returns all keys with a prefix, without values. Asks until the member answers. */
   List<KeyValue> withPrefix(String prefix) {
-    try {
-      return kv().range(
-              RangeRequest.newBuilder()
-                  .setKey(bytes(prefix))
-                  .setRangeEnd(bytes(prefix + '\u007f'))
-                  .setKeysOnly(true)
-                  .build())
-          .getKvsList();
-    } catch (StatusRuntimeException e) {
-      return List.of();
-    }
+    RangeRequest range =
+        RangeRequest.newBuilder()
+            .setKey(bytes(prefix))
+            .setRangeEnd(bytes(prefix + '\u007f'))
+            .setKeysOnly(true)
+            .build();
+    return Await.answer("the keys with " + prefix, () -> kv().range(range)).getKvsList();
   }
 
   /** Executes an action. Returns its outcome. */

@@ -189,7 +189,7 @@ enum MemberFault implements FaultRun.Trouble {
     run.cluster().network().heal();
   }
 
-  private static boolean compacts(MemberClient client) {
+  static boolean compacts(MemberClient client) {
     try {
       OptionalLong revision = client.revision();
       revision.ifPresent(client::compact);

@@ -44,7 +44,7 @@ final class PeerTransportIT {
   private static void assertKeys(ProcessCluster cluster, int count) throws Exception {
     cluster.awaitServing();
     for (String name : cluster.names()) {
-      assertEquals(count, Await.answer(name, () -> cluster.client(name).withPrefix("k")).size());
+      assertEquals(count, cluster.client(name).withPrefix("k").size());
     }
   }
 

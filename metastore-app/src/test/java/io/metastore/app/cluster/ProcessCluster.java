@@ -321,7 +321,9 @@ final class ProcessCluster implements AutoCloseable {
 
   private Optional<String> agreedLeader() {
     Map<String, MemberClient.Leadership> known = new LinkedHashMap<>();
-    for (String name : names()) {
+    // A member that has joined may win an election too.
+    Stream<String> joined = SPARES.stream().filter(processes.running()::contains);
+    for (String name : Stream.concat(FOUNDERS.stream(), joined).toList()) {
       client(name).leadership().ifPresent(leadership -> known.put(name, leadership));
     }
     return known.entrySet().stream()

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.core.tls.AutoCertificate;
 import io.metastore.core.tls.ClientTls;
 import io.metastore.core.tls.KeyFiles;
+import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
@@ -135,10 +136,19 @@ final class HostNamesIT {
     b.awaitLine("ready to serve client requests");
     try (TestClient first = TestClient.of(a);
         TestClient second = TestClient.of(b)) {
-      first.put("a", "1");
-      second.put("b", "2");
-      assertEquals(Optional.of("2"), first.value("b"));
-      assertEquals(Optional.of("1"), second.value("a"));
+      assertEquals(Optional.of("1"), putAndGet(first, second, "a", "1"));
+      assertEquals(Optional.of("2"), putAndGet(second, first, "b", "2"));
     }
+  }
+
+  /** Repeats the calls if an election fails one. */
+  private static Optional<String> putAndGet(
+      TestClient writer, TestClient reader, String key, String value) {
+    return Await.answer(
+        "a put and a get",
+        () -> {
+          writer.put(key, value);
+          return reader.value(key);
+        });
   }
 }

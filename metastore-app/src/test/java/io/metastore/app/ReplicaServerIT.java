@@ -63,7 +63,13 @@ final class ReplicaServerIT {
       String id = listed.substring(0, listed.indexOf(','));
       assertHas("a replica is never promoted", etcdctl.run("member", "promote", id));
       String[] keep =
-          Command.metastore("member", "keep", "n1", "--yes", "--endpoints=" + voter.endpoint());
+          Command.metastore(
+              "member",
+              "keep",
+              "n1",
+              "--yes",
+              "--command-timeout=2m",
+              "--endpoints=" + voter.endpoint());
       assertHas("There is no other member.", Command.run(temp, Map.of(), keep).toString());
 
       Command status = runInThisJvm(manual.get(1).replace("10.0.0.4:2379", replica.endpoint()));

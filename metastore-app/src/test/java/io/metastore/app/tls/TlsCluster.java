@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Three server processes that require certificates of clients and peers, with metrics ports. */
@@ -27,6 +28,10 @@ public final class TlsCluster implements AutoCloseable {
       return "https://127.0.0.1:" + clientPort;
     }
   }
+
+  private static final int ATTEMPTS_MAX = 5;
+  private static final Pattern UNANSWERED =
+      Pattern.compile("(?i)deadline|in time|timed out|not? answer|no leader|leader changed");
 
   private final Path folder;
   private final Authority authority;
@@ -144,9 +149,18 @@ public final class TlsCluster implements AutoCloseable {
     }
   }
 
-  /** Runs {@code metastore} as a client of the leader. It must succeed. */
+  /**
+   * Runs {@code metastore} as a client of the leader. It must succeed. It is repeated after an
+   * election or a timeout, which a new JVM on a busy machine can reach before its first answer.
+   */
   public String call(String... arguments) throws IOException, InterruptedException {
     Command run = tryCall(arguments);
+    for (int i = 1;
+        i < ATTEMPTS_MAX && run.exitCode() != 0 && UNANSWERED.matcher(run.errors()).find();
+        i++) {
+      System.out.print(run.errors());
+      run = tryCall(arguments);
+    }
     assertEquals(0, run.exitCode(), run::errors);
     return run.output();
   }

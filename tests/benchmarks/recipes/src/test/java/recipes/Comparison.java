@@ -89,6 +89,7 @@ final class Comparison {
     return String.format(Locale.ROOT, "%s\t%.1f%n", figure, value);
   }
 
+  @SuppressWarnings("ArrayRecordComponent") // Samples are never compared.
   private record Sample(long[] sortedNanos, double rate) {
     double millis(double quantile) {
       return sortedNanos[(int) (quantile * (sortedNanos.length - 1))] / 1e6;

@@ -31,7 +31,7 @@ record ZooKeeperMember(CuratorFramework client) implements Member {
     for (InstanceSpec server : servers) {
       CuratorFramework client =
           CuratorFrameworkFactory.builder()
-              .connectString(server.getConnectString())
+              .connectString("127.0.0.1:" + server.getPort())
               .ensembleTracker(false)
               .retryPolicy(new RetryForever(100))
               .build();

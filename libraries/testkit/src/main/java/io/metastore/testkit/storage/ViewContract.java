@@ -32,6 +32,8 @@ abstract class ViewContract extends EngineCase {
       NumberedBatches.after(300).assertIn(view, "view at 300");
       engine.flush();
       NumberedBatches.after(300).assertIn(view, "view at 300 after a flush");
+      engine.reclaimSpace().join();
+      NumberedBatches.after(300).assertIn(view, "view at 300 after space was reclaimed");
       int entries = 1;
       while (cursor.next()) {
         entries++;

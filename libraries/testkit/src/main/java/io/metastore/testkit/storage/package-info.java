@@ -30,6 +30,8 @@
  *       our engines have tests of their own for it.
  *   <li>{@code sizes}, {@code statistics} and the provider's constructor are cheap. Tests only
  *       check that the constructor leaves no thread and no open file.
+ *   <li>{@code reclaimSpace} does not block, and frees what it can. Tests only check that it ends
+ *       and loses no data.
  *   <li>Stores and checkpoints of other engines are refused. Tests try the other engines on their
  *       class path, which are often none, and a directory with an unknown file.
  * </ul>

@@ -68,6 +68,10 @@ final class QueueView {
       } while (notices.decrementAndGet() > 0);
     } catch (MetastoreException interrupted) {
       end();
+    } catch (RuntimeException | Error e) {
+      // The watch would only log it, and the waiters would wait for ever.
+      end();
+      throw e;
     }
   }
 

@@ -37,7 +37,8 @@ final class FullMergesTest {
       assertTrue(bytes < 100_000, bytes + " bytes");
 
       put(engine, 1_000_000);
-      late = CompletableFuture.allOf(engine.reclaimSpace(), engine.reclaimSpace());
+      CompletableFuture<Void> first = engine.reclaimSpace();
+      late = CompletableFuture.allOf(first, engine.reclaimSpace());
     }
     late.get(2, TimeUnit.MINUTES);
   }

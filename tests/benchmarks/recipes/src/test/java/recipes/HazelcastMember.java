@@ -41,8 +41,11 @@ record HazelcastMember(CPSubsystem cp) implements Member {
     FencedLock lock = cp.getLock(name);
     return () -> {
       lock.lock();
-      action.run();
-      lock.unlock();
+      try {
+        action.run();
+      } finally {
+        lock.unlock();
+      }
     };
   }
 

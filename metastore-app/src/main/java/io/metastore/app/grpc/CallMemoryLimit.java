@@ -1,7 +1,6 @@
 package io.metastore.app.grpc;
 
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -13,16 +12,15 @@ import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryPool;
 import io.metastore.api.memory.MemoryShare;
 import io.metastore.api.memory.Reservation;
+import io.metastore.app.account.Account;
 import io.metastore.app.grpc.stub.LeaseGrpc;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reserves the memory of each open call, from its start until the client has received the response.
  *
- * <p>A client can open any number of calls. While their memory is full, each connection still gets
- * a few spare calls for requests and renewals. So one client's calls keep no other client out.
+ * <p>A client can open any number of calls. While their memory is full, each caller still gets a
+ * few spare calls for requests and renewals. So one client's calls keep no other client out.
  *
  * <p>Thread-safe.
  */
@@ -35,49 +33,51 @@ final class CallMemoryLimit implements ServerInterceptor {
 
   private final MemoryPool calls;
   private final MemoryPool spare;
-  // Number of spare calls by the address and port of their client.
-  private final Map<String, Integer> spareCalls = new ConcurrentHashMap<>();
+  private final Callers callers;
 
-  CallMemoryLimit(MemoryBudget memory) {
+  CallMemoryLimit(MemoryBudget memory, Callers callers) {
+    this.callers = callers;
     this.calls = memory.pool(MemoryShare.CALLS);
     this.spare = memory.pool(MemoryShare.SPARE_CALLS);
   }
 
-  /** Takes the memory of a call. Returns the step that frees it; null if there is no memory. */
-  private @Nullable Runnable reserve(ServerCall<?, ?> call, long bytes) {
+  /** Takes the memory of a call. Returns the pool that has it; null if there is no memory. */
+  private @Nullable MemoryPool reserve(MethodDescriptor<?, ?> method, Account account, long bytes) {
     if (calls.tryAdd(bytes)) {
-      return () -> calls.add(-bytes);
+      return calls;
     }
-    MethodDescriptor<?, ?> method = call.getMethodDescriptor();
     if (method.getType() != MethodDescriptor.MethodType.UNARY
         && !method.getFullMethodName().equals(RENEWALS)) {
       return null;
     }
-    String client = String.valueOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
-    if (spareCalls.merge(client, 1, Integer::sum) > SPARE_CALLS_MAX || !spare.tryAdd(bytes)) {
-      forgetSpareCall(client);
-      return null;
+    if (account.spareCalls().incrementAndGet() <= SPARE_CALLS_MAX && spare.tryAdd(bytes)) {
+      return spare;
     }
-    return () -> {
-      spare.add(-bytes);
-      forgetSpareCall(client);
-    };
-  }
-
-  private void forgetSpareCall(String client) {
-    spareCalls.computeIfPresent(client, (key, count) -> count == 1 ? null : count - 1);
+    account.spareCalls().decrementAndGet();
+    return null;
   }
 
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-    Runnable free = reserve(call, CALL_BYTES + RequestHeaders.bytes(headers));
-    if (free == null) {
+    Account account = callers.account(call, headers);
+    long bytes = CALL_BYTES + RequestHeaders.bytes(headers);
+    MemoryPool pool = reserve(call.getMethodDescriptor(), account, bytes);
+    if (pool == null) {
       String method = call.getMethodDescriptor().getFullMethodName();
       Status full = ClientRetries.status(method, ErrorCode.REQUEST_TOO_MANY_REQUESTS);
       call.close(ClientRetries.repeatableIfLogin(method, full, headers), new Metadata());
       return new ServerCall.Listener<>() {};
     }
+    account.openCalls().incrementAndGet();
+    Runnable free =
+        () -> {
+          pool.add(-bytes);
+          account.openCalls().decrementAndGet();
+          if (pool.equals(spare)) {
+            account.spareCalls().decrementAndGet();
+          }
+        };
     // gRPC calls exactly one of these two methods, when the call has ended.
     return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
       @Override

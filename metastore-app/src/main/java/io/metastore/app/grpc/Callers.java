@@ -1,7 +1,12 @@
 package io.metastore.app.grpc;
 
 import io.grpc.Attributes;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.metastore.app.account.Account;
+import io.metastore.app.account.Accounts;
+import io.metastore.app.account.CallOrigin;
 import io.metastore.app.audit.AuditLog;
 import io.metastore.app.auth.CertificateUser;
 import io.metastore.app.auth.Logins;
@@ -11,8 +16,10 @@ import io.metastore.core.auth.Identity;
 import io.metastore.core.auth.Permissions;
 import io.metastore.core.auth.Tokens;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Identification of callers by the token in the metadata of a call or by the client's certificate,
@@ -31,6 +38,11 @@ final class Callers {
   private static final Metadata.Key<String> AUTHORIZATION =
       Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
+  private static final Metadata.Key<String> FORWARDED_FOR =
+      Metadata.Key.of("x-forwarded-for", Metadata.ASCII_STRING_MARSHALLER);
+
+  private static final int FORWARDED_CHARS_MAX = 64;
+
   private static final String BEARER = "Bearer ";
 
   private static final CompletableFuture<Identity> ANONYMOUS =
@@ -40,6 +52,7 @@ final class Callers {
   private final Tokens tokens;
   private final MetadataStore store;
   private final MetadataStore anonymousStore;
+  private final Accounts accounts;
   private final Currency currency;
   private final boolean authenticating;
   private final AuditLog audit;
@@ -53,15 +66,14 @@ final class Callers {
    * @param audit log of what the callers do
    */
   Callers(Logins logins, MetadataStore store, Currency currency, AuditLog audit) {
-    this(
-        logins.auth(), logins.tokens(), store, store.as(Identity.ANONYMOUS), currency, true, audit);
+    this(logins.auth(), logins.tokens(), store, new Accounts(), currency, true, audit);
   }
 
   Callers(
       AuthStore auth,
       Tokens tokens,
       MetadataStore store,
-      MetadataStore anonymousStore,
+      Accounts accounts,
       Currency currency,
       boolean authenticating,
       AuditLog audit) {
@@ -70,18 +82,19 @@ final class Callers {
     this.auth = auth;
     this.tokens = tokens;
     this.store = store;
-    this.anonymousStore = anonymousStore;
+    this.anonymousStore = store.as(Identity.ANONYMOUS);
+    this.accounts = accounts;
     this.authenticating = authenticating;
   }
 
   /** Returns callers that are never authenticated: expired and invalid tokens are ignored. */
   Callers unauthenticated() {
-    return new Callers(auth, tokens, store, anonymousStore, currency, false, audit);
+    return new Callers(auth, tokens, store, accounts, currency, false, audit);
   }
 
   /** Returns callers that do not wait for a current store, for a method that reveals none of it. */
   Callers admittedAtOnce() {
-    return new Callers(auth, tokens, store, anonymousStore, Currency.ALWAYS, authenticating, audit);
+    return new Callers(auth, tokens, store, accounts, Currency.ALWAYS, authenticating, audit);
   }
 
   /** Waits until a request may be authorised. The future is usually complete already. */
@@ -128,10 +141,7 @@ final class Callers {
     if (!authenticationRequired()) {
       return ANONYMOUS;
     }
-    String token = headers.get(TOKEN);
-    if (token == null) {
-      token = headers.get(AUTHORIZATION);
-    }
+    String token = token(headers);
     if (token == null) {
       return certified(connection);
     }
@@ -144,6 +154,21 @@ final class Callers {
    */
   CompletableFuture<Identity> identifyForStream(Attributes connection, Metadata headers) {
     return authenticationRequired() ? identify(connection, headers) : certified(connection);
+  }
+
+  /** Returns the account of a call's caller, who need not be identified yet. */
+  Account account(ServerCall<?, ?> call, Metadata headers) {
+    String forwarded = Objects.requireNonNullElse(headers.get(FORWARDED_FOR), "");
+    return accounts.of(
+        new CallOrigin(
+            call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
+            forwarded.substring(0, Math.min(forwarded.length(), FORWARDED_CHARS_MAX)),
+            Objects.hashCode(token(headers))));
+  }
+
+  private static @Nullable String token(Metadata headers) {
+    String token = headers.get(TOKEN);
+    return token == null ? headers.get(AUTHORIZATION) : token;
   }
 
   private static CompletableFuture<Identity> certified(Attributes connection) {

@@ -96,13 +96,14 @@ public final class EtcdServices implements AutoCloseable {
       ScopeTimer timer,
       CallMetrics metrics) {
     MemoryBudget memory = limits.memory();
-    open = new CallMemoryLimit(memory);
+    var callers = new Callers(stores.logins(), stores.store(), stores.currency(), stores.audit());
+    open = new CallMemoryLimit(memory, callers);
     incoming = new IncomingRequests(memory.pool(MemoryShare.REQUESTS));
     untaken = UntakenResponses.of(memory.pool(MemoryShare.UNTAKEN_RESPONSES), timer);
     this.stores = stores;
     this.methods =
         new Methods(
-            new Callers(stores.logins(), stores.store(), stores.currency(), stores.audit()),
+            callers,
             learner,
             leaderKnown,
             ReceiveLimit.of(limits.requestBytesMax(), memory.pool(MemoryShare.MESSAGES)),

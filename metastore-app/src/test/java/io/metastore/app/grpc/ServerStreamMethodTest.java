@@ -10,6 +10,7 @@ import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.memory.MemoryPool;
 import io.metastore.app.FakeNode;
+import io.metastore.app.account.Accounts;
 import io.metastore.app.audit.AuditLog;
 import io.metastore.app.grpc.stub.MaintenanceGrpc;
 import io.metastore.app.metrics.CallMetrics;
@@ -37,7 +38,7 @@ final class ServerStreamMethodTest {
           node.auth(),
           node.auth(),
           node.store(),
-          node.store(),
+          new Accounts(),
           Currency.ALWAYS,
           false,
           AuditLog.OFF);

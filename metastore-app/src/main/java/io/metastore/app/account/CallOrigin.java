@@ -1,0 +1,14 @@
+package io.metastore.app.account;
+
+import java.net.SocketAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What tells one caller from another. The clients of a proxy share its connections, so two headers
+ * count too. A client may send any headers, so an origin must never decide a permission.
+ *
+ * @param connection the client's end of the connection; null if it has no address
+ * @param forwardedFor the client's address as a proxy reports it, or empty
+ * @param tokenHash hash of the call's token, or 0
+ */
+public record CallOrigin(@Nullable SocketAddress connection, String forwardedFor, int tokenHash) {}

@@ -6,6 +6,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.metastore.app.account.Account;
 import io.metastore.app.account.Accounts;
+import io.metastore.app.account.CallMeter;
 import io.metastore.app.account.CallOrigin;
 import io.metastore.app.audit.AuditLog;
 import io.metastore.app.auth.CertificateUser;
@@ -145,7 +146,11 @@ final class Callers {
     if (token == null) {
       return certified(connection);
     }
-    return tokens.identify(token.startsWith(BEARER) ? token.substring(BEARER.length()) : token);
+    CompletableFuture<Identity> known =
+        tokens.identify(token.startsWith(BEARER) ? token.substring(BEARER.length()) : token);
+    Account account = account(connection, headers, token);
+    var unused = known.thenAccept(caller -> account.identify(caller.user()));
+    return known;
   }
 
   /**
@@ -158,12 +163,28 @@ final class Callers {
 
   /** Returns the account of a call's caller, who need not be identified yet. */
   Account account(ServerCall<?, ?> call, Metadata headers) {
+    return account(call.getAttributes(), headers, token(headers));
+  }
+
+  private Account account(Attributes connection, Metadata headers, @Nullable String token) {
     String forwarded = Objects.requireNonNullElse(headers.get(FORWARDED_FOR), "");
-    return accounts.of(
-        new CallOrigin(
-            call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
-            forwarded.substring(0, Math.min(forwarded.length(), FORWARDED_CHARS_MAX)),
-            Objects.hashCode(token(headers))));
+    Account account =
+        accounts.of(
+            new CallOrigin(
+                connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
+                forwarded.substring(0, Math.min(forwarded.length(), FORWARDED_CHARS_MAX)),
+                Objects.hashCode(token)));
+    if (account.isNew()) {
+      account.introduce(
+          connection.get(CertificateUser.KEY), headers.get(RequestHeaders.USER_AGENT));
+    }
+    return account;
+  }
+
+  /** Returns a new meter for a call. */
+  CallMeter meter(ServerCall<?, ?> call, Metadata headers) {
+    String method = call.getMethodDescriptor().getFullMethodName();
+    return new CallMeter(accounts, account(call, headers), method);
   }
 
   private static @Nullable String token(Metadata headers) {

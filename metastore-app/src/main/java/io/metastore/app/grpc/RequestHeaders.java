@@ -16,7 +16,7 @@ final class RequestHeaders {
   private static final Metadata.Key<String> API_VERSION =
       InternalMetadata.keyOf("client-api-version", new Utf8());
 
-  private static final Metadata.Key<String> USER_AGENT =
+  static final Metadata.Key<String> USER_AGENT =
       Metadata.Key.of("user-agent", Metadata.ASCII_STRING_MARSHALLER);
 
   private RequestHeaders() {}

@@ -9,7 +9,9 @@ import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.memory.Reservation;
+import io.metastore.app.account.CallMeter;
 import io.metastore.core.auth.Identity;
+import io.metastore.core.reply.OpenResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -113,6 +115,13 @@ final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandle
     return active;
   }
 
+  private static int size(@Nullable Object result) {
+    if (result instanceof OpenResponse<?> open) {
+      return open.size();
+    }
+    return result instanceof MessageLite message ? message.getSerializedSize() : 0;
+  }
+
   /**
    * Running call. gRPC calls the listener's methods one at a time. The thread that completes the
    * store's future sends the reply, after the last of these calls unless the client cancels.
@@ -125,11 +134,13 @@ final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandle
     private @Nullable CompletableFuture<T> work;
     private boolean ended;
     private final Delivery<T> delivery;
+    private final CallMeter meter;
     private final Reservation memory = method.messageMemory();
 
     Call(ServerCall<Q, R> call, Metadata headers) {
       this.call = call;
       this.headers = headers;
+      this.meter = method.callers().meter(call, headers);
       this.delivery = deliveries.apply(call);
     }
 
@@ -161,6 +172,7 @@ final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandle
       }
       request = null; // the store may keep the call longer than the message
       ended = true;
+      meter.started(message);
       Deadline deadline = Context.current().getDeadline();
       admission = method.admit(deadline);
       CallAudit audit = method.audit(call, headers, message);
@@ -184,6 +196,7 @@ final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandle
     private void release() {
       memory.close();
       delivery.ended();
+      meter.ended();
     }
 
     @Override
@@ -204,6 +217,7 @@ final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandle
     }
 
     private void reply(@Nullable T result, @Nullable Throwable failure) {
+      meter.answered(size(result));
       if (result != null) {
         delivery.send(result);
       } else if (call.isCancelled()) {

@@ -1,0 +1,30 @@
+package io.metastore.app.account;
+
+/**
+ * Costs per second.
+ *
+ * @param bytes size of the requests and responses
+ * @param millis sum of the durations of the requests
+ */
+record CostRates(double requests, double bytes, double millis) {
+  static final CostRates NONE = new CostRates(0, 0, 0);
+
+  CostRates plus(CostRates other) {
+    return new CostRates(requests + other.requests, bytes + other.bytes, millis + other.millis);
+  }
+
+  CostRates times(double factor) {
+    return new CostRates(requests * factor, bytes * factor, millis * factor);
+  }
+
+  /** Returns the sum of the three shares in a total, so that a lead in any measure ranks high. */
+  double weightIn(CostRates total) {
+    return share(requests, total.requests)
+        + share(bytes, total.bytes)
+        + share(millis, total.millis);
+  }
+
+  private static double share(double part, double total) {
+    return total > 0 ? part / total : 0;
+  }
+}

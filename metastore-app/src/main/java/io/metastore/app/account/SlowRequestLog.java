@@ -1,0 +1,105 @@
+package io.metastore.app.account;
+
+import com.google.protobuf.ByteString;
+import io.metastore.api.Bytes;
+import io.metastore.protocol.logging.LogLine;
+import io.metastore.tools.terminal.SafeText;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Log of slow requests. Thread-safe.
+ *
+ * <p>A line follows the previous line after a second at the earliest. Only a request of ten times
+ * the size is logged sooner, so that the many small requests that it has delayed do not hide it.
+ */
+public final class SlowRequestLog {
+  private static final Logger LOG = LoggerFactory.getLogger(SlowRequestLog.class);
+  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final int LARGER_FACTOR = 10;
+  private static final int SMALL_BYTES = 1000;
+
+  /** Request with its sizes, and the three parts of its duration. */
+  record SlowRequest(
+      @Nullable NamedKeys keys,
+      long requestBytes,
+      long responseBytes,
+      long waitNanos,
+      long storeNanos,
+      long sendNanos) {}
+
+  private final long storeNanosMax;
+  private final long totalNanosMax;
+  private final ReentrantLock lock = new ReentrantLock();
+  // Guarded by lock, like the fields below. 0 before the first line.
+  private long lastBytes;
+  private long lastNanos;
+  private long suppressed;
+
+  /** Creates a log of the requests that exceed a time in the store, or a time in all. */
+  public SlowRequestLog(Duration storeMax, Duration totalMax) {
+    storeNanosMax = storeMax.toNanos();
+    totalNanosMax = totalMax.toNanos();
+  }
+
+  /** Returns a log for which no request is slow. */
+  public static SlowRequestLog off() {
+    Duration never = Duration.ofNanos(Long.MAX_VALUE);
+    return new SlowRequestLog(never, never);
+  }
+
+  boolean isSlow(long storeNanos, long totalNanos) {
+    return storeNanos > storeNanosMax || totalNanos > totalNanosMax;
+  }
+
+  void add(CallMeter call, SlowRequest request, long nowNanos) {
+    long bytes = Math.max(SMALL_BYTES, request.requestBytes() + request.responseBytes());
+    long leftOut;
+    lock.lock();
+    try {
+      if (bytes < LARGER_FACTOR * lastBytes && nowNanos - lastNanos < PAUSE_NANOS) {
+        suppressed++;
+        return;
+      }
+      lastBytes = bytes;
+      lastNanos = nowNanos;
+      leftOut = suppressed;
+      suppressed = 0;
+    } finally {
+      lock.unlock();
+    }
+    write(call, request, leftOut);
+  }
+
+  private static void write(CallMeter call, SlowRequest request, long leftOut) {
+    LogLine line =
+        LogLine.warn(LOG)
+            .addKeyValue("client", call.account().toString())
+            .addKeyValue("call", call.name());
+    NamedKeys keys = request.keys();
+    if (keys != null) {
+      line.addKeyValue("key", text(keys.key()));
+      if (!keys.end().isEmpty()) {
+        line.addKeyValue("range-end", text(keys.end()));
+      }
+    }
+    line.addKeyValue("request-bytes", request.requestBytes())
+        .addKeyValue("response-bytes", request.responseBytes())
+        .addKeyValue("wait-ms", TimeUnit.NANOSECONDS.toMillis(request.waitNanos()))
+        .addKeyValue("store-ms", TimeUnit.NANOSECONDS.toMillis(request.storeNanos()))
+        .addKeyValue("send-ms", TimeUnit.NANOSECONDS.toMillis(request.sendNanos()));
+    if (leftOut > 0) {
+      line.addKeyValue("suppressed", leftOut);
+    }
+    line.log("slow request");
+  }
+
+  private static String text(ByteString key) {
+    ByteString shown = key.substring(0, Math.min(key.size(), NamedKeys.KEY_BYTES_MAX));
+    return SafeText.key(Bytes.copyOf(shown.toByteArray())) + (shown.equals(key) ? "" : "...");
+  }
+}

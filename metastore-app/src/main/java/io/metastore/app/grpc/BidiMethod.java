@@ -73,7 +73,9 @@ final class BidiMethod<Q extends MessageLite, R extends MessageLite>
   public ServerCall.Listener<Q> startCall(ServerCall<Q, R> call, Metadata headers) {
     ErrorCode refusal = method.start(headers);
     Call active = new Call(call, headers, Context.current().getDeadline());
-    IncomingRequests.receivedBy(() -> active.end(ErrorCode.REQUEST_TOO_MANY_REQUESTS));
+    IncomingRequests.receivedBy(
+        () -> active.end(ErrorCode.REQUEST_TOO_MANY_REQUESTS),
+        method.callers().account(call, headers));
     if (refusal != null) {
       active.end(refusal);
       return active;

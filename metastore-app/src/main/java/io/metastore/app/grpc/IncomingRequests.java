@@ -5,7 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.metastore.api.memory.MemoryPool;
-import io.metastore.api.memory.Reservation;
+import io.metastore.app.account.Account;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,10 +32,11 @@ final class IncomingRequests extends ServerStreamTracer.Factory {
   }
 
   /** Sets the receiver of the call that is being started on the current thread. */
-  static void receivedBy(Receiver receiver) {
+  static void receivedBy(Receiver receiver, Account caller) {
     Incoming incoming = INCOMING.get();
     if (incoming != null) {
       incoming.receiver = receiver;
+      incoming.memory = new RequestMemory(incoming.memory.pool(), caller);
     }
   }
 
@@ -56,7 +57,7 @@ final class IncomingRequests extends ServerStreamTracer.Factory {
   private final class Incoming extends ServerStreamTracer {
     // All fields belong to the event loop.
     private long bytes;
-    private final Reservation memory = pool.reservation();
+    private RequestMemory memory = new RequestMemory(pool, null);
     private @Nullable Receiver receiver;
 
     @Override
@@ -69,7 +70,7 @@ final class IncomingRequests extends ServerStreamTracer.Factory {
       bytes += more;
       if (receiver == null) {
         memory.resize(bytes);
-      } else if (!memory.tryResize(bytes)) {
+      } else if (!memory.tryChange(pool.reservationBytesMax(), held -> held.tryResize(bytes))) {
         receiver.refuse();
         // gRPC would go on collecting the request until the refusal has left through the socket.
         throw new DiscardedRequest();

@@ -24,7 +24,7 @@ final class MessageMemory {
   private MessageMemory() {}
 
   /** Reserves the memory of a request. Returns the reason to refuse it, or null. */
-  static @Nullable ErrorCode admit(Reservation memory, MessageLite request) {
+  static @Nullable ErrorCode admit(RequestMemory memory, MessageLite request) {
     long objects =
         request instanceof TxnRequest txn
             ? objectBytes(txn, Txns.isReadOnly(txn) ? 0 : VIEW_BYTES)
@@ -32,7 +32,8 @@ final class MessageMemory {
     if (objects > memory.pool().bytesMax()) {
       return ErrorCode.TOO_MANY_OPS;
     }
-    return hold(memory, request.getSerializedSize() + objects)
+    long bytes = request.getSerializedSize() + objects;
+    return memory.tryChange(memory.pool().bytesMax() / 2, held -> hold(held, bytes))
         ? null
         : ErrorCode.REQUEST_TOO_MANY_REQUESTS;
   }

@@ -120,7 +120,7 @@ record ServedMethod(
   }
 
   /** Checks the only request of a call in the same way, and adds it to the call's memory. */
-  @Nullable Status receive(MessageLite request, Reservation memory) {
+  @Nullable Status receive(MessageLite request, RequestMemory memory) {
     Status invalid = receive(request);
     ErrorCode refusal = invalid == null ? MessageMemory.admit(memory, request) : null;
     return refusal == null ? invalid : Statuses.of(refusal);

@@ -84,7 +84,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
   public ServerCall.Listener<Q> startCall(ServerCall<Q, R> call, Metadata headers) {
     ErrorCode refusal = method.start(headers);
     Call active = new Call(call, headers);
-    IncomingRequests.receivedBy(active);
+    IncomingRequests.receivedBy(active, method.callers().account(call, headers));
     if (refusal != null) {
       active.end(refusal);
       return active;
@@ -107,7 +107,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
    */
   private final class Call extends ServerCall.Listener<Q>
       implements LeaderMonitor.Stream, IncomingRequests.Receiver {
-    private final Reservation requestMemory = method.messageMemory();
+    private final RequestMemory requestMemory;
     private final Reservation responseMemory = method.messageMemory();
     private final ServerCall<Q, R> call;
     private final Metadata headers;
@@ -127,6 +127,8 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
     Call(ServerCall<Q, R> call, Metadata headers) {
       this.call = call;
       this.headers = headers;
+      this.requestMemory =
+          new RequestMemory(method.limit().held(), method.callers().account(call, headers));
     }
 
     @Override

@@ -8,8 +8,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
-import io.metastore.api.memory.Reservation;
 import io.metastore.app.account.CallMeter;
+import io.metastore.core.CallerTurn;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.reply.OpenResponse;
 import java.time.Duration;
@@ -106,7 +106,7 @@ final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandle
   public ServerCall.Listener<Q> startCall(ServerCall<Q, R> call, Metadata headers) {
     ErrorCode refusal = method.start(headers);
     Call active = new Call(call, headers);
-    IncomingRequests.receivedBy(active);
+    IncomingRequests.receivedBy(active, active.meter.account());
     if (refusal == null) {
       call.request(ServedMethod.SINGLE_REQUEST);
     } else {
@@ -135,12 +135,13 @@ final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandle
     private boolean ended;
     private final Delivery<T> delivery;
     private final CallMeter meter;
-    private final Reservation memory = method.messageMemory();
+    private final RequestMemory memory;
 
     Call(ServerCall<Q, R> call, Metadata headers) {
       this.call = call;
       this.headers = headers;
       this.meter = method.callers().meter(call, headers);
+      this.memory = new RequestMemory(method.limit().held(), meter.account());
       this.delivery = deliveries.apply(call);
     }
 
@@ -176,9 +177,12 @@ final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandle
       Deadline deadline = Context.current().getDeadline();
       admission = method.admit(deadline);
       CallAudit audit = method.audit(call, headers, message);
+      CallerTurn turn = new CallerTurn(meter.account(), meter::turnGranted);
+      Action<Q, T> inTurn =
+          (caller, next, timeout) -> turn.start(() -> action.start(caller, next, timeout));
       CompletableFuture<T> result =
           delivery
-              .observe(audit == null ? action : audit.observe(action))
+              .observe(audit == null ? inTurn : audit.observe(inTurn))
               .execute(method, admission, message, call, headers, deadline);
       work = (audit == null ? result : result.whenComplete(audit::ended)).whenComplete(this::reply);
     }

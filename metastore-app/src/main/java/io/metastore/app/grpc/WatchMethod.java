@@ -81,7 +81,9 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
     }
     Call active = new Call(store.watch(receiver), receiver, call.getAttributes(), headers);
     // Not through the store: the status must precede the reset that discards the request.
-    IncomingRequests.receivedBy(() -> receiver.end(ErrorCode.REQUEST_TOO_MANY_REQUESTS));
+    IncomingRequests.receivedBy(
+        () -> receiver.end(ErrorCode.REQUEST_TOO_MANY_REQUESTS),
+        method.callers().account(call, headers));
     open.add(active);
     if (RequestHeaders.demandsLeader(headers)) {
       leaders.add(active);

@@ -121,6 +121,7 @@ final class PortSockets {
   private void limit(NettyServerBuilder builder) {
     builder
         .withOption(ChannelOption.SO_BACKLOG, BACKLOG)
+        .withChildOption(ChannelOption.RECVBUF_ALLOCATOR, new ReadTurns(System::nanoTime))
         .directExecutor()
         .maxInboundMetadataSize(METADATA_BYTES_MAX)
         .maxRstFramesPerWindow(RESETS_MAX, Math.toIntExact(RESETS_WINDOW.toSeconds()))

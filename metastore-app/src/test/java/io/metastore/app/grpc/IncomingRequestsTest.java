@@ -8,6 +8,9 @@ import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.metastore.api.memory.MemoryPool;
+import io.metastore.app.account.Account;
+import io.metastore.app.account.Accounts;
+import io.metastore.app.account.CallOrigin;
 import org.junit.jupiter.api.Test;
 
 /** Tests of the limit for partly received requests, with direct calls instead of gRPC. */
@@ -17,10 +20,18 @@ final class IncomingRequestsTest {
   private final IncomingRequests requests = new IncomingRequests(MemoryPool.of(3 * LARGE));
   private int refused;
 
+  private static Account newCaller() {
+    return new Accounts().of(new CallOrigin(null, "", 0));
+  }
+
   private ServerStreamTracer call() {
+    return call(newCaller());
+  }
+
+  private ServerStreamTracer call(Account caller) {
     ServerStreamTracer tracer = requests.newServerStreamTracer("Put", new Metadata());
     Context context = tracer.filterContext(Context.ROOT);
-    context.run(() -> IncomingRequests.receivedBy(() -> refused++));
+    context.run(() -> IncomingRequests.receivedBy(() -> refused++, caller));
     return tracer;
   }
 
@@ -30,6 +41,21 @@ final class IncomingRequestsTest {
       call().inboundWireSize(8192);
     }
     assertThrows(IncomingRequests.DiscardedRequest.class, () -> call().inboundWireSize(8192));
+  }
+
+  @Test
+  void callerThatHoldsMuchIsRefusedBeforeTheOthers() {
+    Account greedy = newCaller();
+    ServerStreamTracer first = call(greedy);
+    first.inboundWireSize(2 * LARGE);
+    assertThrows(
+        IncomingRequests.DiscardedRequest.class, () -> call(greedy).inboundWireSize(LARGE));
+    call(greedy).inboundWireSize(1000);
+    call().inboundWireSize(LARGE);
+    assertEquals(1, refused);
+    assertEquals(2 * LARGE, greedy.requestBytes().get());
+    first.streamClosed(Status.CANCELLED);
+    assertEquals(0, greedy.requestBytes().get());
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.metastore.raft.log;
 
+import io.metastore.core.CallerTurn;
 import io.metastore.core.consensus.Reply;
 import io.metastore.core.message.Proposal;
 import java.time.Duration;
@@ -16,14 +17,19 @@ import java.util.concurrent.TimeUnit;
  * @param deadlineNanos time at which the caller gives up
  */
 record PendingProposal(
-    Proposal proposal, CompletableFuture<Reply> outcome, long proposedNanos, long deadlineNanos) {
+    Proposal proposal,
+    CallerTurn turn,
+    CompletableFuture<Reply> outcome,
+    long proposedNanos,
+    long deadlineNanos) {
   /** Longest wait, 146 years. A longer one would overflow for a clock that was read just before. */
   private static final long WAIT_NANOS_MAX = Long.MAX_VALUE / 2;
 
-  /** Creates a proposal that is made now. */
+  /** Creates a proposal that the current thread makes now. */
   static PendingProposal of(Proposal proposal, Duration timeout, long nowNanos) {
     long wait = Math.min(TimeUnit.NANOSECONDS.convert(timeout), WAIT_NANOS_MAX);
-    return new PendingProposal(proposal, new CompletableFuture<>(), nowNanos, nowNanos + wait);
+    return new PendingProposal(
+        proposal, CallerTurn.current(), new CompletableFuture<>(), nowNanos, nowNanos + wait);
   }
 
   /**

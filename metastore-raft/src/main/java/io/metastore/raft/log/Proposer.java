@@ -50,6 +50,9 @@ public final class Proposer implements Consensus.Log, LocalProposals {
   /** Time that a close waits for a quorum. A transfer of the leadership takes less. */
   private static final Duration NO_QUORUM_MAX = Duration.ofMillis(300);
 
+  /** Checkpoints of leases have turns of their own, because a renewal may wait for one. */
+  private static final Object CHECKPOINTS = new Object();
+
   /**
    * Proposals of one log entry.
    *
@@ -118,7 +121,8 @@ public final class Proposer implements Consensus.Log, LocalProposals {
   @Override
   public CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {
     PendingProposal pending = PendingProposal.of(proposal, timeout, System.nanoTime());
-    switch (queue.offer(pending, pending.isForLeases())) {
+    Object owner = proposal.hasLeaseCheckpoint() ? CHECKPOINTS : pending.turn().caller();
+    switch (queue.offer(pending, owner, pending.isForLeases())) {
       case ACCEPTED -> {
         if (proposed.availablePermits() == 0) {
           proposed.release();
@@ -166,6 +170,7 @@ public final class Proposer implements Consensus.Log, LocalProposals {
       giveUp(header, batch, ErrorCode.STOPPED);
       return;
     }
+    batch.proposals().forEach(pending -> pending.turn().granted().run());
     metrics.proposed(proposals.size());
     trySubmit(header, batch, EntryCodec.encode(header, proposals));
   }

@@ -1,9 +1,6 @@
 package io.metastore.raft.log;
 
 import io.metastore.core.consensus.Backlog;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -43,7 +40,7 @@ public final class StageQueue<T> {
   /**
    * Elements that pass the stage together.
    *
-   * @param elements oldest first; the list is the stage's own
+   * @param elements each owner's oldest first; the list is the stage's own
    * @param answered completed by the stage when the batch has its answer or is given up, which
    *     makes room in the window
    */
@@ -56,9 +53,8 @@ public final class StageQueue<T> {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition ending = lock.newCondition();
   // Guarded by lock, like the fields below.
-  private final Deque<T> waiting = new ArrayDeque<>();
+  private final FairQueue<T> waiting;
   private final Window window = new Window();
-  private long waitingBytes;
   private int pauses;
   // These two are read without the lock.
   private volatile boolean ready;
@@ -76,6 +72,7 @@ public final class StageQueue<T> {
   public StageQueue(int capacity, ToLongFunction<T> size, long capacityBytes, Runnable changed) {
     this.capacity = capacity;
     this.size = size;
+    this.waiting = new FairQueue<>(size);
     this.capacityBytes = capacityBytes;
     this.changed = changed;
   }
@@ -92,27 +89,26 @@ public final class StageQueue<T> {
 
   /** Adds an element if there is room. */
   public Offer offer(T element) {
-    return offer(element, false);
+    return offer(element, this, false);
   }
 
   /**
    * Adds an element.
    *
+   * @param owner takes turns with the other owners
    * @param always true to add it even if there is no room
    */
-  Offer offer(T element, boolean always) {
+  Offer offer(T element, Object owner, boolean always) {
     long bytes = size.applyAsLong(element);
     return change(
         () -> {
           if (closed) {
             return Offer.CLOSED;
           }
-          boolean full = waiting.size() >= capacity || waitingBytes + bytes > capacityBytes;
-          if (full && !always && !waiting.isEmpty()) {
+          if (!always && !waiting.hasRoom(owner, bytes, capacity, capacityBytes)) {
             return Offer.FULL;
           }
-          waiting.add(element);
-          waitingBytes += bytes;
+          waiting.add(owner, element);
           return Offer.ACCEPTED;
         });
   }
@@ -128,19 +124,13 @@ public final class StageQueue<T> {
   }
 
   private T next() {
-    waitingBytes -= size.applyAsLong(waiting.getFirst());
-    return waiting.removeFirst();
+    return waiting.take(1, BYTES_MAX).getFirst();
   }
 
   private Batch<T> nextBatch() {
-    List<T> elements = new ArrayList<>(Math.min(COUNT_MAX, waiting.size()));
-    long before = waitingBytes;
-    do {
-      elements.add(next());
-    } while (!waiting.isEmpty()
-        && elements.size() < COUNT_MAX
-        && before - waitingBytes + size.applyAsLong(waiting.getFirst()) <= BYTES_MAX);
-    Window.Slot slot = window.add(before - waitingBytes);
+    long before = waiting.bytes();
+    List<T> elements = waiting.take(COUNT_MAX, BYTES_MAX);
+    Window.Slot slot = window.add(before - waiting.bytes());
     Batch<T> batch = new Batch<>(elements, new CompletableFuture<>());
     var unused = batch.answered().thenRun(() -> update(slot::answered));
     return batch;
@@ -181,11 +171,11 @@ public final class StageQueue<T> {
     return result;
   }
 
-  /** Returns the waiting elements, oldest first. */
+  /** Returns the waiting elements. */
   List<T> waiting() {
     lock.lock();
     try {
-      return List.copyOf(waiting);
+      return waiting.elements();
     } finally {
       lock.unlock();
     }
@@ -195,7 +185,7 @@ public final class StageQueue<T> {
   Backlog backlog(String name) {
     lock.lock();
     try {
-      return new Backlog(name, waitingBytes, capacityBytes);
+      return new Backlog(name, waiting.bytes(), capacityBytes);
     } finally {
       lock.unlock();
     }
@@ -211,10 +201,7 @@ public final class StageQueue<T> {
     return change(
         () -> {
           closed = true;
-          List<T> left = List.copyOf(waiting);
-          waiting.clear();
-          waitingBytes = 0;
-          return left;
+          return waiting.take(Integer.MAX_VALUE, Long.MAX_VALUE);
         });
   }
 

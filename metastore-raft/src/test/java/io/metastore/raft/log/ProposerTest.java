@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.core.CallerTurn;
 import io.metastore.core.apply.EntryCodec;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.consensus.Reply;
@@ -232,6 +233,25 @@ final class ProposerTest {
     assertEquals(
         ErrorCode.REQUEST_TOO_MANY_REQUESTS, failure(proposer.propose(proposal("c"), LONG)));
     assertEquals(1, failures.get());
+    proposer.close();
+  }
+
+  @Test
+  void aQuietCallerAndACheckpointPassAFloodThatHasFilledTheQueue() throws Exception {
+    Proposer proposer = new Proposer(log, log.stage(3000), ORIGIN, Duration.ZERO, LONG, metrics);
+    for (int i = 0; i < 3000; i++) {
+      unheard.add(proposer.propose(proposal("flood"), LONG));
+    }
+    AtomicInteger granted = new AtomicInteger();
+    CallerTurn turn = new CallerTurn("quiet", granted::incrementAndGet);
+    unheard.add(turn.start(() -> proposer.propose(proposal("quiet"), LONG)));
+    var checkpoint = LeaseCheckpointRequest.getDefaultInstance();
+    unheard.add(
+        proposer.propose(Proposal.newBuilder().setLeaseCheckpoint(checkpoint).build(), LONG));
+    assertEquals(0, granted.get());
+    FakeRaftLog.start(proposer, scope);
+    assertEquals(List.of("flood", "quiet", "", "flood"), keys(log.submitted()).subList(0, 4));
+    assertEquals(1, granted.get());
     proposer.close();
   }
 

@@ -67,7 +67,7 @@ final class StageQueueTest {
     assertEquals(Offer.FULL, queue.offer(4));
     assertEquals(Optional.of(1), queue.poll());
     offer(5);
-    assertEquals(Offer.ACCEPTED, queue.offer(6, true));
+    assertEquals(Offer.ACCEPTED, queue.offer(6, queue, true));
     assertEquals(List.of(2, 3, 5, 6), take());
   }
 

@@ -1,0 +1,111 @@
+package io.metastore.raft.log;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+
+/**
+ * Queue in which the owners of the elements take turns (ADR 84). The elements of one owner keep
+ * their order. Not thread-safe.
+ */
+final class FairQueue<T> {
+  /** Elements of one owner; never empty between calls. */
+  private final class Flow {
+    private final Object owner;
+    private final Deque<T> elements = new ArrayDeque<>();
+    private long flowBytes;
+
+    Flow(Object owner) {
+      this.owner = owner;
+    }
+  }
+
+  private final ToLongFunction<T> size;
+  private final Map<Object, Flow> flows = new HashMap<>();
+  private final Deque<Flow> turns = new ArrayDeque<>();
+  private int count;
+  private long bytes;
+
+  FairQueue(ToLongFunction<T> size) {
+    this.size = size;
+  }
+
+  void add(Object owner, T element) {
+    Flow flow = flows.get(owner);
+    if (flow == null) {
+      flow = new Flow(owner);
+      flows.put(owner, flow);
+      turns.add(flow);
+    }
+    long added = size.applyAsLong(element);
+    flow.elements.add(element);
+    flow.flowBytes += added;
+    count++;
+    bytes += added;
+  }
+
+  /**
+   * Returns true if one more element fits. When others have filled the queue, an owner still gets
+   * an equal share, until the queue has twice its limits. Any element fits into an empty queue.
+   */
+  boolean hasRoom(Object owner, long moreBytes, int countMax, long bytesMax) {
+    if (count == 0 || (count < countMax && bytes + moreBytes <= bytesMax)) {
+      return true;
+    }
+    Flow flow = flows.get(owner);
+    boolean withinShare =
+        flow == null
+            || (flow.elements.size() < countMax / flows.size()
+                && flow.flowBytes + moreBytes <= bytesMax / flows.size());
+    return withinShare && count / 2 < countMax && (bytes + moreBytes) / 2 <= bytesMax;
+  }
+
+  /**
+   * Takes one element of each owner in turn, up to the limits. The first element may have any size.
+   * Smaller elements pass one that does not fit, and its owner is first next time.
+   */
+  List<T> take(int countMax, long bytesMax) {
+    List<T> taken = new ArrayList<>(Math.min(count, countMax));
+    List<Flow> passed = new ArrayList<>();
+    long room = bytesMax;
+    while (!turns.isEmpty() && taken.size() < countMax) {
+      Flow flow = turns.removeFirst();
+      long next = size.applyAsLong(flow.elements.getFirst());
+      if (next > room && !taken.isEmpty()) {
+        passed.add(flow);
+        continue;
+      }
+      taken.add(flow.elements.removeFirst());
+      room -= next;
+      flow.flowBytes -= next;
+      bytes -= next;
+      if (flow.elements.isEmpty()) {
+        flows.remove(flow.owner);
+      } else {
+        turns.addLast(flow);
+      }
+    }
+    passed.reversed().forEach(turns::addFirst);
+    count -= taken.size();
+    return taken;
+  }
+
+  boolean isEmpty() {
+    return count == 0;
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  /** Returns a copy of all elements. */
+  List<T> elements() {
+    List<T> all = new ArrayList<>(count);
+    turns.forEach(flow -> all.addAll(flow.elements));
+    return all;
+  }
+}

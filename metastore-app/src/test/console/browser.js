@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after } from 'node:test';
+import { setTimeout } from 'node:timers/promises';
 import axe from 'axe-core';
 import { chromium, request } from 'playwright-core';
 
@@ -17,8 +18,9 @@ const http = await request.newContext({ ignoreHTTPSErrors: true, timeout: PATIEN
 after(() => Promise.all([browser.close(), http.dispose()]));
 
 /** Calls the HTTP API as another client, and repeats what an election has refused. */
-export async function call(member, method, path, { data, form, token } = {}) {
+export async function call(member, method, path, { data, form, token, from } = {}) {
   const headers = token ? { authorization: `Bearer ${token}` } : {};
+  if (from) headers['x-forwarded-for'] = from;
   const deadline = Date.now() + PATIENCE_MILLIS;
   for (;;) {
     const response = await http.fetch(member + path, { method, data, form, headers });
@@ -26,6 +28,15 @@ export async function call(member, method, path, { data, form, token } = {}) {
     assert.ok(response.ok(), `${method} ${path}: ${await response.text()}`);
     return response;
   }
+}
+
+/** Repeats a call until the checks have ended, because the page Top forgets old calls. */
+export async function repeating(action, checks) {
+  let ended = false;
+  const repeat = async () => {
+    while (!ended) await Promise.all([action(), setTimeout(200)]);
+  };
+  await Promise.all([repeat(), checks().finally(() => (ended = true))]);
 }
 
 /** Opens a tab of a new profile. The test fails if the page throws, alerts or breaks its policy. */

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { before, test } from 'node:test';
-import { audit, button, call, link, members, open, see, visit } from './browser.js';
+import { audit, button, call, link, members, open, repeating, see, visit } from './browser.js';
 
 const [first, second] = members;
 const put = async (key, value) =>
@@ -191,6 +191,27 @@ test('leases and locks show holders and waiters', async (t) => {
   await see(page.locator('td'), '694d7a2');
 });
 
+test('the busiest caller and a watcher of another member are named, as text', async (t) => {
+  const key = encodeURIComponent('<i>busy</i>');
+  await put(key, 'x'.repeat(200_000));
+  t.after(() => call(second, 'DELETE', `/kv/${key}`));
+  const watching = new AbortController();
+  t.after(() => watching.abort());
+  const watch = await fetch(`${second}/kv/flags/?prefix&watch`, { signal: watching.signal });
+  const page = await open(t, `${first}/ui/#/top`);
+  const table = (name) => page.getByRole('group', { name });
+  const flood = () => call(second, 'GET', `/kv/${key}`, { from: '<b>far</b>' });
+  await repeating(flood, async () => {
+    await link(page, 'Bytes').click();
+    const busiest = table('Callers').getByRole('row').nth(1);
+    for (const text of ['<b>far</b> via 127.0.0.1', 'on n2', 'Range <i>busy</i>']) await see(busiest, text);
+    await see(table('Prefixes'), '<i>busy</i>');
+    await see(table('Watches'), 'flags/');
+    await audit(page, 'top');
+  });
+  assert.equal(watch.status, 200);
+});
+
 test('the end of the history is explained', async (t) => {
   const revision = await put('past/a', 'newest');
   await call(second, 'POST', '/v3/kv/compaction', { data: { revision } });
@@ -235,6 +256,9 @@ test('the death of a member, and of the quorum, is at the top with a remedy', as
   await see(page.getByRole('alert'), 'Member n3 does not answer');
   await see(page, 'Start it, or check the network');
   await audit(page, 'cluster-trouble');
+  await visit(page, 'top');
+  await see(page.locator('.notice', { hasText: 'Its clients are missing' }), 'Member n3 does not answer');
+  await visit(page, 'cluster');
   process.kill(pids[1], 'SIGKILL');
   await see(page.getByRole('alert').first(), 'The cluster has no quorum');
   process.kill(pids[0], 'SIGKILL');

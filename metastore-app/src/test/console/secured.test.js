@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { before, test } from 'node:test';
-import { audit, button, call, link, members, open, see, visit } from './browser.js';
+import { audit, button, call, link, members, open, repeating, see, visit } from './browser.js';
 
 const [certified, second, third] = members;
 const withCertificate = (user) => ({
@@ -68,6 +68,8 @@ test('a user with a password sees and may change only what the roles permit', as
   await button(page, 'Restore 2 keys').click();
   await see(page, 'Restored 2 keys');
 
+  await visit(page, 'top');
+  await see(page, 'This page needs the role root');
   await link(page, 'Access').click();
   await see(page, 'Your permissions');
   assert.equal(await button(page, 'New user').count(), 0);
@@ -91,6 +93,16 @@ test('an edit outlasts the end of the session, and still meets its conflict', as
   await button(page, 'Review and save…').click();
   await see(page, 'Somebody has changed this key meanwhile');
   await see(page.locator('.line.added'), 'mine');
+});
+
+test('the page Top names callers by their tokens and their certificates', async (t) => {
+  const page = await open(t, `${certified}/ui/#/top`, withCertificate('root'));
+  const callers = page.getByRole('group', { name: 'Callers' });
+  const read = async () => call(third, 'GET', '/kv/shared/motd', { token: await rootToken(), from: 'office' });
+  await repeating(read, async () => {
+    await see(callers, 'root@office via 127.0.0.1');
+    await see(callers.getByRole('row', { name: 'on n1' }), 'root@127.0.0.1:');
+  });
 });
 
 test('a client certificate signs an administrator in, who manages users and roles', async (t) => {

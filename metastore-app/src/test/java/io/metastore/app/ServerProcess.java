@@ -223,11 +223,14 @@ public final class ServerProcess implements AutoCloseable {
     return new String(Files.readAllBytes(folder.resolve(file)), StandardCharsets.UTF_8);
   }
 
-  /** Returns the lines of the log so far, except those that a busy disk can cause at any time. */
+  /**
+   * Returns the lines of the log so far, except those that a busy machine can cause at any time.
+   */
   public List<String> log() throws IOException {
     return errors()
         .lines()
         .filter(line -> !line.contains("disk stalls") && !line.contains("disk works again"))
+        .filter(line -> !line.contains("slow request"))
         .toList();
   }
 

@@ -3,10 +3,13 @@ package io.metastore.raft;
 import io.metastore.core.ReplicatedStore;
 import io.metastore.core.apply.PublishedStore;
 import io.metastore.core.message.MemberReport;
+import io.metastore.core.message.PeerRequest;
+import io.metastore.core.message.TrafficReport;
 import io.metastore.raft.disk.MemberDisks;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Report of a member about its own state. Thread-safe; no method blocks. */
 public final class OwnReport {
@@ -14,6 +17,7 @@ public final class OwnReport {
   private final Executor reading;
   // Set by the front end, which opens after the node.
   private volatile Supplier<MemberReport> details = MemberReport::getDefaultInstance;
+  private volatile @Nullable Supplier<TrafficReport> traffic; // set like details
 
   OwnReport(Supplier<MemberReport> node, Executor reading) {
     this.node = node;
@@ -41,6 +45,20 @@ public final class OwnReport {
   /** Sets the source of the fields that only a front end knows. The source may block. */
   public void addDetails(Supplier<MemberReport> source) {
     details = source;
+  }
+
+  /** Sets the source of the clients' traffic. The source may block. */
+  public void addTraffic(Supplier<TrafficReport> source) {
+    traffic = source;
+  }
+
+  /** Makes the report that a question for the status asks for. Needs no leader. */
+  public CompletableFuture<MemberReport> answer(PeerRequest question) {
+    Supplier<TrafficReport> source = traffic;
+    return source == null || !question.getWithTraffic()
+        ? make()
+        : CompletableFuture.supplyAsync(
+            () -> node.get().toBuilder().setTraffic(source.get()).build(), reading);
   }
 
   /** Makes the report. Needs no leader. */

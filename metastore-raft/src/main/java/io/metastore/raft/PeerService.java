@@ -101,7 +101,7 @@ final class PeerService {
       case JOIN -> CompletableFuture.completedFuture(membership.announced(request.getJoin()));
       case STATUS ->
           report
-              .make()
+              .answer(request)
               .thenApply(
                   own -> PeerResponse.newBuilder().setStatus(own.getStatus()).setReport(own));
       case MOVE_LEADER ->

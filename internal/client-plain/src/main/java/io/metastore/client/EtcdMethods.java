@@ -36,6 +36,7 @@ import io.metastore.core.message.MirrorCommand;
 import io.metastore.core.message.MirrorStatus;
 import io.metastore.core.message.OriginsRequest;
 import io.metastore.core.message.OriginsResponse;
+import io.metastore.core.message.OverviewRequest;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.RangeRequest;
@@ -46,6 +47,7 @@ import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.SnapshotResponse;
 import io.metastore.core.message.StatusRequest;
 import io.metastore.core.message.StatusResponse;
+import io.metastore.core.message.TrafficReport;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
 import io.metastore.core.message.UpgradeRequest;
@@ -190,6 +192,13 @@ public final class EtcdMethods {
           "Upgrade/FinalizeUpgrade",
           UpgradeRequest.getDefaultInstance(),
           UpgradeStatus.getDefaultInstance());
+
+  /** Method {@code Overview/Traffic}. */
+  public static final MethodDescriptor<OverviewRequest, TrafficReport> TRAFFIC =
+      own(
+          "Overview/Traffic",
+          OverviewRequest.getDefaultInstance(),
+          TrafficReport.getDefaultInstance());
 
   static final MethodDescriptor<OriginsRequest, OriginsResponse> ORIGINS =
       own(

@@ -1,9 +1,11 @@
 package io.metastore.app.account;
 
 import io.metastore.api.memory.MemoryBudget;
+import io.metastore.app.config.SlowRequestLimits;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -25,6 +27,7 @@ public final class Accounts {
   private final Map<CallOrigin, Account> accounts = new ConcurrentHashMap<>();
   private final ReentrantLock lock = new ReentrantLock();
   private final Queue<Account> examinationOrder = new ArrayDeque<>(); // guarded by lock
+  private final Set<TrafficReports.WatchingCall> watching = ConcurrentHashMap.newKeySet();
   private final int usualCount;
   private final LongSupplier nanoClock;
   private final RecentCosts costs;
@@ -32,7 +35,10 @@ public final class Accounts {
 
   /** Creates the accounts of a member with the smallest budget, which logs no slow requests. */
   public Accounts() {
-    this(MemoryBudget.BYTES_MIN, SlowRequestLog.off(), System::nanoTime);
+    this(
+        MemoryBudget.BYTES_MIN,
+        new SlowRequestLog(SlowRequestLimits.NONE, Runnable::run),
+        System::nanoTime);
   }
 
   /** Creates the accounts of a member with a memory budget. */
@@ -74,6 +80,11 @@ public final class Accounts {
         accounts.remove(oldest.origin());
       }
     }
+  }
+
+  /** Returns the open streams of watches. Each stream adds and removes itself. */
+  public Set<TrafficReports.WatchingCall> watching() {
+    return watching;
   }
 
   int size() {

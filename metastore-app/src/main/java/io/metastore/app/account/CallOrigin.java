@@ -1,6 +1,7 @@
 package io.metastore.app.account;
 
 import java.net.SocketAddress;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,4 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param forwardedFor the client's address as a proxy reports it, or empty
  * @param tokenHash hash of the call's token, or 0
  */
-public record CallOrigin(@Nullable SocketAddress connection, String forwardedFor, int tokenHash) {}
+public record CallOrigin(@Nullable SocketAddress connection, String forwardedFor, int tokenHash) {
+  /** Headers that describe the caller, which a request over HTTP passes on to its calls. */
+  public static final List<String> HEADERS = List.of("x-forwarded-for", "user-agent");
+}

@@ -1,5 +1,7 @@
 package io.metastore.app.account;
 
+import io.metastore.core.message.TrafficRow;
+
 /**
  * Costs per second.
  *
@@ -8,6 +10,14 @@ package io.metastore.app.account;
  */
 record CostRates(double requests, double bytes, double millis) {
   static final CostRates NONE = new CostRates(0, 0, 0);
+
+  static CostRates of(TrafficRow row) {
+    return new CostRates(row.getRequests(), row.getBytes(), row.getMillis());
+  }
+
+  TrafficRow.Builder setIn(TrafficRow.Builder row) {
+    return row.setRequests(requests).setBytes(bytes).setMillis(millis);
+  }
 
   CostRates plus(CostRates other) {
     return new CostRates(requests + other.requests, bytes + other.bytes, millis + other.millis);

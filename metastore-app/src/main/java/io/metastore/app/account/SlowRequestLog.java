@@ -2,9 +2,11 @@ package io.metastore.app.account;
 
 import com.google.protobuf.ByteString;
 import io.metastore.api.Bytes;
+import io.metastore.app.config.SlowRequestLimits;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.tools.terminal.SafeText;
-import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,7 @@ public final class SlowRequestLog {
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int LARGER_FACTOR = 10;
   private static final int SMALL_BYTES = 1000;
+  private static final int UNWRITTEN_LINES_MAX = 8;
 
   /** Request with its sizes, and the three parts of its duration. */
   record SlowRequest(
@@ -34,22 +37,23 @@ public final class SlowRequestLog {
 
   private final long storeNanosMax;
   private final long totalNanosMax;
+  private final Executor writer;
+  private final Semaphore unwritten = new Semaphore(UNWRITTEN_LINES_MAX);
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, like the fields below. 0 before the first line.
   private long lastBytes;
   private long lastNanos;
   private long suppressed;
 
-  /** Creates a log of the requests that exceed a time in the store, or a time in all. */
-  public SlowRequestLog(Duration storeMax, Duration totalMax) {
-    storeNanosMax = storeMax.toNanos();
-    totalNanosMax = totalMax.toNanos();
-  }
-
-  /** Returns a log for which no request is slow. */
-  public static SlowRequestLog off() {
-    Duration never = Duration.ofNanos(Long.MAX_VALUE);
-    return new SlowRequestLog(never, never);
+  /**
+   * Creates the log.
+   *
+   * @param writer writes the lines, because a slow disk must not hold up the threads of requests
+   */
+  public SlowRequestLog(SlowRequestLimits limits, Executor writer) {
+    this.writer = writer;
+    storeNanosMax = limits.storeMax().toNanos();
+    totalNanosMax = limits.totalMax().toNanos();
   }
 
   boolean isSlow(long storeNanos, long totalNanos) {
@@ -61,7 +65,8 @@ public final class SlowRequestLog {
     long leftOut;
     lock.lock();
     try {
-      if (bytes < LARGER_FACTOR * lastBytes && nowNanos - lastNanos < PAUSE_NANOS) {
+      boolean due = bytes >= LARGER_FACTOR * lastBytes || nowNanos - lastNanos >= PAUSE_NANOS;
+      if (!due || !unwritten.tryAcquire()) {
         suppressed++;
         return;
       }
@@ -72,10 +77,15 @@ public final class SlowRequestLog {
     } finally {
       lock.unlock();
     }
-    write(call, request, leftOut);
+    LogLine line = line(call, request, leftOut);
+    writer.execute(
+        () -> {
+          line.log("slow request");
+          unwritten.release();
+        });
   }
 
-  private static void write(CallMeter call, SlowRequest request, long leftOut) {
+  private static LogLine line(CallMeter call, SlowRequest request, long leftOut) {
     LogLine line =
         LogLine.warn(LOG)
             .addKeyValue("client", call.account().toString())
@@ -95,7 +105,7 @@ public final class SlowRequestLog {
     if (leftOut > 0) {
       line.addKeyValue("suppressed", leftOut);
     }
-    line.log("slow request");
+    return line;
   }
 
   private static String text(ByteString key) {

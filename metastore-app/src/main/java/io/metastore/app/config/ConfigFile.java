@@ -29,6 +29,8 @@ final class ConfigFile {
   /** Settings of etcd that are a number of nanoseconds in its file. */
   private static final List<Setting<?>> NANOSECONDS =
       List.of(
+          LoggingSettings.WARNING_APPLY_DURATION,
+          LoggingSettings.WARNING_UNARY_REQUEST_DURATION,
           Settings.WATCH_PROGRESS_NOTIFY_INTERVAL,
           ConnectionSettings.GRPC_KEEPALIVE_MIN_TIME,
           ConnectionSettings.GRPC_KEEPALIVE_INTERVAL,

@@ -55,7 +55,6 @@ public final class EtcdFlags {
           any("", "compaction-batch-limit", "compaction-sleep-interval"),
           any("", "bootstrap-defrag-threshold-megabytes", "downgrade-check-time"),
           any("", "raft-read-timeout", "raft-write-timeout", "v2-deprecation"),
-          any("", "warning-apply-duration", "warning-unary-request-duration"),
           anyBool("", "initial-election-tick-advance", "socket-reuse-address"),
           anyBool("", "stop-grpc-service-on-defrag", "txn-mode-write-with-shared-buffer"),
           anyBool("", "enable-lease-checkpoint-persist"),

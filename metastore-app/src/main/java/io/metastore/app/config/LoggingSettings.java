@@ -6,6 +6,7 @@ import io.metastore.app.config.value.LogFormat;
 import io.metastore.app.config.value.LogLevel;
 import io.metastore.app.config.value.Parsers;
 import io.metastore.app.config.value.Setting;
+import java.time.Duration;
 import java.util.List;
 
 /** Settings of the log of the process. */
@@ -34,8 +35,42 @@ final class LoggingSettings {
           "stderr",
           Parsers.logOutputs(),
           "Where the log goes: stderr, stdout, and files, separated by commas.");
+  static final Setting<Duration> WARNING_APPLY_DURATION =
+      new Setting<>(
+          "warning-apply-duration",
+          LOGGING,
+          "duration",
+          "100ms",
+          Parsers.duration(Duration.ZERO),
+          "Log a request for keys as slow if the store takes longer than this to answer it.");
+  static final Setting<Duration> WARNING_UNARY_REQUEST_DURATION =
+      new Setting<>(
+          "warning-unary-request-duration",
+          LOGGING,
+          "duration",
+          "300ms",
+          Parsers.duration(Duration.ZERO),
+          "Log a request as slow if it takes longer than this, with waiting and sending.");
 
-  static final List<Setting<?>> ALL = List.of(LOG_LEVEL, LOG_FORMAT, LOG_OUTPUTS);
+  static final List<Setting<?>> ALL =
+      List.of(
+          LOG_LEVEL,
+          LOG_FORMAT,
+          LOG_OUTPUTS,
+          WARNING_APPLY_DURATION,
+          WARNING_UNARY_REQUEST_DURATION);
 
   private LoggingSettings() {}
+
+  static SlowRequestLimits slowRequests(Resolution found) throws ConfigException {
+    return new SlowRequestLimits(
+        limit(found, WARNING_APPLY_DURATION), limit(found, WARNING_UNARY_REQUEST_DURATION));
+  }
+
+  /** Zero stands for the default. Generated files for etcd have it for what nobody has set. */
+  private static Duration limit(Resolution found, Setting<Duration> setting)
+      throws ConfigException {
+    Duration limit = found.get(setting);
+    return limit.isZero() ? Resolution.ofDefaults().get(setting) : limit;
+  }
 }

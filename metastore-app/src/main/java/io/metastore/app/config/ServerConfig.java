@@ -114,7 +114,11 @@ public record ServerConfig(
    * @param audit the audit log; empty for none
    */
   public record LogSettings(
-      LogLevel level, LogFormat format, List<String> outputs, Optional<AuditOptions> audit) {}
+      LogLevel level,
+      LogFormat format,
+      List<String> outputs,
+      Optional<AuditOptions> audit,
+      SlowRequestLimits slowRequests) {}
 
   /**
    * Remarks on the settings.
@@ -267,7 +271,8 @@ public record ServerConfig(
             found.get(LoggingSettings.LOG_LEVEL),
             found.get(LoggingSettings.LOG_FORMAT),
             found.get(LoggingSettings.LOG_OUTPUTS),
-            AuditSettings.options(found)));
+            AuditSettings.options(found),
+            LoggingSettings.slowRequests(found)));
   }
 
   private static Path defaultDirectory(Resolution found, Dialect dialect) {

@@ -37,6 +37,8 @@ final class Substitutes {
           entry(ConnectionSettings.GRPC_KEEPALIVE_MIN_TIME, shorter(Duration.ZERO, "0s")),
           entry(ConnectionSettings.GRPC_KEEPALIVE_INTERVAL, shorter(Duration.ZERO, "0s")),
           entry(ConnectionSettings.GRPC_KEEPALIVE_TIMEOUT, shorter(Duration.ofMillis(1), "20s")),
+          defaultIfRefused(LoggingSettings.WARNING_APPLY_DURATION),
+          defaultIfRefused(LoggingSettings.WARNING_UNARY_REQUEST_DURATION),
           entry(CorruptionSettings.CORRUPT_CHECK_TIME, shorter(Duration.ZERO, "0s")),
           entry(TlsSettings.SELF_SIGNED_CERT_VALIDITY, number(0, 0, 1)),
           entry(TlsSettings.SELF_SIGNED_CERT_VALIDITY, above(100)),
@@ -63,6 +65,20 @@ final class Substitutes {
   /** Simple tokens have no options, and etcd does not look at any. */
   private static Optional<String> simpleToken(String text) {
     return Optional.of("simple").filter(simple -> text.matches("simple(,[^,=]*=[^,=]*)+"));
+  }
+
+  /** Returns the rule for a flag that releases up to 0.3.0 accept with any value. */
+  private static Map.Entry<Setting<?>, Rule> defaultIfRefused(Setting<?> setting) {
+    return entry(
+        setting,
+        text -> {
+          try {
+            setting.parser().parse(text);
+            return Optional.empty();
+          } catch (Refusal e) {
+            return Optional.of(setting.fallback());
+          }
+        });
   }
 
   private static Rule number(long from, long to, long substitute) {

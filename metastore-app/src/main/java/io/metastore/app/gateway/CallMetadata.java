@@ -1,14 +1,15 @@
 package io.metastore.app.gateway;
 
 import io.grpc.Metadata;
+import io.metastore.app.account.CallOrigin;
 import io.metastore.app.http.HttpCall;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.util.Locale;
 import java.util.Map;
 
 /**
- * Headers of an HTTP request as metadata of a gRPC call: the token, and what the client sends with
- * the prefix {@code Grpc-Metadata-}, such as {@code Grpc-Metadata-hasleader: true}.
+ * Headers of an HTTP request as metadata of a gRPC call: the token, the origin, and what the client
+ * sends with the prefix {@code Grpc-Metadata-}, such as {@code Grpc-Metadata-hasleader: true}.
  */
 final class CallMetadata {
   /** Scheme of tokens, and the name of the protocol of WebSockets that carry one. */
@@ -27,6 +28,8 @@ final class CallMetadata {
       String name = header.getKey().toLowerCase(Locale.ROOT);
       if (name.equals(AUTHORIZATION.name())) {
         metadata.put(AUTHORIZATION, header.getValue());
+      } else if (CallOrigin.HEADERS.contains(name)) {
+        put(metadata, name, header.getValue());
       } else if (name.startsWith(PREFIX) && !name.endsWith(Metadata.BINARY_HEADER_SUFFIX)) {
         put(metadata, name.substring(PREFIX.length()), header.getValue());
       }

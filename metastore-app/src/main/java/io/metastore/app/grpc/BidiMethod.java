@@ -8,6 +8,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
+import io.metastore.app.account.CallMeter;
 import io.metastore.app.port.GrpcConnections;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -95,6 +96,7 @@ final class BidiMethod<Q extends MessageLite, R extends MessageLite>
   /** Open stream. gRPC calls the listener's methods one at a time; responses come on any thread. */
   private final class Call extends ServerCall.Listener<Q> implements LeaderMonitor.Stream {
     private final ServerCall<Q, R> call;
+    private final CallMeter meter;
     private final Metadata headers;
     private final @Nullable Deadline deadline;
     private final ReentrantLock lock = new ReentrantLock();
@@ -109,6 +111,7 @@ final class BidiMethod<Q extends MessageLite, R extends MessageLite>
 
     Call(ServerCall<Q, R> call, Metadata headers, @Nullable Deadline deadline) {
       this.call = call;
+      this.meter = method.callers().meter(call, headers);
       this.headers = headers;
       this.deadline = deadline;
     }
@@ -120,6 +123,7 @@ final class BidiMethod<Q extends MessageLite, R extends MessageLite>
         endAfterPending(refusal);
         return;
       }
+      meter.received(message);
       CallAudit audit = method.audit(call, headers, message);
       CompletableFuture<R> result =
           (audit == null ? action : audit.observe(action))
@@ -181,6 +185,7 @@ final class BidiMethod<Q extends MessageLite, R extends MessageLite>
         call.sendHeaders(new Metadata());
       }
       method.counters().sent(response.getSerializedSize());
+      meter.sent(response);
       call.sendMessage(response);
     }
 

@@ -10,7 +10,6 @@ import io.metastore.app.account.CallMeter;
 import io.metastore.app.account.CallOrigin;
 import io.metastore.app.audit.AuditLog;
 import io.metastore.app.auth.CertificateUser;
-import io.metastore.app.auth.Logins;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.auth.AuthStore;
 import io.metastore.core.auth.Identity;
@@ -58,16 +57,15 @@ final class Callers {
   private final boolean authenticating;
   private final AuditLog audit;
 
-  /**
-   * Creates the identification of a store's callers.
-   *
-   * @param logins users and their tokens
-   * @param store the store without restriction of permissions
-   * @param currency says when clients may be authorised against the store
-   * @param audit log of what the callers do
-   */
-  Callers(Logins logins, MetadataStore store, Currency currency, AuditLog audit) {
-    this(logins.auth(), logins.tokens(), store, new Accounts(), currency, true, audit);
+  Callers(EtcdServices.Stores stores, Accounts accounts) {
+    this(
+        stores.logins().auth(),
+        stores.logins().tokens(),
+        stores.store(),
+        accounts,
+        stores.currency(),
+        true,
+        stores.audit());
   }
 
   Callers(
@@ -115,6 +113,10 @@ final class Callers {
 
   boolean isUser(String name) {
     return auth.state().user(name).isPresent();
+  }
+
+  Accounts accounts() {
+    return accounts;
   }
 
   AuditLog audit() {

@@ -9,6 +9,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryShare;
+import io.metastore.app.account.Accounts;
 import io.metastore.app.audit.AuditLog;
 import io.metastore.app.auth.Logins;
 import io.metastore.app.grpc.stub.ClusterGrpc;
@@ -94,9 +95,10 @@ public final class EtcdServices implements AutoCloseable {
       BooleanSupplier leaderKnown,
       ServiceLimits limits,
       ScopeTimer timer,
-      CallMetrics metrics) {
+      CallMetrics metrics,
+      Accounts accounts) {
     MemoryBudget memory = limits.memory();
-    var callers = new Callers(stores.logins(), stores.store(), stores.currency(), stores.audit());
+    var callers = new Callers(stores, accounts);
     open = new CallMemoryLimit(memory, callers);
     incoming = new IncomingRequests(memory.pool(MemoryShare.REQUESTS));
     untaken = UntakenResponses.of(memory.pool(MemoryShare.UNTAKEN_RESPONSES), timer);

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Overview service: the caller's permissions, the state of all members, the sizes of keys, and the
- * origins of revisions. Thread-safe.
+ * Overview service: the caller's permissions, the state and traffic of all members, the sizes of
+ * keys, and the origins of revisions. Thread-safe.
  */
 final class OverviewService {
   private final EtcdServices.Stores stores;
@@ -40,6 +40,14 @@ final class OverviewService {
             .requiring(
                 Permissions::requireUser,
                 (caller, request, timeout) -> stores.reports().cluster(timeout)));
+    methods.add(
+        service,
+        OverviewGrpc.getTrafficMethod(),
+        methods
+            .callers()
+            .requiring(
+                Permissions::requireAdmin,
+                (caller, request, timeout) -> stores.reports().traffic(timeout)));
     methods.addStored(service, OverviewGrpc.getOriginsMethod(), MetadataStore::origins);
     methods.addStored(service, OverviewGrpc.getRevisionAtMethod(), MetadataStore::revisionAt);
     methods.addStored(service, OverviewGrpc.getKeySizesMethod(), MetadataStore::keySizes);

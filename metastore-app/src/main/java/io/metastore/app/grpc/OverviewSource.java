@@ -2,6 +2,7 @@ package io.metastore.app.grpc;
 
 import io.metastore.core.message.CallerReport;
 import io.metastore.core.message.ClusterReport;
+import io.metastore.core.message.TrafficReport;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -12,4 +13,7 @@ public interface OverviewSource {
 
   /** Asks each member for its state. */
   CompletableFuture<ClusterReport> cluster(Duration timeout);
+
+  /** Asks each member for the traffic of its clients. */
+  CompletableFuture<TrafficReport> traffic(Duration timeout);
 }

@@ -58,6 +58,7 @@ record ServedMethod(
           MaintenanceGrpc.getSnapshotMethod().getFullMethodName(),
           OverviewGrpc.getCallerMethod().getFullMethodName(),
           OverviewGrpc.getClusterMethod().getFullMethodName(),
+          OverviewGrpc.getTrafficMethod().getFullMethodName(),
           KVGrpc.getRangeMethod().getFullMethodName());
 
   /**

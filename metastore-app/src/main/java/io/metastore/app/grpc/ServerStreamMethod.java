@@ -8,7 +8,9 @@ import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.memory.Reservation;
+import io.metastore.app.account.CallMeter;
 import io.metastore.core.auth.Identity;
+import io.metastore.core.message.RangeRequest;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -110,9 +112,11 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
     private final RequestMemory requestMemory;
     private final Reservation responseMemory = method.messageMemory();
     private final ServerCall<Q, R> call;
+    private final CallMeter meter;
     private final Metadata headers;
     private @Nullable Q request;
     private volatile @Nullable CallAudit audit; // set once, when the request is complete
+    private volatile boolean timed; // set like audit
     // The latest admission or read. It keeps the request until it is done, also after a cancel.
     private volatile CompletableFuture<?> work = CompletableFuture.allOf();
     private final ReentrantLock lock = new ReentrantLock();
@@ -126,6 +130,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
 
     Call(ServerCall<Q, R> call, Metadata headers) {
       this.call = call;
+      this.meter = method.callers().meter(call, headers);
       this.headers = headers;
       this.requestMemory =
           new RequestMemory(method.limit().held(), method.callers().account(call, headers));
@@ -154,6 +159,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
         end(ServedMethod.NO_REQUEST);
         return;
       }
+      measure(message);
       audit = method.audit(call, headers, message);
       CompletableFuture<Identity> identified =
           method
@@ -170,6 +176,16 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
                       end(Statuses.of(failure, method.name()));
                     }
                   });
+    }
+
+    /** Only a list is timed. The other calls take long on purpose. */
+    private void measure(Q message) {
+      if (message instanceof RangeRequest) {
+        meter.started(message);
+        timed = true;
+      } else {
+        meter.received(message);
+      }
     }
 
     private void open(Identity caller, Q message) {
@@ -275,6 +291,11 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
         headersSent = true;
       }
       method.counters().sent(message.getSerializedSize());
+      if (timed) {
+        meter.answeredInPart(message.getSerializedSize());
+      } else {
+        meter.sent(message);
+      }
       call.sendMessage(message);
       return last.test(message)
           ? Status.OK
@@ -314,6 +335,10 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
       }
       var unused = work.whenComplete((done, failure) -> requestMemory.close());
       responseMemory.close();
+      if (timed) {
+        meter.answered(0);
+        meter.ended();
+      }
       open.remove(this);
       leaders.remove(this);
       if (from != null) {

@@ -7,6 +7,9 @@ import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.app.account.Account;
+import io.metastore.app.account.CallMeter;
+import io.metastore.app.account.TrafficReports;
 import io.metastore.app.metrics.GoCodes;
 import io.metastore.app.port.GrpcConnections;
 import io.metastore.core.MetadataStore;
@@ -21,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,6 +89,7 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
         () -> receiver.end(ErrorCode.REQUEST_TOO_MANY_REQUESTS),
         method.callers().account(call, headers));
     open.add(active);
+    method.callers().accounts().watching().add(active);
     if (RequestHeaders.demandsLeader(headers)) {
       leaders.add(active);
     }
@@ -98,7 +103,7 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
 
   /** Receiver of the client's requests and of the end of the call. */
   private final class Call extends ServerCall.Listener<WatchRequest>
-      implements LeaderMonitor.Stream {
+      implements LeaderMonitor.Stream, TrafficReports.WatchingCall {
     private final ServedWatchStream stream;
     private final Receiver receiver;
     private final Attributes connection;
@@ -120,6 +125,7 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
         stream.end(ErrorCode.REQUEST_TOO_LARGE);
         return;
       }
+      receiver.meter.received(message);
       if (!message.hasCreateRequest()) {
         stream.request(message);
         return;
@@ -211,8 +217,19 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
       stream.end(reason);
     }
 
+    @Override
+    public Account account() {
+      return receiver.meter.account();
+    }
+
+    @Override
+    public void forEachWatch(Consumer<WatchCreateRequest> action) {
+      stream.forEachWatch(action);
+    }
+
     private void forget() {
       open.remove(this);
+      method.callers().accounts().watching().remove(this);
       leaders.remove(this);
     }
   }
@@ -220,6 +237,7 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
   /** Client's end of a watch stream. The store uses it from one thread at a time. */
   private final class Receiver implements WatchReceiver {
     private final ServerCall<WatchRequest, WatchResponse> call;
+    private final CallMeter meter;
     private final Metadata headers;
     // The event loop may end the call while the store sends.
     private final ReentrantLock lock = new ReentrantLock();
@@ -231,6 +249,7 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
 
     Receiver(ServerCall<WatchRequest, WatchResponse> call, Metadata headers) {
       this.call = call;
+      this.meter = method.callers().meter(call, headers);
       this.headers = headers;
     }
 
@@ -266,6 +285,7 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
         call.sendHeaders(new Metadata());
       }
       method.counters().sent(response.getSerializedSize());
+      meter.sent(response);
       call.sendMessage(response);
     }
 

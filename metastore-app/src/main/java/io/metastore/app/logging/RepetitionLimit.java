@@ -5,6 +5,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
+import io.metastore.app.account.SlowRequestLog;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -40,7 +41,9 @@ final class RepetitionLimit extends Filter<ILoggingEvent> {
 
   @Override
   public FilterReply decide(ILoggingEvent event) {
-    if (!event.getLevel().isGreaterOrEqual(Level.WARN)) {
+    // The log of slow requests has a limit of its own, which prefers large requests.
+    if (!event.getLevel().isGreaterOrEqual(Level.WARN)
+        || SlowRequestLog.class.getName().equals(event.getLoggerName())) {
       return FilterReply.NEUTRAL;
     }
     String logger = event.getLoggerName();

@@ -10,6 +10,7 @@ import io.grpc.Status;
 import io.metastore.api.Bytes;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.app.account.CallOrigin;
 import io.metastore.app.audit.AuditedRequest;
 import io.metastore.app.auth.CertificateUser;
 import io.metastore.app.http.Backpressure;
@@ -234,6 +235,10 @@ final class ApiRequest implements HttpListener {
     String authorization = http().header(AUTHORIZATION.name());
     if (!authorization.isEmpty()) {
       metadata.put(AUTHORIZATION, authorization);
+    }
+    for (String header : CallOrigin.HEADERS) {
+      metadata.put(
+          Metadata.Key.of(header, Metadata.ASCII_STRING_MARSHALLER), http().header(header));
     }
     return metadata;
   }

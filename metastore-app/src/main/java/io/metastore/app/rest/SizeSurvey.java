@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.metastore.api.Bytes;
 import io.metastore.api.Keys;
 import io.metastore.app.grpc.stub.OverviewGrpc;
+import io.metastore.app.prefix.LargestPrefixes;
 import io.metastore.core.message.KeySizesRequest;
 import io.metastore.core.message.KeySizesResponse;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.metastore.app.rest;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.api.Bytes;
 import io.metastore.app.http.HttpReply;
+import io.metastore.app.prefix.LargestPrefixes;
 import io.metastore.protocol.history.KeyTree;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -3,6 +3,9 @@ package io.metastore.app.server;
 import io.grpc.ServerServiceDefinition;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryShare;
+import io.metastore.app.account.Accounts;
+import io.metastore.app.account.SlowRequestLog;
+import io.metastore.app.account.TrafficReports;
 import io.metastore.app.audit.AuditLog;
 import io.metastore.app.auth.LoginLimits;
 import io.metastore.app.auth.Logins;
@@ -11,6 +14,7 @@ import io.metastore.app.auth.SignedTokens;
 import io.metastore.app.config.AuthOptions;
 import io.metastore.app.config.ConnectionLimits;
 import io.metastore.app.config.HttpOptions;
+import io.metastore.app.config.SlowRequestLimits;
 import io.metastore.app.console.ConsoleFiles;
 import io.metastore.app.gateway.JsonGateway;
 import io.metastore.app.grpc.EtcdServices;
@@ -80,6 +84,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
    * @param requestBytesMax largest request
    * @param connections limits of each connection
    * @param http rules for requests over HTTP
+   * @param slowRequests times above which a request is logged
    */
   record Limits(
       Duration electionTimeout,
@@ -87,7 +92,8 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       Duration drain,
       int requestBytesMax,
       ConnectionLimits connections,
-      HttpOptions http) {}
+      HttpOptions http,
+      SlowRequestLimits slowRequests) {}
 
   /**
    * Addresses of a front end.
@@ -327,6 +333,9 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       MemoryBudget memory,
       ScopeTimer timer,
       Monitoring monitoring) {
+    var slowRequests = new SlowRequestLog(limits.slowRequests(), timer);
+    var accounts = new Accounts(memory.bytes(), slowRequests, System::nanoTime);
+    node.report().addTraffic(() -> TrafficReports.ofMember(accounts));
     return new EtcdServices(
         new EtcdServices.Stores(
             node.store(),
@@ -341,7 +350,8 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
         new ServiceLimits(
             limits.electionTimeout(), limits.requestTimeout(), limits.requestBytesMax(), memory),
         timer,
-        new CallMetrics(monitoring.registry()));
+        new CallMetrics(monitoring.registry()),
+        accounts);
   }
 
   /** Returns the hosts and ports of the client port, without Unix sockets. */

@@ -4,6 +4,7 @@ import io.metastore.app.auth.Passwords;
 import io.metastore.app.config.AuthOptions;
 import io.metastore.app.config.ConnectionLimits;
 import io.metastore.app.config.HttpOptions;
+import io.metastore.app.config.SlowRequestLimits;
 import io.metastore.app.metrics.ProcessGauges;
 import io.metastore.app.port.AddressCheck;
 import io.metastore.app.port.ListenAddress;
@@ -81,7 +82,8 @@ public final class EmbeddedFrontEnd implements FrontEndProvider {
             ClientFront.DRAIN,
             REQUEST_BYTES_MAX,
             ConnectionLimits.defaults(),
-            HttpOptions.defaults()),
+            HttpOptions.defaults(),
+            SlowRequestLimits.NONE),
         AuthOptions.defaults());
   }
 }

@@ -2,6 +2,7 @@ package io.metastore.app.server;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.app.account.TrafficReports;
 import io.metastore.app.grpc.OverviewSource;
 import io.metastore.core.message.CallerReport;
 import io.metastore.core.message.ClusterReport;
@@ -11,6 +12,7 @@ import io.metastore.core.message.MemberReport;
 import io.metastore.core.message.PeerNothing;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
+import io.metastore.core.message.TrafficReport;
 import io.metastore.core.task.Failures;
 import io.metastore.raft.Node;
 import io.metastore.raft.StoreStatistics;
@@ -28,6 +30,9 @@ record NodeOverview(Node node) implements OverviewSource {
   /** Time after which a member counts as silent. */
   private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
 
+  private static final PeerRequest STATUS =
+      PeerRequest.newBuilder().setStatus(PeerNothing.getDefaultInstance()).build();
+
   @Override
   public CallerReport revisions() {
     StoreStatistics store = node.storeStatistics();
@@ -44,14 +49,26 @@ record NodeOverview(Node node) implements OverviewSource {
 
   /** Returns the report of some members. The other members are not asked. */
   CompletableFuture<ClusterReport> cluster(Duration timeout, Predicate<Member> wanted) {
+    return collect(STATUS, timeout, wanted);
+  }
+
+  @Override
+  public CompletableFuture<TrafficReport> traffic(Duration timeout) {
+    return collect(STATUS.toBuilder().setWithTraffic(true).build(), timeout, member -> true)
+        .thenApply(TrafficReports::ofCluster);
+  }
+
+  private CompletableFuture<ClusterReport> collect(
+      PeerRequest question, Duration timeout, Predicate<Member> wanted) {
     // Not linearizable: the report is needed most when there is no leader.
     return node.cluster()
         .memberList(MemberListRequest.getDefaultInstance(), timeout)
-        .thenCompose(list -> ask(list.getMembersList().stream().filter(wanted).toList()));
+        .thenCompose(list -> ask(list.getMembersList().stream().filter(wanted).toList(), question));
   }
 
-  private CompletableFuture<ClusterReport> ask(List<Member> members) {
-    List<CompletableFuture<ClusterReport.Entry>> answers = members.stream().map(this::ask).toList();
+  private CompletableFuture<ClusterReport> ask(List<Member> members, PeerRequest question) {
+    List<CompletableFuture<ClusterReport.Entry>> answers =
+        members.stream().map(member -> ask(member, question)).toList();
     return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
         .thenApply(
             all ->
@@ -62,9 +79,9 @@ record NodeOverview(Node node) implements OverviewSource {
                     .build());
   }
 
-  private CompletableFuture<ClusterReport.Entry> ask(Member member) {
+  private CompletableFuture<ClusterReport.Entry> ask(Member member, PeerRequest question) {
     ClusterReport.Entry.Builder entry = ClusterReport.Entry.newBuilder().setMember(member);
-    return report(member.getID())
+    return report(member.getID(), question)
         .handle(
             (report, failure) ->
                 failure == null
@@ -72,12 +89,10 @@ record NodeOverview(Node node) implements OverviewSource {
                     : entry.setAnswers(isOfEarlierRelease(failure)).build());
   }
 
-  private CompletableFuture<MemberReport> report(long member) {
-    PeerRequest.Builder question =
-        PeerRequest.newBuilder().setStatus(PeerNothing.getDefaultInstance());
+  private CompletableFuture<MemberReport> report(long member, PeerRequest question) {
     return member == node.consensus().memberId()
-        ? node.report().make()
-        : node.ask(member, question, ANSWER_MAX).thenApply(PeerResponse::getReport);
+        ? node.report().answer(question)
+        : node.ask(member, question.toBuilder(), ANSWER_MAX).thenApply(PeerResponse::getReport);
   }
 
   private static boolean isOfEarlierRelease(Throwable failure) {

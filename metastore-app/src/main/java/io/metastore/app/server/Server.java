@@ -195,7 +195,8 @@ public final class Server implements AutoCloseable {
         drain,
         config.tuning().limits().requestBytesMax(),
         config.service().connections(),
-        config.service().http());
+        config.service().http(),
+        config.service().log().slowRequests());
   }
 
   private static ServerMetrics metrics(PrometheusRegistry registry, AuditLog audit) {

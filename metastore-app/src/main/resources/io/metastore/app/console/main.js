@@ -12,6 +12,7 @@ import { KeysPage } from './pages/keys.js';
 import { LeasesPage } from './pages/leases.js';
 import { LocksPage } from './pages/locks.js';
 import { LoginPage } from './pages/login.js';
+import { TopPage } from './pages/top.js';
 import { Icon } from './parts/icon.js';
 import { Empty, Failure } from './parts/states.js';
 import { Name } from './parts/text.js';
@@ -26,6 +27,7 @@ const MESSAGE_MILLIS = 120_000;
 const PAGES = [
   { page: 'keys', title: 'Keys', icon: 'key', Page: KeysPage },
   { page: 'cluster', title: 'Cluster', icon: 'cluster', Page: ClusterPage },
+  { page: 'top', title: 'Top', icon: 'ranking', Page: TopPage },
   { page: 'leases', title: 'Leases', icon: 'clock', Page: LeasesPage },
   { page: 'locks', title: 'Locks', icon: 'lock', Page: LocksPage },
   { page: 'access', title: 'Access', icon: 'user', Page: AccessPage },

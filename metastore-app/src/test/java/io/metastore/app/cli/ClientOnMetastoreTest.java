@@ -8,11 +8,14 @@ import io.metastore.api.Bytes;
 import io.metastore.api.Delete;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
+import io.metastore.api.Watch;
+import io.metastore.api.WatchOptions;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.app.differential.OurNode;
 import io.metastore.protocol.history.BatchedWrites;
 import io.metastore.protocol.history.BatchedWrites.Write;
 import io.metastore.protocol.history.PrefixChanges;
+import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import io.metastore.tools.ExitCodes;
 import io.metastore.tools.command.ClientCommands;
@@ -41,6 +44,28 @@ final class ClientOnMetastoreTest extends ClientClusterContract {
     OurNode node = OurNode.start(folder, "memory");
     closers.add(node::close);
     return "http://127.0.0.1:" + node.port();
+  }
+
+  @Test
+  void topNamesAWatcher() {
+    Watch watch = store.watch(WatchOptions.of(Keys.prefix("/seen\033/")));
+    try (watch) {
+      Await.until(
+          "the watch has traffic",
+          () ->
+              store.put("/seen\033/a", "x".repeat(100_000)).revision() > 0
+                  && run("top --callers --count 1")
+                      .ok()
+                      .matches(
+                          "(?s).*\nWATCHER.*:\\d+ +metastore-java [^\n]*iB +/seen\\\\x1b/\n.*"));
+    }
+    Await.until(
+        "the watch is gone",
+        () ->
+            !run("top --by bytes --count 1 --json").ok().matches("(?s).*\"watches\":\\[.*seen.*"));
+    store.delete("/seen\033/a");
+    run("top --by colour").failed(ExitCodes.USAGE, "must be requests, bytes, time or all");
+    run("top --callers /a").failed(ExitCodes.USAGE, "takes no prefix");
   }
 
   @Test

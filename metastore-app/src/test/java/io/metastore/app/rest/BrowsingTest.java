@@ -86,6 +86,8 @@ final class BrowsingTest {
       put(server, "secret/lock/a2?lease=a2", "app/a/lock/a1?lease=a1");
       restrict(server);
       String[] ann = login(server, "ann");
+      assertEquals(401, server.send("GET", "/top").status());
+      assertEquals(403, server.send("GET", "/top", ann).status());
 
       assertEquals(
           "200 {'revision':8,'keys':4,'children':[{'key':'app/','keys':4}]}",

@@ -3,9 +3,11 @@ package io.metastore.core.watch;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.message.Event;
+import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchRequest;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +57,11 @@ final class BufferedStream implements ServedWatchStream {
   }
 
   @Override
+  public void forEachWatch(Consumer<WatchCreateRequest> action) {
+    underLock(watches::running).forEach(watch -> action.accept(watch.keys()));
+  }
+
+  @Override
   public void request(WatchRequest request, String refusal) {
     locked(
         () -> {
@@ -99,48 +106,44 @@ final class BufferedStream implements ServedWatchStream {
 
   /** Offers the last missing events, possibly none. Returns true if the watcher is synced now. */
   boolean sync(Watcher watch, long position, List<Event> events, int charge) {
-    lock.lock();
-    try {
-      if (watch.state != Watcher.State.LAGGING) {
-        return false;
-      }
-      if (!events.isEmpty()) {
-        if (!hasRoom(charge)) {
-          watches.park(watch);
-          return false;
-        }
-        enqueue(new Outgoing.Events(watch, watch.next, position, events, charge));
-      }
-      watch.sync(position);
-      return true;
-    } finally {
-      lock.unlock();
-    }
+    return underLock(
+        () -> {
+          if (watch.state != Watcher.State.LAGGING) {
+            return false;
+          }
+          if (!events.isEmpty()) {
+            if (!hasRoom(charge)) {
+              watches.park(watch);
+              return false;
+            }
+            enqueue(new Outgoing.Events(watch, watch.next, position, events, charge));
+          }
+          watch.sync(position);
+          return true;
+        });
   }
 
   /** Offers a lagging watcher all its events from one revision to another, possibly none. */
   CatchUpResult offerHistory(
       Watcher watch, long from, long through, long revision, List<Event> events, int charge) {
-    lock.lock();
-    try {
-      if (watch.state != Watcher.State.LAGGING) {
-        return CatchUpResult.GONE;
-      }
-      if (watch.next != from) {
-        return CatchUpResult.MOVED;
-      }
-      if (!events.isEmpty()) {
-        if (!hasRoom(charge)) {
-          watches.park(watch);
-          return CatchUpResult.GONE;
-        }
-        enqueue(new Outgoing.Events(watch, from, revision, events, charge));
-      }
-      watch.advance(through);
-      return CatchUpResult.ADVANCED;
-    } finally {
-      lock.unlock();
-    }
+    return underLock(
+        () -> {
+          if (watch.state != Watcher.State.LAGGING) {
+            return CatchUpResult.GONE;
+          }
+          if (watch.next != from) {
+            return CatchUpResult.MOVED;
+          }
+          if (!events.isEmpty()) {
+            if (!hasRoom(charge)) {
+              watches.park(watch);
+              return CatchUpResult.GONE;
+            }
+            enqueue(new Outgoing.Events(watch, from, revision, events, charge));
+          }
+          watch.advance(through);
+          return CatchUpResult.ADVANCED;
+        });
   }
 
   /** Offers a lagging watcher its next revision in fragments. That needs no room. */
@@ -337,22 +340,20 @@ final class BufferedStream implements ServedWatchStream {
    * @return the number of responses sent so far, or -1 if the stream needs no further checks
    */
   long checkStall(long sentThen, List<Watcher> unsynced) {
-    lock.lock();
-    try {
-      if (closed || outbox.size() == 0) {
-        checkedForStall = false;
-        return -1;
-      }
-      if (sent != sentThen || receiver.isReady()) {
-        return sent;
-      }
-      checkedForStall = false;
-      stalled = true;
-      outbox.dropAllEvents(events -> watches.rewind(events, unsynced));
-      return -1;
-    } finally {
-      lock.unlock();
-    }
+    return underLock(
+        () -> {
+          if (closed || outbox.size() == 0) {
+            checkedForStall = false;
+            return -1L;
+          }
+          if (sent != sentThen || receiver.isReady()) {
+            return sent;
+          }
+          checkedForStall = false;
+          stalled = true;
+          outbox.dropAllEvents(events -> watches.rewind(events, unsynced));
+          return -1L;
+        });
   }
 
   @Override

@@ -1,7 +1,9 @@
 package io.metastore.core.watch;
 
 import io.metastore.core.auth.Identity;
+import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchRequest;
+import java.util.function.Consumer;
 
 /** Stream of watches for a client whose permissions may be limited. */
 public interface ServedWatchStream extends WatchStream {
@@ -16,6 +18,9 @@ public interface ServedWatchStream extends WatchStream {
    * store that checks no permissions.
    */
   default void restrictTo(Identity caller) {}
+
+  /** Passes the keys of each watch to an action, on the calling thread. */
+  default void forEachWatch(Consumer<WatchCreateRequest> action) {}
 
   /**
    * Handles a request whose caller may lack the permission for it.

@@ -7,6 +7,7 @@ import io.metastore.api.Range;
 import io.metastore.api.Watch;
 import io.metastore.api.WatchEvent;
 import io.metastore.api.WatchOptions;
+import io.metastore.core.task.TaskScope;
 import io.metastore.tools.context.DurationText;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.OutputRow;
@@ -20,15 +21,17 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Command {@code metastore top}. */
-@Command(name = "top", description = "Show the members and the busiest folders, live.")
+@Command(name = "top", description = "Show the busiest folders or the busiest callers, live.")
 final class TopCommand extends ClientCommand {
   private static final int FOLDERS_SHOWN = 10;
+  private static final int DEFAULT_DEPTH = 2;
 
   /** Folders that are counted in an interval. Changes in further ones count for the prefix. */
   private static final int FOLDERS_MAX = 10_000;
@@ -43,7 +46,7 @@ final class TopCommand extends ClientCommand {
   private String prefix = "";
 
   @Option(names = "--depth", paramLabel = "<n>", description = "Levels of folders. Default: 2")
-  private int depth = 2;
+  private int depth = DEFAULT_DEPTH;
 
   @Option(
       names = "--interval",
@@ -54,6 +57,17 @@ final class TopCommand extends ClientCommand {
   @Option(names = "--count", paramLabel = "<n>", description = "End after so many screens.")
   private long count = Long.MAX_VALUE;
 
+  @Option(
+      names = "--callers",
+      description = "Show who reads, writes and watches most, instead of the changed folders.")
+  private boolean callers;
+
+  @Option(
+      names = "--by",
+      paramLabel = "<measure>",
+      description = "Order of --callers: requests, bytes, time or all. Default: all")
+  private @Nullable String by;
+
   /** Changes in a folder during one interval. */
   private static final class Activity {
     private long puts;
@@ -63,16 +77,37 @@ final class TopCommand extends ClientCommand {
 
   @Override
   public Integer call() throws IOException {
-    return connected(this::show);
+    return callers || by != null ? locally(this::showCallers) : connected(this::show);
   }
 
-  private int show(Metastore store) {
+  private long checkedIntervalNanos() {
     long intervalNanos = DurationText.parse("--interval", interval).toNanos();
     if (intervalNanos == 0) {
       throw CommandFailure.usage("--interval must be more than 0");
     }
     Notation.atLeast(1, "--depth", depth);
     Notation.atLeast(1, "--count", count);
+    return intervalNanos;
+  }
+
+  private int showCallers() throws IOException, InterruptedException {
+    long intervalNanos = checkedIntervalNanos();
+    if (!prefix.isEmpty() || depth != DEFAULT_DEPTH) {
+      throw CommandFailure.usage("--callers covers all keys, so it takes no prefix and no --depth");
+    }
+    TrafficScreen screen = new TrafficScreen(out(), by == null ? "all" : by);
+    try (var client = new TrafficClient(access().resolve(streams()).connection(streams()))) {
+      screen.print(client.read());
+      for (long shown = 1; shown < count; shown++) {
+        TaskScope.pause(intervalNanos);
+        screen.print(client.read());
+      }
+    }
+    return 0;
+  }
+
+  private int show(Metastore store) {
+    long intervalNanos = checkedIntervalNanos();
     Keys keys = Keys.prefix(syntax.prefix(prefix));
     long revision = store.range(Range.of(keys).keysOnly().limit(1).serializable()).revision();
     long start = System.nanoTime();
@@ -171,6 +206,9 @@ final class TopCommand extends ClientCommand {
       }
       if (more > 0) {
         out().line("… " + Notation.count(more, "more folder"));
+      }
+      if (out().isTerminal()) {
+        out().line("`metastore top --callers` shows who reads, writes and watches most.");
       }
     }
     out().flush();

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.api.Bytes;
 import io.metastore.protocol.text.JsonText;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -68,6 +69,7 @@ public final class OutputRow {
   private static void write(JsonGenerator json, Object value) throws IOException {
     switch (value) {
       case OutputRow row -> row.write(json);
+      case BigDecimal fraction -> json.writeNumber(fraction);
       case Number number -> json.writeNumber(number.longValue());
       case Boolean flag -> json.writeBoolean(flag);
       case List<?> items -> {

@@ -29,6 +29,7 @@ public final class OutputTable implements AutoCloseable {
   private final List<Line> lines = new ArrayList<>();
   private int[] widths = {};
   private long charsHeld;
+  private boolean alwaysAligned;
 
   private record Line(List<String> cells, TextStyle style) {}
 
@@ -36,11 +37,17 @@ public final class OutputTable implements AutoCloseable {
     this.output = output;
   }
 
+  /** Gives the table its heading and its escapes also without a terminal, and returns it. */
+  public OutputTable alwaysAligned() {
+    alwaysAligned = true;
+    return this;
+  }
+
   /** Adds a row. */
   public void add(OutputRow row) {
     if (output.isJson()) {
       output.json(row);
-    } else if (output.isTerminal()) {
+    } else if (alwaysAligned || output.isTerminal()) {
       if (widths.length == 0) {
         widths = new int[row.cells().size()];
         hold(row.cells().keySet().stream().map(OutputTable::heading).toList(), TextStyle.BOLD);

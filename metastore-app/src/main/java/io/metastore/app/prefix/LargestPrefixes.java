@@ -1,4 +1,4 @@
-package io.metastore.app.rest;
+package io.metastore.app.prefix;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import java.util.PriorityQueue;
  *   db:a, db:b                     1 MB, 1 kB     db:a          not db:
  * </pre>
  */
-final class LargestPrefixes {
+public final class LargestPrefixes {
   private static final int PREFIXES_MAX = 20;
   private static final int NAME_BYTES_MIN = 3;
   private static final double NEARLY_ALL = 0.9;
@@ -37,7 +37,7 @@ final class LargestPrefixes {
    *
    * @param single true if only the key that equals the prefix is counted
    */
-  record Ranked(ByteString prefix, boolean single, long bytes, long historyBytes) {
+  public record Ranked(ByteString prefix, boolean single, long bytes, long historyBytes) {
     long total() {
       return bytes + historyBytes;
     }
@@ -62,8 +62,11 @@ final class LargestPrefixes {
   private final List<OpenPrefix> open = new ArrayList<>(List.of(new OpenPrefix()));
   private ByteString last = ByteString.EMPTY;
 
+  /** Begins a pass. */
+  public LargestPrefixes() {}
+
   /** Counts a record. Its key must not be empty, nor smaller than the previous one. */
-  void add(ByteString key, long bytes, long historyBytes) {
+  public void add(ByteString key, long bytes, long historyBytes) {
     if (!key.equals(last)) {
       int common = 0;
       int shorter = Math.min(key.size(), last.size());
@@ -82,7 +85,7 @@ final class LargestPrefixes {
   }
 
   /** Ends the pass, and returns the prefixes, the largest first. One may contain another. */
-  List<Ranked> finish() {
+  public List<Ranked> finish() {
     closeLongerThan(0);
     double bytesMin = SHARE_MIN * (double) open.getFirst().total();
     return largest.stream().filter(each -> each.total() >= bytesMin).sorted(LARGEST_FIRST).toList();

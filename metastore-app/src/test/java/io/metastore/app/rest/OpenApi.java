@@ -52,6 +52,7 @@ final class OpenApi {
         yield items;
       }
       case VALUE_NUMBER_INT -> json.getLongValue();
+      case VALUE_NUMBER_FLOAT -> json.getDoubleValue();
       case VALUE_TRUE, VALUE_FALSE -> json.getBooleanValue();
       default -> json.getText();
     };
@@ -127,6 +128,7 @@ final class OpenApi {
       case Map<?, ?> map -> "object";
       case List<?> list -> "array";
       case Long number -> "integer";
+      case Double fraction -> "number";
       case Boolean truth -> "boolean";
       default -> "string";
     };

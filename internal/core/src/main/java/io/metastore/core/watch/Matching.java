@@ -28,6 +28,12 @@ final class Matching {
   /** Size of the events at which a section ends: two sections fit into a stream's buffer. */
   static final int SECTION_BYTES = 2 << 20;
 
+  /**
+   * Size of one watcher's events at which a section ends. A response holds its memory until the
+   * client has all of it, which takes two seconds at 1 Mbit/s.
+   */
+  private static final int RESPONSE_BYTES = 256 << 10;
+
   /** Number of changes at which a section ends, however few of them are wanted. */
   private static final int SECTION_CHANGES = 1 << 15;
 
@@ -87,6 +93,7 @@ final class Matching {
   boolean endsSection(int revisions) {
     // A watcher has no more revisions than events, and no more than were read.
     return Math.min(revisions, eventsMax) >= RESPONSE_REVISIONS_MAX
+        || bytes / Math.max(1, wanted) * eventsMax >= RESPONSE_BYTES
         || bytes >= SECTION_BYTES
         || examined >= SECTION_CHANGES;
   }

@@ -8,6 +8,7 @@ import io.metastore.core.mvcc.KeyEvent;
 import io.metastore.core.mvcc.PublishedView;
 import java.nio.file.Path;
 import java.util.Objects;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,6 +32,25 @@ final class MatchingTest {
         matching.add(delete);
         matching.add(delete);
         assertEquals(2L * delete.message(true).getSerializedSize(), matching.bytes());
+      }
+    }
+  }
+
+  @Test
+  void aResponseFromTheHistoryIsSmallEnoughForASlowLink() {
+    SubscriberIndex index = new SubscriberIndex();
+    index.add(new AllKeys(false));
+    Matching matching = new Matching(index);
+    try (StoreUnderTest store = StoreUnderTest.open("memory", directory)) {
+      store.done(StoreUnderTest.put("a", "x".repeat(100_000)));
+      try (PublishedView view = store.view();
+          ChangeLog log = ChangeLog.open(view, 2)) {
+        KeyEvent put = Objects.requireNonNull(log.next());
+        int revisions = 0;
+        for (; !matching.endsSection(revisions); revisions++) {
+          matching.add(put);
+        }
+        assertEquals(3, revisions);
       }
     }
   }

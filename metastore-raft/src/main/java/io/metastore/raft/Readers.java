@@ -51,6 +51,7 @@ final class Readers implements AutoCloseable {
             engine::hasSlowReads,
             diskPool(member + "/disk-get", threads),
             diskPool(member + "/disk-scan", threads / 2),
+            diskPool(member + "/short-scan", 1),
             diskPool(member + "/disk-drain", threads),
             threads);
   }

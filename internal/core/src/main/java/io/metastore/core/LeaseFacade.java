@@ -176,7 +176,9 @@ final class LeaseFacade {
                 return CompletableFuture.completedFuture(unknown(request).build());
               }
               return request.getKeys()
-                  ? reads.runOnScanThread(() -> describe(request, left.getAsLong()))
+                  ? reads.runScan(
+                      probe -> LeaseTable.keysFit(probe, request.getID()),
+                      () -> describe(request, left.getAsLong()))
                   : reads.runGet(
                       view -> LeaseTable.isCached(view, request.getID()),
                       () -> describe(request, left.getAsLong()));

@@ -215,7 +215,7 @@ final class ListPath {
     ReplyCollector collector = replies.collector();
     var unused = result.whenComplete((response, failure) -> collector.close());
     return reads
-        .beforeWrite(txn, timeout, view -> check.collect(view, collector))
+        .beforeWrite(txn, check.ranges(), timeout, view -> check.collect(view, collector))
         .thenCompose(
             read ->
                 read.bound(collector, limit).thenApply(bytes -> new Bound(bytes, read.revision())))

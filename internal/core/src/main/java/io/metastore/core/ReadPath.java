@@ -29,12 +29,12 @@ import io.metastore.core.mvcc.KeySizes;
 import io.metastore.core.mvcc.Prefetch;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.ReplyRoom;
+import io.metastore.core.mvcc.ScanProbe;
 import io.metastore.core.mvcc.range.RangeChunks;
 import io.metastore.core.mvcc.range.RangeCollector;
 import io.metastore.core.mvcc.range.RangeReader;
 import io.metastore.core.quota.Admission;
 import io.metastore.core.quota.Alarms;
-import io.metastore.core.reply.ReplyCollector;
 import io.metastore.core.task.ThreadPool;
 import io.metastore.core.txn.TxnRecords;
 import io.metastore.core.txn.Txns;
@@ -64,7 +64,7 @@ final class ReadPath {
 
   private final PublishedViews views;
   private final Consensus consensus;
-  private final Executor scans;
+  private final ScanThreads scans;
   private final Caller caller;
   private final long replyBytesMax;
 
@@ -76,7 +76,7 @@ final class ReadPath {
       long replyBytesMax) {
     this.views = views;
     this.consensus = consensus;
-    this.scans = scans;
+    this.scans = new ScanThreads(views, scans);
     this.caller = caller;
     this.replyBytesMax = replyBytesMax;
   }
@@ -97,7 +97,8 @@ final class ReadPath {
     if (RangeReader.isSingleKey(request)) {
       return runGet(view -> isCached(view, request), read);
     }
-    return isSmall(List.of(request), ranges) ? runSmallScan(read) : runOnScanThread(read);
+    List<RangeRequest> one = List.of(request);
+    return scans.run(ScanThreads.isSmall(one, ranges), probe -> probe.fits(one), read);
   }
 
   private static boolean isCached(StorageView view, RangeRequest get) {
@@ -119,23 +120,9 @@ final class ReadPath {
             && Stream.of(request.getSuccessList(), request.getFailureList())
                 .allMatch(
                     branch ->
-                        isSmall(branch.stream().map(RequestOp::getRequestRange).toList(), ranges));
-    return small ? runSmallScan(read) : runOnScanThread(read);
-  }
-
-  /**
-   * Returns true if a reply needs about one record's memory beyond what its collector has reserved.
-   * Sorts and whole replies need a share of the memory budget, which only the scan threads have.
-   */
-  private static boolean isSmall(List<RangeRequest> requests, RangeCollector ranges) {
-    boolean reserves = ranges instanceof ReplyCollector;
-    for (RangeRequest request : requests) {
-      boolean oneRecord = RangeReader.isSingleKey(request) || request.getLimit() == 1;
-      if (!oneRecord && !(reserves && request.getSortTarget() == RangeRequest.SortTarget.KEY)) {
-        return false;
-      }
-    }
-    return reserves || requests.size() <= 1;
+                        ScanThreads.isSmall(
+                            branch.stream().map(RequestOp::getRequestRange).toList(), ranges));
+    return scans.run(small, probe -> probe.fits(gets), read);
   }
 
   /** Runs a transaction that only reads, with a collector. The request must have been checked. */
@@ -163,7 +150,10 @@ final class ReadPath {
    * are not checked: those at the write's place in the log decide.
    */
   <R> CompletableFuture<R> beforeWrite(
-      TxnRequest write, Duration timeout, Function<PublishedView, R> read) {
+      TxnRequest write,
+      List<RangeRequest> ranges,
+      Duration timeout,
+      Function<PublishedView, R> read) {
     Supplier<R> checked =
         () -> {
           try (PublishedView view = views.acquire()) {
@@ -174,7 +164,10 @@ final class ReadPath {
             return read.apply(view);
           }
         };
-    return consensus.readBarrier().await(timeout).thenCompose(passed -> runOnScanThread(checked));
+    return consensus
+        .readBarrier()
+        .await(timeout)
+        .thenCompose(passed -> runScan(probe -> probe.fits(ranges), checked));
   }
 
   private static <R> CompletableFuture<R> distrusted() {
@@ -201,7 +194,7 @@ final class ReadPath {
                 hasRoom.getAsBoolean()
                     ? read(request, chunks)
                     : RangeStreamResponse.getDefaultInstance();
-        return barrier.thenCompose(passed -> runOnScanThread(read));
+        return barrier.thenCompose(passed -> runScan(probe -> probe.fits(List.of(request)), read));
       }
     };
   }
@@ -352,13 +345,12 @@ final class ReadPath {
 
   /** Runs a read on the scan executor; see {@link ThreadPool#supply}. */
   <R> CompletableFuture<R> runOnScanThread(Supplier<R> read) {
-    return ThreadPool.supply(read, scans);
+    return ThreadPool.supply(read, scans.scans());
   }
 
-  /** Runs a scan that needs little memory, so that many may wait for a slow disk at a time. */
-  private <R> CompletableFuture<R> runSmallScan(Supplier<R> read) {
-    DiskReaders disk = views.diskReaders();
-    return ThreadPool.supply(read, disk.areNeeded() ? disk.scans() : scans);
+  /** Runs a read on the scan executor, or beside it if the read is short. */
+  <R> CompletableFuture<R> runScan(Predicate<ScanProbe> isShort, Supplier<R> read) {
+    return scans.run(/* small= */ false, isShort, read);
   }
 
   /** Runs a few seeks on threads that no client's scan occupies. */

@@ -12,14 +12,20 @@ import java.util.function.BooleanSupplier;
  *     {@code gets} always checks the permissions for renewals of leases
  * @param gets for single records that clients and watchers need
  * @param scans for ranges and transactions that need little memory
+ * @param shortScans for short scans whose usual threads are busy, on any disk
  * @param drains for records that the apply thread needs
  * @param parallelism number of threads of {@code gets}, and of {@code drains}
  */
 public record DiskReaders(
-    BooleanSupplier slow, Executor gets, Executor scans, Executor drains, int parallelism) {
+    BooleanSupplier slow,
+    Executor gets,
+    Executor scans,
+    Executor shortScans,
+    Executor drains,
+    int parallelism) {
   /** Every thread reads for itself. */
   public static final DiskReaders NONE =
-      new DiskReaders(() -> false, Runnable::run, Runnable::run, Runnable::run, 1);
+      new DiskReaders(() -> false, Runnable::run, Runnable::run, Runnable::run, Runnable::run, 1);
 
   /** Returns true while the engine has slow reads. */
   public boolean areNeeded() {

@@ -3,6 +3,7 @@ package io.metastore.core.mvcc;
 import com.google.protobuf.ByteString;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.ScanDirection;
+import io.metastore.core.message.RangeRequest;
 import java.util.Arrays;
 
 /** Converter from etcd's pair of {@code key} and {@code range_end} to a range of keys. */
@@ -48,5 +49,13 @@ public final class KeyRanges {
     return rangeEnd.equals(OPEN_END)
         ? KeyRange.from(key.toByteArray())
         : KeyRange.of(key.toByteArray(), rangeEnd.toByteArray());
+  }
+
+  /** Returns true if a request leaves out keys by their revisions. */
+  public static boolean filters(RangeRequest request) {
+    return request.getMinModRevision() != 0
+        || request.getMaxModRevision() != 0
+        || request.getMinCreateRevision() != 0
+        || request.getMaxCreateRevision() != 0;
   }
 }

@@ -87,6 +87,11 @@ public final class LeaseTable {
         rows -> visitor.accept(rows.stream().map(row -> attachedKey(row.getKey())).toList()));
   }
 
+  /** Returns true if a request is still short with the keys of a lease. */
+  public static boolean keysFit(ScanProbe probe, long id) {
+    return probe.fits(Keyspace.LEASE, attachments(id));
+  }
+
   /** Returns true if any key is attached to a lease. */
   static boolean hasKeys(StorageView view, long id) {
     return firstKey(view, id, KeyRange.all()).isPresent();

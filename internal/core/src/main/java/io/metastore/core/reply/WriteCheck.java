@@ -68,6 +68,11 @@ public final class WriteCheck {
     }
   }
 
+  /** Returns the ranges that the reply may have. */
+  public List<RangeRequest> ranges() {
+    return List.copyOf(ranges);
+  }
+
   /** Returns the largest number of records in the reply, whatever the store contains. */
   public long recordsMax() {
     long records = 0;

@@ -64,10 +64,7 @@ record RangeQuery(ReadState state, RangeRequest request, long revision) {
   }
 
   boolean filters() {
-    return request.getMinModRevision() != 0
-        || request.getMaxModRevision() != 0
-        || request.getMinCreateRevision() != 0
-        || request.getMaxCreateRevision() != 0;
+    return KeyRanges.filters(request);
   }
 
   boolean passes(KeyRecord record) {

@@ -192,7 +192,7 @@ final class ExhaustionIT {
           call.halfClose();
           // Requests no message, so that the reply stays in the server.
         }
-        server.awaitLine("it did not read its reply in time");
+        server.awaitLine("did not read the response in time");
         assertEquals(0, refusals.count.get(), "gets wait for their turn");
         assertEquals("1", other.value("a").orElseThrow());
       } finally {

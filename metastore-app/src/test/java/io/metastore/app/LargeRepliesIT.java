@@ -17,6 +17,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.metastore.app.grpc.stub.KVGrpc;
+import io.metastore.app.port.Http2Client;
 import io.metastore.core.message.DeleteRangeRequest;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.RangeRequest;
@@ -33,6 +34,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -208,7 +210,25 @@ final class LargeRepliesIT {
     Await.until("all turns are taken", () -> backlog("list_turns") + TURN_BYTES > limit);
     assertRecords("list/", 1, kv.range(range("list/").setLimit(1).build()).getKvsList());
     assertRecords("list/", 20, kv.range(range("list/").setLimit(20).build()).getKvsList());
-    server.awaitLine("it did not read its reply in time");
+    server.awaitLine("did not read the response in time");
+  }
+
+  @Test
+  void aStalledListEndsWithoutItsConnection() throws Exception {
+    byte[] list = range("list/").setLimit(10).build().toByteArray();
+    byte[] message =
+        ByteBuffer.allocate(5 + list.length).put((byte) 0).putInt(list.length).put(list).array();
+    try (Http2Client proxy = Http2Client.connect(server.clientPort())) {
+      proxy.window(0);
+      String[] grpc = {"content-type", "application/grpc", "te", "trailers"};
+      Http2Client.Call first = proxy.send("POST", "/etcdserverpb.KV/Range", message, grpc);
+      assertEquals(200, first.status());
+      for (int i = 0; i < 2 * TURNS; i++) {
+        proxy.send("POST", "/etcdserverpb.KV/Range", message, grpc);
+      }
+      assertEquals("CANCEL", first.awaitReset());
+      assertEquals(200, proxy.get("/version").status());
+    }
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
 import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.reply.OpenResponse;
+import io.metastore.core.reply.ReplyReader;
 import io.metastore.core.reply.WriteCheck;
 import io.metastore.core.txn.Txns;
 import java.time.Duration;
@@ -27,14 +28,30 @@ final class KeyFacade {
   private final ReadPath reads;
   private final WritePath writes;
   private final ListPath lists;
-  private final int txnOpsMax;
+  private final LargeReplies replies;
+  private final ReplicatedStore.Settings settings;
 
   KeyFacade(
       ReadPath reads, WritePath writes, LargeReplies replies, ReplicatedStore.Settings settings) {
+    this(reads, writes, replies, settings, ReplyReader.LOCAL);
+  }
+
+  private KeyFacade(
+      ReadPath reads,
+      WritePath writes,
+      LargeReplies replies,
+      ReplicatedStore.Settings settings,
+      ReplyReader reader) {
     this.reads = reads;
     this.writes = writes;
-    this.lists = new ListPath(reads, writes, replies, settings);
-    this.txnOpsMax = settings.txnOpsMax();
+    this.lists = new ListPath(reads, writes, replies, settings, reader);
+    this.replies = replies;
+    this.settings = settings;
+  }
+
+  /** Returns the requests whose replies go to a reader. */
+  KeyFacade to(ReplyReader reader) {
+    return new KeyFacade(reads, writes, replies, settings, reader);
   }
 
   CompletableFuture<OpenResponse<RangeResponse>> range(
@@ -81,7 +98,7 @@ final class KeyFacade {
       TxnRequest request, Duration timeout, ListPath.Form form) {
     if (Txns.isReadOnly(request)) {
       try {
-        TxnRequests.check(request, txnOpsMax);
+        TxnRequests.check(request, settings.txnOpsMax());
       } catch (MetastoreException e) {
         return CompletableFuture.failedFuture(e);
       }
@@ -91,7 +108,7 @@ final class KeyFacade {
       return lists.write(request, timeout, form);
     }
     return writes.propose(
-        () -> TxnRequests.check(request, txnOpsMax),
+        () -> TxnRequests.check(request, settings.txnOpsMax()),
         Proposal.newBuilder().setTxn(request),
         timeout,
         TxnResponse.Builder.class,

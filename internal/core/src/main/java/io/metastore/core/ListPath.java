@@ -20,6 +20,7 @@ import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.reply.OpenResponse;
 import io.metastore.core.reply.ReplyCollector;
 import io.metastore.core.reply.ReplyLimit;
+import io.metastore.core.reply.ReplyReader;
 import io.metastore.core.reply.WriteCheck;
 import io.metastore.core.task.Failures;
 import java.time.Duration;
@@ -46,13 +47,19 @@ final class ListPath {
   private final WritePath writes;
   private final LargeReplies replies;
   private final ReplicatedStore.Settings settings;
+  private final ReplyReader reader;
 
   ListPath(
-      ReadPath reads, WritePath writes, LargeReplies replies, ReplicatedStore.Settings settings) {
+      ReadPath reads,
+      WritePath writes,
+      LargeReplies replies,
+      ReplicatedStore.Settings settings,
+      ReplyReader reader) {
     this.reads = reads;
     this.writes = writes;
     this.replies = replies;
     this.settings = settings;
+    this.reader = reader;
   }
 
   /** Form in which the caller takes a reply. */
@@ -212,7 +219,7 @@ final class ListPath {
       WriteCheck check,
       ReplyLimit limit,
       CompletableFuture<?> result) {
-    ReplyCollector collector = replies.collector();
+    ReplyCollector collector = replies.collector(reader);
     var unused = result.whenComplete((response, failure) -> collector.close());
     return reads
         .beforeWrite(txn, check.ranges(), timeout, view -> check.collect(view, collector))
@@ -306,7 +313,7 @@ final class ListPath {
    */
   private <R extends Message> CompletableFuture<OpenResponse<R>> collect(
       BiFunction<ReplyCollector, CompletableFuture<?>, CompletableFuture<OpenResponse<R>>> work) {
-    ReplyCollector collector = replies.collector();
+    ReplyCollector collector = replies.collector(reader);
     CompletableFuture<OpenResponse<R>> result = new CompletableFuture<>();
     CompletableFuture<?> unused =
         result.whenComplete(

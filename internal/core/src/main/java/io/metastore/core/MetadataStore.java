@@ -44,6 +44,7 @@ import io.metastore.core.message.StatusResponse;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
 import io.metastore.core.reply.OpenResponse;
+import io.metastore.core.reply.ReplyReader;
 import io.metastore.core.watch.ServedWatchStream;
 import io.metastore.core.watch.WatchReceiver;
 import java.io.OutputStream;
@@ -79,25 +80,25 @@ public interface MetadataStore {
    * turn. The caller must close the response, or cancel the future.
    */
   default CompletableFuture<OpenResponse<RangeResponse>> openRange(
-      RangeRequest request, Duration timeout) {
+      RangeRequest request, Duration timeout, ReplyReader reader) {
     return range(request, timeout).thenApply(OpenResponse::of);
   }
 
   /** Writes a key like {@link #put}, with a response like that of {@link #openRange}. */
   default CompletableFuture<OpenResponse<PutResponse>> openPut(
-      PutRequest request, Duration timeout) {
+      PutRequest request, Duration timeout, ReplyReader reader) {
     return put(request, timeout).thenApply(OpenResponse::of);
   }
 
   /** Deletes keys like {@link #deleteRange}, with a response like that of {@link #openRange}. */
   default CompletableFuture<OpenResponse<DeleteRangeResponse>> openDeleteRange(
-      DeleteRangeRequest request, Duration timeout) {
+      DeleteRangeRequest request, Duration timeout, ReplyReader reader) {
     return deleteRange(request, timeout).thenApply(OpenResponse::of);
   }
 
   /** Runs a transaction like {@link #txn}, with a response like that of {@link #openRange}. */
   default CompletableFuture<OpenResponse<TxnResponse>> openTxn(
-      TxnRequest request, Duration timeout) {
+      TxnRequest request, Duration timeout, ReplyReader reader) {
     return txn(request, timeout).thenApply(OpenResponse::of);
   }
 

@@ -55,6 +55,7 @@ import io.metastore.core.origin.OriginQueries;
 import io.metastore.core.quota.Quota;
 import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.reply.OpenResponse;
+import io.metastore.core.reply.ReplyReader;
 import io.metastore.core.watch.ServedWatchStream;
 import io.metastore.core.watch.WatchHub;
 import io.metastore.core.watch.WatchReceiver;
@@ -215,20 +216,20 @@ public final class ReplicatedStore implements MetadataStore {
 
   @Override
   public CompletableFuture<OpenResponse<RangeResponse>> openRange(
-      RangeRequest request, Duration timeout) {
-    return keys.range(request, timeout, ListPath.Form.PIECES);
+      RangeRequest request, Duration timeout, ReplyReader reader) {
+    return keys.to(reader).range(request, timeout, ListPath.Form.PIECES);
   }
 
   @Override
   public CompletableFuture<OpenResponse<DeleteRangeResponse>> openDeleteRange(
-      DeleteRangeRequest request, Duration timeout) {
-    return keys.deleteRange(request, timeout, ListPath.Form.PIECES);
+      DeleteRangeRequest request, Duration timeout, ReplyReader reader) {
+    return keys.to(reader).deleteRange(request, timeout, ListPath.Form.PIECES);
   }
 
   @Override
   public CompletableFuture<OpenResponse<TxnResponse>> openTxn(
-      TxnRequest request, Duration timeout) {
-    return keys.txn(request, timeout, ListPath.Form.PIECES);
+      TxnRequest request, Duration timeout, ReplyReader reader) {
+    return keys.to(reader).txn(request, timeout, ListPath.Form.PIECES);
   }
 
   @Override
@@ -238,8 +239,8 @@ public final class ReplicatedStore implements MetadataStore {
 
   @Override
   public CompletableFuture<OpenResponse<PutResponse>> openPut(
-      PutRequest request, Duration timeout) {
-    return keys.put(request, timeout);
+      PutRequest request, Duration timeout, ReplyReader reader) {
+    return keys.to(reader).put(request, timeout);
   }
 
   @Override

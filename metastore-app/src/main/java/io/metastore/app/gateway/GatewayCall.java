@@ -13,7 +13,7 @@ import io.metastore.app.http.HttpExchange;
 import io.metastore.app.http.HttpListener;
 import io.metastore.app.http.HttpReply;
 import io.metastore.app.http.HttpStream;
-import io.metastore.app.port.Disconnection;
+import io.metastore.app.http.Outlet;
 import io.metastore.core.reply.OpenResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -254,7 +254,7 @@ final class GatewayCall<Q extends Message, R extends Message> extends ServerCall
   public Attributes getAttributes() {
     return Attributes.newBuilder()
         .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, exchange.call().client().address())
-        .set(Disconnection.KEY, exchange::abort)
+        .set(Outlet.KEY, exchange::outlet)
         .set(ResponseWriter.KEY, this::sendLarge)
         .build();
   }

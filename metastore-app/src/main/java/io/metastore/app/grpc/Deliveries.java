@@ -22,8 +22,9 @@ final class Deliveries implements AutoCloseable {
   }
 
   /** Returns the delivery for a call whose response may be large. */
-  <R extends Message> OpenDelivery<R> ofList(ServedMethod method, ServerCall<?, R> call) {
-    return new OpenDelivery<>(method, call, unsent, transfers);
+  <R extends Message> OpenDelivery<R> ofList(
+      ServedMethod method, ServerCall<?, R> call, Recipient recipient) {
+    return new OpenDelivery<>(method, call, unsent, transfers, recipient);
   }
 
   /** Ends the running transfers. */

@@ -101,7 +101,7 @@ public final class EtcdServices implements AutoCloseable {
     var callers = new Callers(stores, accounts);
     open = new CallMemoryLimit(memory, callers);
     incoming = new IncomingRequests(memory.pool(MemoryShare.REQUESTS));
-    untaken = UntakenResponses.of(memory.pool(MemoryShare.UNTAKEN_RESPONSES), timer);
+    untaken = UntakenResponses.of(memory.pool(MemoryShare.UNTAKEN_RESPONSES), callers, timer);
     this.stores = stores;
     this.methods =
         new Methods(

@@ -7,6 +7,7 @@ import io.grpc.ServerServiceDefinition;
 import io.metastore.app.metrics.CallMetrics;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.reply.OpenResponse;
+import io.metastore.core.reply.ReplyReader;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -37,6 +38,14 @@ record Methods(
   interface StoreAction<Q, R> {
     /** Starts the work; must not block. */
     CompletableFuture<R> start(MetadataStore store, Q request, Duration timeout);
+  }
+
+  /** The same for a response that may be large. */
+  @FunctionalInterface
+  interface ListingAction<Q, R extends Message> {
+    /** Starts the work; must not block. */
+    CompletableFuture<OpenResponse<R>> start(
+        MetadataStore store, Q request, Duration timeout, ReplyReader reader);
   }
 
   /** Returns a factory of methods that need no authentication. */
@@ -81,14 +90,19 @@ record Methods(
   <Q extends MessageLite, R extends Message> void addListing(
       ServerServiceDefinition.Builder service,
       MethodDescriptor<Q, R> method,
-      StoreAction<Q, OpenResponse<R>> action) {
+      ListingAction<Q, R> action) {
     ServedMethod served = served(method);
     service.addMethod(
         FramedResponse.writing(RequestMarshaller.reading(method)),
-        new UnaryMethod<Q, R, OpenResponse<R>>(
-            served,
-            UnaryMethod.Action.stored(callers, action),
-            call -> deliveries.ofList(served, call)));
+        (call, headers) -> {
+          Recipient recipient = new Recipient(call, callers.account(call, headers));
+          return new UnaryMethod<Q, R, OpenResponse<R>>(
+                  served,
+                  (caller, request, timeout) ->
+                      action.start(callers.store(caller), request, timeout, recipient),
+                  started -> deliveries.ofList(served, started, recipient))
+              .startCall(call, headers);
+        });
   }
 
   /** Adds a unary method. */

@@ -1,17 +1,12 @@
 package io.metastore.app.grpc;
 
 import com.google.protobuf.Message;
-import io.grpc.Grpc;
 import io.grpc.ServerCall;
 import io.metastore.api.memory.MemoryPool;
-import io.metastore.app.port.Disconnection;
 import io.metastore.core.reply.OpenResponse;
 import io.metastore.core.task.TaskScope;
-import io.metastore.protocol.logging.LogLine;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Delivery of an open response: as a message if it is whole, and by a {@link Transfer} otherwise.
@@ -21,22 +16,27 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe.
  */
 final class OpenDelivery<R extends Message> implements UnaryMethod.Delivery<OpenResponse<R>> {
-  private static final Logger LOG = LoggerFactory.getLogger(OpenDelivery.class);
-
   private final ServedMethod method;
   private final ServerCall<?, R> call;
   private final MessageDelivery<R> messages;
   private final TaskScope transfers;
+  private final Recipient recipient;
   // The writer of each of the next fields reads ended afterwards, and ended() does the reverse.
   private volatile @Nullable CompletableFuture<OpenResponse<R>> pending;
   private volatile @Nullable Transfer transfer;
   private volatile boolean ended;
 
-  OpenDelivery(ServedMethod method, ServerCall<?, R> call, MemoryPool unsent, TaskScope transfers) {
+  OpenDelivery(
+      ServedMethod method,
+      ServerCall<?, R> call,
+      MemoryPool unsent,
+      TaskScope transfers,
+      Recipient recipient) {
     this.method = method;
     this.call = call;
     this.messages = new MessageDelivery<>(method, call, unsent);
     this.transfers = transfers;
+    this.recipient = recipient;
   }
 
   @Override
@@ -58,7 +58,11 @@ final class OpenDelivery<R extends Message> implements UnaryMethod.Delivery<Open
       response.close();
       return;
     }
-    response.onDrop(this::disconnect);
+    recipient.hold(response.heldBytes());
+    if (ended) {
+      recipient.hold(0);
+    }
+    response.onDrop(this::shed);
     if (response.isWhole()) {
       messages.sendAdmitted(response.outline());
       return;
@@ -71,15 +75,9 @@ final class OpenDelivery<R extends Message> implements UnaryMethod.Delivery<Open
     transfers.fork("transfer", started::run);
   }
 
-  /** Closes the connection, because nothing else frees what is queued for a stalled client. */
-  private void disconnect() {
-    Runnable connection = call.getAttributes().get(Disconnection.KEY);
-    if (connection != null && !ended) {
-      LogLine.warn(LOG)
-          .addKeyValue("client", call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR))
-          .addKeyValue("method", method.name())
-          .log("client disconnected, because it did not read its reply in time");
-      connection.run();
+  private void shed() {
+    if (!ended) {
+      recipient.shed();
     }
   }
 
@@ -94,6 +92,7 @@ final class OpenDelivery<R extends Message> implements UnaryMethod.Delivery<Open
   @Override
   public void ended() {
     ended = true;
+    recipient.hold(0);
     messages.ended();
     Transfer running = transfer;
     if (running != null) {

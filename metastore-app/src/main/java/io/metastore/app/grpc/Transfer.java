@@ -65,12 +65,13 @@ final class Transfer implements Backpressure {
     response.close();
     Status status =
         cause == null || cancelled ? Status.CANCELLED : Statuses.of(cause, method.name());
-    // Never UNAVAILABLE, after which a client would repeat a write that was executed.
-    method.close(
-        call,
-        status.getCode() == Status.Code.UNAVAILABLE
-            ? Status.CANCELLED.withDescription(status.getDescription())
-            : status);
+    // After either code, etcd's Go client may repeat a write that was executed.
+    if (status.getCode() == Status.Code.UNAVAILABLE || status.getCode() == Status.Code.CANCELLED) {
+      boolean harmless = cancelled || call.isCancelled() || Recipient.mayRepeat(method.name());
+      status =
+          (harmless ? Status.CANCELLED : Status.INTERNAL).withDescription(status.getDescription());
+    }
+    method.close(call, status);
   }
 
   @Override

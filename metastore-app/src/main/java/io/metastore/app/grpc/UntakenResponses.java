@@ -3,23 +3,23 @@ package io.metastore.app.grpc;
 import com.google.protobuf.MessageLite;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.metastore.api.memory.MemoryPool;
-import io.metastore.app.port.Disconnection;
+import io.metastore.app.account.Account;
+import io.metastore.core.reply.CallerQueue;
 import io.metastore.core.task.ScopeTimer;
-import io.metastore.protocol.logging.LogLine;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,9 +28,9 @@ import org.slf4j.LoggerFactory;
  * Limit for the responses of streams that clients have not taken yet. A stream sends no more while
  * its client does not take the last response, but a client can open any number of streams.
  *
- * <p>At the limit, no stream is ready to send until others have taken their responses. Clients that
- * take none for some seconds are then disconnected. So those who read wait no longer than that,
- * however many others do not. Watches continue on their clients' next connections.
+ * <p>The more a caller holds, the earlier its streams pause, so it leaves room for the others.
+ * Paused callers continue in rotation. While a stream is paused, streams whose clients have taken
+ * no byte for some seconds are ended, first those of the caller that holds most.
  *
  * <p>Thread-safe. The methods whose calls pass through it must expect {@code onReady} on any
  * thread.
@@ -38,35 +38,46 @@ import org.slf4j.LoggerFactory;
 final class UntakenResponses implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(UntakenResponses.class);
 
-  /** Time for taking a response, when its memory is needed. */
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+  /** Number of checks within which a client must take a byte, when its memory is needed. */
+  static final int IDLE_CHECKS_MAX = 5;
+
+  /**
+   * A caller leaves free this fraction of what it holds. Alone, it gets four fifths of the pool.
+   */
+  private static final int SPARED_DIVISOR = 4;
 
   // Changed under the lock.
   private final MemoryPool pool;
+  private final BiFunction<ServerCall<?, ?>, Metadata, Account> accounts;
   private final Executor later;
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, like the fields below: calls whose clients have not taken the last response.
   private final Set<Call<?, ?>> untaken = new HashSet<>();
-  // Calls that may send when there is room, in the order of their arrival.
-  private final SequencedSet<Call<?, ?>> held = new LinkedHashSet<>();
+  // Calls that may send when there is room.
+  private final CallerQueue<Call<?, ?>> held = new CallerQueue<>(call -> call.client.caller());
   private boolean waking;
   private boolean checking;
 
   /** Returns a limit whose checks end with a timer. */
-  static UntakenResponses of(MemoryPool pool, ScopeTimer timer) {
+  static UntakenResponses of(MemoryPool pool, Callers callers, ScopeTimer timer) {
     return new UntakenResponses(
         pool,
+        callers::account,
         check -> {
-          var unused = timer.delay(PATIENCE).thenRun(check);
+          var unused = timer.delay(CHECK_INTERVAL).thenRun(check);
         });
   }
 
   /**
    * Creates a limit.
    *
-   * @param later runs a task when clients have had enough time to take a response
+   * @param later runs a task after the interval between two checks
    */
-  UntakenResponses(MemoryPool pool, Executor later) {
+  UntakenResponses(
+      MemoryPool pool, BiFunction<ServerCall<?, ?>, Metadata, Account> accounts, Executor later) {
+    this.accounts = accounts;
     this.pool = pool;
     this.later = later;
   }
@@ -77,7 +88,7 @@ final class UntakenResponses implements ServerInterceptor {
     if (call.getMethodDescriptor().getType().serverSendsOneMessage()) {
       return next.startCall(call, headers); // MessageDelivery counts its reply
     }
-    Call<Q, R> counted = new Call<>(call);
+    Call<Q, R> counted = new Call<>(call, new Recipient(call, accounts.apply(call, headers)));
     ServerCall.Listener<Q> listener = next.startCall(counted, headers);
     counted.ready = listener::onReady;
     return new SimpleForwardingServerCallListener<>(listener) {
@@ -103,19 +114,22 @@ final class UntakenResponses implements ServerInterceptor {
 
   /** Call of a stream. */
   private final class Call<Q, R> extends SimpleForwardingServerCall<Q, R> {
+    private final Recipient client;
     // Set before the first request arrives, and therefore before the first response.
     private Runnable ready = () -> {};
-    // Guarded by lock: bytes that the client has not taken, and whether it had time to.
-    private long size;
-    private boolean late;
+    // Guarded by lock, like the field below.
+    private int idleChecks;
+    // What the caller held at the last check. A sort needs a number that does not change.
+    private long callerBytes;
 
-    Call(ServerCall<Q, R> call) {
+    Call(ServerCall<Q, R> call, Recipient client) {
       super(call);
+      this.client = client;
     }
 
     @Override
     public boolean isReady() {
-      return super.isReady() && (pool.hasRoom(1) || hasRoom(this));
+      return super.isReady() && (fits() || hasRoom(this));
     }
 
     @Override
@@ -130,24 +144,17 @@ final class UntakenResponses implements ServerInterceptor {
       }
     }
 
-    void disconnect() {
-      Runnable connection = getAttributes().get(Disconnection.KEY);
-      if (connection != null) {
-        LogLine.warn(LOG)
-            .addKeyValue("client", getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR))
-            .addKeyValue("method", getMethodDescriptor().getFullMethodName())
-            .log(
-                "client disconnected, because it does not read its responses and the server"
-                    + " needs their memory");
-        connection.run();
-      }
+    boolean fits() {
+      // The account also counts lists, which must not pause a stream while this pool is empty.
+      long own = Math.min(client.caller().responseBytes().get(), pool.bytes());
+      return pool.hasRoom(1 + own / SPARED_DIVISOR);
     }
   }
 
   private boolean hasRoom(Call<?, ?> call) {
     lock.lock();
     try {
-      if (pool.hasRoom(1)) {
+      if (call.fits()) {
         return true;
       }
       held.add(call);
@@ -165,8 +172,8 @@ final class UntakenResponses implements ServerInterceptor {
     lock.lock();
     try {
       untaken.add(call);
-      call.size += size;
-      call.late = false;
+      call.client.hold(call.client.heldBytes() + size);
+      call.idleChecks = 0;
       pool.add(size);
     } finally {
       lock.unlock();
@@ -187,8 +194,17 @@ final class UntakenResponses implements ServerInterceptor {
     lock.lock();
     try {
       untaken.remove(call);
-      pool.add(-call.size);
-      call.size = 0;
+      pool.add(-call.client.heldBytes());
+      call.client.hold(0);
+    } finally {
+      lock.unlock();
+    }
+    wake();
+  }
+
+  private void wake() {
+    lock.lock();
+    try {
       // One thread at a time wakes calls. Two senders could wait for the locks of each other's
       // calls.
       if (waking || held.isEmpty()) {
@@ -207,19 +223,20 @@ final class UntakenResponses implements ServerInterceptor {
     }
   }
 
-  /** Returns the first held call if there is room; otherwise null, which ends the waking. */
+  /** Returns the next held call that has room; otherwise null, which ends the waking. */
   private @Nullable Call<?, ?> nextToWake() {
     lock.lock();
     try {
-      waking = !held.isEmpty() && pool.hasRoom(1);
-      return waking ? held.removeFirst() : null;
+      Call<?, ?> next = pool.hasRoom(1) ? held.peek(Call::fits) : null;
+      waking = next != null && held.remove(next);
+      return next;
     } finally {
       lock.unlock();
     }
   }
 
-  /** Disconnects the clients that have taken nothing since the last check. */
   private void check() {
+    wake(); // other pools may have freed memory
     List<Call<?, ?>> late;
     lock.lock();
     try {
@@ -227,12 +244,30 @@ final class UntakenResponses implements ServerInterceptor {
       if (!checking) {
         return;
       }
-      late = untaken.stream().filter(call -> call.late).toList();
-      untaken.forEach(call -> call.late = true);
+      late = toShed();
     } finally {
       lock.unlock();
     }
-    late.forEach(Call::disconnect);
+    late.forEach(call -> call.client.shed());
     later.execute(this::check);
+  }
+
+  /** Returns stalled calls, as many as it takes to free half of the pool. */
+  private List<Call<?, ?>> toShed() {
+    List<Call<?, ?>> stalled = new ArrayList<>();
+    for (Call<?, ?> call : untaken) {
+      call.idleChecks = call.client.isStalled() ? call.idleChecks + 1 : 0;
+      call.callerBytes = call.client.caller().responseBytes().get();
+      if (call.idleChecks >= IDLE_CHECKS_MAX) {
+        stalled.add(call);
+      }
+    }
+    stalled.sort(Comparator.comparingLong(call -> -call.callerBytes));
+    long excess = pool.bytes() - pool.capacity() / 2;
+    int count = 0;
+    while (excess > 0 && count < stalled.size()) {
+      excess -= stalled.get(count++).client.heldBytes();
+    }
+    return stalled.subList(0, count);
   }
 }

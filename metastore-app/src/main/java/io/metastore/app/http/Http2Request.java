@@ -147,6 +147,16 @@ final class Http2Request implements Responder {
     return ctx.executor();
   }
 
+  @Override
+  public ChannelHandlerContext ctx() {
+    return ctx;
+  }
+
+  @Override
+  public long progress(long ofSocket) {
+    return connection.progress(stream, ofSocket);
+  }
+
   /** Does nothing, because a connection with HTTP/2 always reads. */
   @Override
   public void watchClient() {}

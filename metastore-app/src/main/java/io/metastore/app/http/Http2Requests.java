@@ -7,6 +7,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
@@ -18,6 +19,7 @@ import io.netty.util.AsciiString;
 import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.collection.IntObjectMap;
 import io.netty.util.concurrent.Future;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +55,10 @@ final class Http2Requests extends Http2FrameListenerDecorator {
   private final IntObjectMap<Http2Request> requests = new IntObjectHashMap<>();
   private final Reservation bodyMemory;
   private final Reservation openMemory;
+  // Number of the window updates of a stream, or of the connection.
+  private final Http2Connection.PropertyKey updates;
+  // Stream whose headers gRPC is reading, or 0.
+  private int startingStream;
   private long bodyBytes;
   private long openBytes;
   private int newestStream;
@@ -73,6 +79,7 @@ final class Http2Requests extends Http2FrameListenerDecorator {
     this.http2 = http2;
     this.servesGrpc = servesGrpc;
     this.firstCall = firstCall;
+    this.updates = http2.connection().newKey();
     this.bodyMemory = owner.input().reservation();
     this.openMemory = owner.openRequests().reservation();
   }
@@ -115,7 +122,64 @@ final class Http2Requests extends Http2FrameListenerDecorator {
         return;
       }
     }
+    startingStream = streamId;
     listener.onHeadersRead(ctx, streamId, headers, dependency, weight, exclusive, padding, last);
+    startingStream = 0;
+  }
+
+  Outlet outletOfStartingCall() {
+    if (startingStream == 0) {
+      throw new IllegalStateException("no call is starting; the last stream was " + newestStream);
+    }
+    Http2Stream stream = http2.connection().stream(startingStream);
+    return new Outlet(
+        channel,
+        new Outlet.Wire() {
+          @Override
+          public long progress(long ofSocket) {
+            return Http2Requests.this.progress(stream, ofSocket);
+          }
+
+          @Override
+          public void reset(boolean repeatable) {
+            // After CANCEL, etcd's Go client repeats any request, even a write, and gives up a
+            // watch. After INTERNAL_ERROR it repeats no request, and resumes a watch.
+            resetCall(stream, repeatable ? Http2Error.CANCEL : Http2Error.INTERNAL_ERROR);
+          }
+        });
+  }
+
+  private void resetCall(Http2Stream stream, Http2Error reason) {
+    ChannelHandlerContext ctx = channel.pipeline().context(http2);
+    if (ctx != null && stream.state() != Http2Stream.State.CLOSED) {
+      try {
+        listener.onRstStreamRead(ctx, stream.id(), reason.code()); // gRPC cancels the call
+        reset(ctx, stream, reason);
+      } catch (Http2Exception e) {
+        http2.onError(ctx, false, e);
+      }
+    }
+  }
+
+  @Override
+  public void onWindowUpdateRead(ChannelHandlerContext ctx, int streamId, int increment)
+      throws Http2Exception {
+    Http2Stream stream = http2.connection().stream(streamId);
+    if (stream != null) {
+      stream.setProperty(updates, updatesOf(stream) + 1);
+    }
+    listener.onWindowUpdateRead(ctx, streamId, increment);
+  }
+
+  private long updatesOf(Http2Stream stream) {
+    return Objects.requireNonNullElse(stream.<Long>getProperty(updates), 0L);
+  }
+
+  /** A stream with an open window waits only for its connection, whose progress then counts. */
+  long progress(Http2Stream stream, long ofSocket) {
+    int window = http2.encoder().flowController().windowSize(stream);
+    long shared = window > 0 ? ofSocket + updatesOf(http2.connection().connectionStream()) : 0;
+    return updatesOf(stream) + shared - window;
   }
 
   private static boolean isGrpc(@Nullable CharSequence contentType) {

@@ -17,6 +17,7 @@ import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import jdk.net.ExtendedSocketOptions;
 
 /** HTTP of a port in both versions: its endpoint, limits and connections. Thread-safe. */
@@ -115,10 +116,13 @@ public final class HttpConnections {
    * @param http2 gRPC's handler of the connection
    * @param servesGrpc false if the connection is for HTTP only, so that no call keeps it open
    * @param firstCall runs at the first gRPC call, if the connection serves gRPC
+   * @return the source of the outlet of the gRPC call that is starting
    */
-  public void configure(
+  public Supplier<Outlet> configure(
       Channel channel, Http2ConnectionHandler http2, boolean servesGrpc, Runnable firstCall) {
-    new Http2Requests(this, channel, http2, servesGrpc, firstCall).install();
+    Http2Requests requests = new Http2Requests(this, channel, http2, servesGrpc, firstCall);
+    requests.install();
+    return requests::outletOfStartingCall;
   }
 
   /** Adds a connection and configures it for HTTP/1.1. Called on its event loop. */

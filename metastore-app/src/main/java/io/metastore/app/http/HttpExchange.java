@@ -240,6 +240,23 @@ public final class HttpExchange {
     responder.executor().execute(() -> end(false));
   }
 
+  /** Returns a new outlet for the response. Any thread may call this. */
+  public Outlet outlet() {
+    return new Outlet(
+        responder.ctx().channel(),
+        new Outlet.Wire() {
+          @Override
+          public long progress(long ofSocket) {
+            return responder.progress(ofSocket);
+          }
+
+          @Override
+          public void reset(boolean repeatable) {
+            end(false);
+          }
+        });
+  }
+
   /** Ends the exchange, unless it has ended. */
   void end(boolean complete) {
     if (!ended) {

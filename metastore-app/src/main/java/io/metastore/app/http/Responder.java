@@ -1,6 +1,7 @@
 package io.metastore.app.http;
 
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.util.concurrent.EventExecutor;
 
@@ -11,6 +12,14 @@ import io.netty.util.concurrent.EventExecutor;
 sealed interface Responder permits Http1Responder, Http2Request {
   /** Returns the event loop of the connection. */
   EventExecutor executor();
+
+  /** Returns the context of the connection. Any thread may call this. */
+  ChannelHandlerContext ctx();
+
+  /** See {@link Outlet.Wire#progress}. */
+  default long progress(long ofSocket) {
+    return ofSocket;
+  }
 
   /** Makes sure that the exchange ends when the client leaves. */
   void watchClient();

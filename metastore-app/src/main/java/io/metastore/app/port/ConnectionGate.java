@@ -1,6 +1,7 @@
 package io.metastore.app.port;
 
 import io.metastore.api.memory.MemoryPool;
+import io.metastore.app.http.Disconnection;
 import io.metastore.protocol.logging.LogLine;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler.Sharable;

@@ -1,5 +1,6 @@
 package io.metastore.app.port;
 
+import io.metastore.app.http.Disconnection;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;

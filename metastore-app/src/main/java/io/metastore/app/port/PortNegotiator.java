@@ -13,6 +13,7 @@ import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.InternalWriteBufferingAndExceptionHandlerUtils;
 import io.metastore.app.auth.CertificateUser;
 import io.metastore.app.http.HttpConnections;
+import io.metastore.app.http.Outlet;
 import io.metastore.protocol.logging.LogLine;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -166,7 +167,8 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
     private void useHttp2(ChannelHandlerContext ctx) {
       Attributes.Builder attributes = attributes(ctx);
       Runnable firstCall = clients.prepare(ctx.channel(), attributes);
-      http.configure(ctx.channel(), grpc, servesGrpc && !reserved, firstCall);
+      attributes.set(
+          Outlet.KEY, http.configure(ctx.channel(), grpc, servesGrpc && !reserved, firstCall));
       ChannelPipeline pipeline = ctx.pipeline();
       pipeline.addAfter(ctx.name(), null, InternalProtocolNegotiators.grpcNegotiationHandler(grpc));
       pipeline.addAfter(ctx.name(), null, new DataFrameCopier());
@@ -184,7 +186,6 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
           Attributes.newBuilder()
               .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, ctx.channel().localAddress())
               .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, ctx.channel().remoteAddress())
-              .set(Disconnection.KEY, () -> Disconnection.close(ctx.channel()))
               .set(WriteQueueFlush.KEY, WriteQueueFlush.of(grpc))
               .set(GrpcAttributes.ATTR_SECURITY_LEVEL, SecurityLevel.NONE);
       if (security != null) {

@@ -1,5 +1,6 @@
 package io.metastore.app.port;
 
+import io.metastore.app.http.Disconnection;
 import io.metastore.core.task.ThreadPool;
 import io.metastore.core.tls.CertificateNames;
 import io.metastore.core.tls.TlsConnection;

@@ -19,7 +19,7 @@ import io.metastore.app.http.HttpExchange;
 import io.metastore.app.http.HttpListener;
 import io.metastore.app.http.HttpReply;
 import io.metastore.app.http.HttpStream;
-import io.metastore.app.port.Disconnection;
+import io.metastore.app.http.Outlet;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.reply.OpenResponse;
 import io.metastore.core.task.Failures;
@@ -205,7 +205,7 @@ final class ApiRequest implements HttpListener {
     Attributes.Builder attributes =
         Attributes.newBuilder()
             .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, client.address())
-            .set(Disconnection.KEY, exchange::abort);
+            .set(Outlet.KEY, exchange::outlet);
     if (restoredRevision != 0) {
       attributes.set(AuditedRequest.RESTORED, restoredRevision);
     }

@@ -211,7 +211,7 @@ final class BacklogIT {
   }
 
   @Test
-  void clientsThatTakeNoEventsAreDisconnected() {
+  void streamsThatTakeNoEventsAreEnded() {
     Member member = leader();
     ManagedChannel idle = member.connect();
     ManagedChannel channel = member.connect();
@@ -230,13 +230,11 @@ final class BacklogIT {
         // Requests no message, so that the events stay in the server.
       }
       await(
-          "the client is disconnected",
+          "a stream is ended",
           () -> {
             ListenableFuture<PutResponse> answer = putLarge(channel, 1).getFirst();
             await("writes continue", answer::isDone);
-            return member
-                .log()
-                .contains("client disconnected, because it does not read its responses");
+            return member.log().contains("did not read the response in time");
           });
     } finally {
       calls.forEach(call -> call.cancel("the test ends", null));

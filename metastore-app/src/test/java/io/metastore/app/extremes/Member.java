@@ -119,10 +119,10 @@ final class Member implements AutoCloseable {
     }
   }
 
-  /** Returns true if the member has a documented reason to close connections. */
+  /** Returns true if the member has a documented reason to end calls or connections. */
   boolean mayDisconnect() throws IOException {
     return restarted
-        || process.errors().indexOf("client disconnected", oldLogChars) >= 0
+        || process.errors().indexOf("call ended, because", oldLogChars) >= 0
         || refusesConnections();
   }
 

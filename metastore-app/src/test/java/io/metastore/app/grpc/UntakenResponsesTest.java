@@ -11,10 +11,14 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.metastore.api.memory.MemoryPool;
+import io.metastore.app.account.Account;
+import io.metastore.app.account.Accounts;
+import io.metastore.app.account.CallOrigin;
 import io.metastore.app.grpc.stub.MaintenanceGrpc;
-import io.metastore.app.port.Disconnection;
+import io.metastore.app.http.Outlet;
 import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.SnapshotResponse;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -30,11 +34,18 @@ class UntakenResponsesTest {
       SnapshotResponse.newBuilder().setBlob(ByteString.copyFrom(new byte[BYTES_MAX])).build();
 
   private final Queue<Runnable> later = new ArrayDeque<>();
+  private final Accounts accounts = new Accounts();
+  private final EmbeddedChannel channel = new EmbeddedChannel();
+  private int callers;
   private final UntakenResponses untaken =
-      new UntakenResponses(MemoryPool.of(BYTES_MAX), later::add);
+      new UntakenResponses(
+          MemoryPool.of(BYTES_MAX), (call, headers) -> ((Stream) call).account, later::add);
 
   /** Stream whose client takes a response when the test says so. */
-  private final class Stream extends ServerCall<SnapshotRequest, SnapshotResponse> {
+  private final class Stream extends ServerCall<SnapshotRequest, SnapshotResponse>
+      implements Outlet.Wire {
+    private final Account account;
+    private long bytesRead;
     private final ServerCall.Listener<SnapshotRequest> transport;
     private ServerCall<SnapshotRequest, SnapshotResponse> served = this;
     private boolean full;
@@ -43,6 +54,11 @@ class UntakenResponsesTest {
     private Runnable whenReady = () -> {};
 
     Stream() {
+      this(accounts.of(new CallOrigin(null, "", ++callers)));
+    }
+
+    Stream(Account account) {
+      this.account = account;
       transport =
           untaken.interceptCall(
               this,
@@ -57,6 +73,23 @@ class UntakenResponsesTest {
                   }
                 };
               });
+    }
+
+    Stream holding(int bytes) {
+      served.sendMessage(
+          SnapshotResponse.newBuilder().setBlob(ByteString.copyFrom(new byte[bytes])).build());
+      return this;
+    }
+
+    @Override
+    public long progress(long ofSocket) {
+      return bytesRead;
+    }
+
+    @Override
+    public void reset(boolean repeatable) {
+      assertFalse(repeatable, "etcd's client would give up a watch");
+      disconnect();
     }
 
     void take() {
@@ -81,7 +114,7 @@ class UntakenResponsesTest {
 
     @Override
     public Attributes getAttributes() {
-      return Attributes.newBuilder().set(Disconnection.KEY, this::disconnect).build();
+      return Attributes.newBuilder().set(Outlet.KEY, () -> new Outlet(channel, this)).build();
     }
 
     private void disconnect() {
@@ -106,6 +139,51 @@ class UntakenResponsesTest {
 
   private void passTime() {
     later.remove().run();
+    channel.runPendingTasks();
+  }
+
+  private void passPatience() {
+    for (int i = 0; i < UntakenResponses.IDLE_CHECKS_MAX; i++) {
+      passTime();
+    }
+  }
+
+  @Test
+  void aClientThatReadsSlowlyKeepsItsStream() {
+    Stream slow = new Stream().holding(BYTES_MAX);
+    assertFalse(new Stream().served.isReady());
+    for (int i = 0; i < 100; i++) {
+      slow.bytesRead += i % 3 == 0 ? 1 : 0;
+      passTime();
+    }
+    assertFalse(slow.disconnected);
+  }
+
+  @Test
+  void theCallerThatHoldsMostPausesAndIsShedFirst() {
+    Stream modest = new Stream().holding(50);
+    Stream greedy = new Stream().holding(800);
+    assertFalse(new Stream(greedy.account).served.isReady());
+    assertTrue(new Stream(modest.account).served.isReady());
+    passPatience();
+    passTime();
+    assertTrue(greedy.disconnected);
+    assertFalse(modest.disconnected);
+    assertEquals(0, greedy.account.responseBytes().get());
+  }
+
+  @Test
+  void pausedCallersContinueInRotation() {
+    Stream greedy = new Stream().holding(BYTES_MAX);
+    List<Stream> waiting =
+        List.of(new Stream(greedy.account), new Stream(greedy.account), new Stream());
+    for (Stream stream : waiting) {
+      stream.whenReady = () -> stream.served.sendMessage(LARGE);
+      assertFalse(stream.served.isReady());
+    }
+    greedy.take();
+    waiting.getFirst().disconnect();
+    assertEquals(List.of(1, 0, 1), waiting.stream().map(stream -> stream.timesReady).toList());
   }
 
   @Test
@@ -122,13 +200,13 @@ class UntakenResponsesTest {
   }
 
   @Test
-  void whoTakesNothingIsDisconnectedWhenOthersWait() {
+  void whoTakesNothingLosesItsStreamWhenOthersWait() {
     Stream idle = new Stream();
     Stream other = new Stream();
     idle.served.sendMessage(LARGE);
     assertTrue(later.isEmpty(), "the memory is not needed");
     assertFalse(other.served.isReady());
-    passTime();
+    passPatience();
     assertFalse(idle.disconnected, "it may just have begun to take it");
     passTime();
     assertTrue(idle.disconnected);

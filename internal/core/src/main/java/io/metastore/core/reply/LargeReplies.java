@@ -9,10 +9,11 @@ import io.metastore.api.memory.Reservation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.SequencedSet;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -23,7 +24,8 @@ import java.util.concurrent.locks.ReentrantLock;
  *
  * <p>There are two kinds of memory. Records that stay in memory take theirs without waiting; if
  * there is none, they are read later. A reply with records to be read later waits for a turn, which
- * stands for the buffers of its transfer. Turns are given in the order of arrival.
+ * stands for the buffers of its transfer. Callers get turns in rotation, and a caller that has some
+ * leaves room for the others.
  *
  * <p>Thread-safe; no method blocks.
  */
@@ -34,7 +36,7 @@ public final class LargeReplies implements AutoCloseable {
   /** Size of the largest reply. A gRPC message and its prefix must be shorter than 2 GiB. */
   static final int REPLY_BYTES_MAX = Integer.MAX_VALUE - (64 << 10);
 
-  /** Time for a reader to ask for the next piece, or to finish. */
+  /** Time for a reader to take another byte. */
   static final int IDLE_TICKS_MAX = 30;
 
   /** The same time while another reply waits for the reader's turn. */
@@ -91,7 +93,8 @@ public final class LargeReplies implements AutoCloseable {
   private final Limits limits;
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, like the fields below.
-  private final SequencedSet<Claim> waiting = new LinkedHashSet<>();
+  private final CallerQueue<Claim> waiting = new CallerQueue<>(claim -> claim.caller);
+  private final Map<Object, Long> turnBytesOfCallers = new HashMap<>();
   // Claims that have a turn, or whose replies are with their readers.
   private final Set<Claim> holding = new HashSet<>();
   // Written under the lock.
@@ -108,8 +111,8 @@ public final class LargeReplies implements AutoCloseable {
   }
 
   /** Returns the collector for a new reply. The caller must close it, or its response. */
-  public ReplyCollector collector() {
-    return new ReplyCollector(this);
+  public ReplyCollector collector(ReplyReader reader) {
+    return new ReplyCollector(this, reader);
   }
 
   /** Returns the memory for a reply that is built as one message. The caller must close it. */
@@ -149,11 +152,14 @@ public final class LargeReplies implements AutoCloseable {
       holding.forEach(Claim::tick);
       reading = holding.stream().filter(Claim::hasTurn).toList();
       holding.stream().filter(Claim::isLate).forEach(late::add);
-      long needed = waiting.size() - late.stream().filter(Claim::hasTurn).count();
+      long needed = waiting.all().size() - late.stream().filter(Claim::hasTurn).count();
       holding.stream()
           .filter(claim -> claim.hasTurn() && !claim.isLate())
           .filter(claim -> claim.idleTicks >= NEEDED_IDLE_TICKS_MAX)
-          .sorted(Comparator.comparingInt(claim -> -claim.idleTicks))
+          .sorted(
+              Comparator.comparingLong(Claim::callerBytes)
+                  .thenComparingInt(claim -> claim.idleTicks)
+                  .reversed())
           .limit(Math.max(0, needed))
           .forEach(late::add);
     } finally {
@@ -170,7 +176,7 @@ public final class LargeReplies implements AutoCloseable {
     lock.lock();
     try {
       closed = true;
-      all.addAll(waiting);
+      all.addAll(waiting.all());
       all.addAll(holding);
     } finally {
       lock.unlock();
@@ -188,9 +194,12 @@ public final class LargeReplies implements AutoCloseable {
     List<Claim> given = new ArrayList<>();
     lock.lock();
     try {
-      while (!waiting.isEmpty() && takeTurn(waiting.getFirst().wanted)) {
-        Claim first = waiting.removeFirst();
+      for (Claim first = waiting.peek(Claim::leavesRoom);
+          first != null && takeTurn(first.wanted);
+          first = waiting.peek(Claim::leavesRoom)) {
+        waiting.remove(first);
         first.given = first.wanted;
+        turnBytesOfCallers.merge(first.caller, first.given, Long::sum);
         holding.add(first);
         given.add(first);
       }
@@ -211,6 +220,7 @@ public final class LargeReplies implements AutoCloseable {
 
   /** Memory and time of one reply. One thread at a time calls it, except where a method says so. */
   final class Claim {
+    private final ReplyReader reader;
     private final Runnable drop;
     private final Runnable pause;
     // Written under the lock.
@@ -221,6 +231,7 @@ public final class LargeReplies implements AutoCloseable {
     private volatile boolean withReader;
     private volatile boolean progressed;
     // Guarded by lock, like the fields below.
+    private Object caller = this;
     private long wanted;
     private long given;
     private int idleTicks;
@@ -232,7 +243,8 @@ public final class LargeReplies implements AutoCloseable {
      * @param drop ends the reply; called on any thread
      * @param pause closes the cursors of the reply; called on any thread
      */
-    Claim(Runnable drop, Runnable pause) {
+    Claim(ReplyReader reader, Runnable drop, Runnable pause) {
+      this.reader = reader;
       this.pause = pause;
       this.drop = drop;
     }
@@ -269,17 +281,33 @@ public final class LargeReplies implements AutoCloseable {
         wanted = bytes;
         turn = new CompletableFuture<>();
         if (holding.remove(this)) {
-          limits.turns().add(-given);
-          given = 0;
+          returnTurn();
           waiting.addFirst(this);
         } else {
-          waiting.addLast(this);
+          caller = Objects.requireNonNullElse(reader.caller(), this);
+          waiting.add(this);
         }
       } finally {
         lock.unlock();
       }
       giveTurns();
       return turn;
+    }
+
+    private void returnTurn() {
+      limits.turns().add(-given);
+      turnBytesOfCallers.computeIfPresent(caller, (same, all) -> all == given ? null : all - given);
+      given = 0;
+    }
+
+    private long callerBytes() {
+      return turnBytesOfCallers.getOrDefault(caller, 0L);
+    }
+
+    /** A further turn must leave free a quarter of what its caller has, and at least one turn. */
+    private boolean leavesRoom() {
+      long spared = Math.max(ReplyCollector.TURN_BYTES, callerBytes() / 4);
+      return callerBytes() == 0 || limits.turns().hasRoom(wanted + spared);
     }
 
     /** Starts the reader's time, if the reply holds memory. */
@@ -303,7 +331,7 @@ public final class LargeReplies implements AutoCloseable {
     }
 
     private void tick() {
-      idleTicks = withReader && !progressed ? idleTicks + 1 : 0;
+      idleTicks = withReader && !progressed && reader.isStalled() ? idleTicks + 1 : 0;
       progressed = false;
       if (withReader) {
         ticks++;
@@ -330,8 +358,7 @@ public final class LargeReplies implements AutoCloseable {
       try {
         waited = waiting.remove(this);
         holding.remove(this);
-        limits.turns().add(-given);
-        given = 0;
+        returnTurn();
       } finally {
         lock.unlock();
       }

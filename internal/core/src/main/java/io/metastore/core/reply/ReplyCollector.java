@@ -9,6 +9,7 @@ import io.metastore.core.message.RangeRequest.SortOrder;
 import io.metastore.core.message.RangeRequest.SortTarget;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.ResponseHeader;
+import io.metastore.core.mvcc.KeyRanges;
 import io.metastore.core.mvcc.ReadState;
 import io.metastore.core.mvcc.range.RangeCollector;
 import io.metastore.core.mvcc.range.RangeReader;
@@ -61,9 +62,9 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
   // The list that was read last.
   private @Nullable DeferredList reading;
 
-  ReplyCollector(LargeReplies replies) {
+  ReplyCollector(LargeReplies replies, ReplyReader reader) {
     this.replies = replies;
-    this.claim = replies.new Claim(this::drop, this::pause);
+    this.claim = replies.new Claim(reader, this::drop, this::pause);
   }
 
   @Override
@@ -154,7 +155,7 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
   /** Returns true for a sort with too many records, which the first of them would cost in vain. */
   private static boolean isLongSort(ReadState state, RangeRequest request) {
     long recordsMax = INLINE_BYTES_MAX / ReplyLimit.OBJECT_OVERHEAD_BYTES;
-    if (!sorts(request) || filters(request)) {
+    if (!sorts(request) || KeyRanges.filters(request)) {
       return false;
     }
     if (request.getLimit() > 0 && request.getLimit() <= recordsMax) {
@@ -168,14 +169,9 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
 
   /** Returns true if the rest of a range is the range from the next key on. */
   private static boolean canContinue(RangeRequest request) {
-    return !sorts(request) && request.getSortOrder() != SortOrder.DESCEND && !filters(request);
-  }
-
-  private static boolean filters(RangeRequest request) {
-    return request.getMinModRevision() != 0
-        || request.getMaxModRevision() != 0
-        || request.getMinCreateRevision() != 0
-        || request.getMaxCreateRevision() != 0;
+    return !sorts(request)
+        && request.getSortOrder() != SortOrder.DESCEND
+        && !KeyRanges.filters(request);
   }
 
   /**

@@ -1,0 +1,115 @@
+package io.metastore.core;
+
+import static io.metastore.core.StoreRig.TIMEOUT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.metastore.api.memory.MemoryPool;
+import io.metastore.core.message.RangeRequest;
+import io.metastore.core.message.RangeResponse;
+import io.metastore.core.message.RequestOp;
+import io.metastore.core.message.TxnRequest;
+import io.metastore.core.reply.LargeReplies;
+import io.metastore.core.reply.OpenResponse;
+import io.metastore.core.reply.ReplyReader;
+import io.metastore.core.task.ThreadPool;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Lists that need the same threads, or the same four turns. */
+final class CompetingListsTest {
+  private static final int KEYS = 12;
+  private static final RangeRequest ALL = Texts.everything().setSerializable(true).build();
+
+  private record Reader(String caller, boolean isStalled) implements ReplyReader {}
+
+  private final MemoryPool turns = MemoryPool.of(16 << 20);
+  private final LargeReplies replies =
+      new LargeReplies(
+          Runnable::run,
+          new LargeReplies.Limits(MemoryPool.of(0), turns, MemoryPool.of(0), 0, 64 << 20));
+  private final StoreRig rig;
+  private final ReplicatedStore store;
+
+  CompetingListsTest(@TempDir Path directory) throws IOException {
+    rig = new StoreRig(directory);
+    store = rig.withLargeRequests(replies, 64 << 20);
+    for (int i = 0; i < KEYS; i++) {
+      var unused = rig.consensus.propose(Texts.put("k" + i, "v".repeat(100_000)), TIMEOUT);
+    }
+  }
+
+  @AfterEach
+  void close() {
+    replies.close();
+    assertEquals(0, turns.bytes());
+    rig.disk.awaitScans();
+    rig.close();
+  }
+
+  private CompletableFuture<OpenResponse<RangeResponse>> list(String caller, boolean stalled) {
+    return store.openRange(ALL, TIMEOUT, new Reader(caller, stalled));
+  }
+
+  @Test
+  void aCallerWithManyListsLeavesATurnToOthers() {
+    var greedy = Stream.generate(() -> list("greedy", false)).limit(6).toList();
+    var second = list("second", false);
+    assertTrue(second.isDone());
+    var third = list("third", false);
+    greedy.getFirst().join().close();
+    assertTrue(third.isDone());
+    second.join().close();
+    third.join().close();
+    assertTrue(greedy.get(3).isDone());
+  }
+
+  @Test
+  void onlyAClientThatTakesNoByteLosesItsReply() {
+    var dropped = new StringBuilder();
+    list("slow", false).join().onDrop(() -> dropped.append("slow"));
+    list("stalled", true).join().onDrop(() -> dropped.append("stalled"));
+    for (int i = 0; i < 100; i++) {
+      replies.tick();
+    }
+    assertEquals("stalled", dropped.toString());
+  }
+
+  @Test
+  void shortScansOvertakeALongOneWhichKeepsItsPlace() throws Exception {
+    RangeRequest few = ALL.toBuilder().setKey(ByteString.copyFromUtf8("k8")).build();
+    RangeRequest page = ALL.toBuilder().setLimit(1).build();
+    RangeRequest newest =
+        page.toBuilder()
+            .setSortTarget(RangeRequest.SortTarget.MOD)
+            .setSortOrder(RangeRequest.SortOrder.DESCEND)
+            .build();
+    TxnRequest txn =
+        TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestRange(few)).build();
+    CompletableFuture<Void> busy = new CompletableFuture<>();
+    try (ThreadPool scans = new ThreadPool("scan", 1, 10)) {
+      scans.execute(busy::join);
+      scans.execute(busy::join);
+      ReplicatedStore queued = rig.over(scans);
+      var longScan = queued.range(newest, TIMEOUT);
+      try {
+        assertEquals(2, queued.range(few, TIMEOUT).get(1, TimeUnit.MINUTES).getKvsCount());
+        assertTrue(queued.range(page, TIMEOUT).get(1, TimeUnit.MINUTES).getMore());
+        assertTrue(queued.txn(txn, TIMEOUT).get(1, TimeUnit.MINUTES).getSucceeded());
+        rig.disk.awaitScans();
+        assertFalse(longScan.isDone());
+      } finally {
+        busy.complete(null);
+      }
+      assertEquals(KEYS, longScan.get(1, TimeUnit.MINUTES).getCount());
+    }
+  }
+}

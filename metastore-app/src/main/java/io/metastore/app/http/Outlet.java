@@ -1,0 +1,99 @@
+package io.metastore.app.http;
+
+import io.grpc.Attributes;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOutboundBuffer;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+
+/**
+ * Way of one call's responses to its client: a stream of HTTP/2, or a connection with HTTP/1.1. It
+ * tells whether the client reads, and can end the call although unsent bytes are in the way.
+ *
+ * <p>Thread-safe; no method blocks.
+ */
+public final class Outlet {
+  /** Attribute of a call. Ask it while the call starts: gRPC names no stream later. */
+  public static final Attributes.Key<Supplier<Outlet>> KEY = Attributes.Key.create("outlet");
+
+  /** Number of looks in a row after which a socket that takes no byte counts as dead. */
+  private static final int STUCK_LOOKS_MAX = 3;
+
+  /** Part that depends on the protocol. The event loop calls it. */
+  public interface Wire {
+    /** Returns a number that changes when the client reads, given such a number for the socket. */
+    long progress(long ofSocket);
+
+    /** Ends the call, and frees its unsent bytes; see {@link Outlet#abort}. */
+    void reset(boolean repeatable);
+  }
+
+  private final Channel channel;
+  private final Wire wire;
+  private final AtomicBoolean stalled = new AtomicBoolean();
+  // The event loop owns the fields below, which are those of the last look.
+  private boolean looked;
+  private long socketProgress;
+  private long progress;
+  private int stuckLooks;
+
+  /** Creates the outlet of a call on a connection. */
+  public Outlet(Channel channel, Wire wire) {
+    this.channel = channel;
+    this.wire = wire;
+  }
+
+  /**
+   * Returns true if the last look at the call found no progress, and starts the next look. Call it
+   * about once a second. A look for which the event loop had no time is not the client's fault.
+   */
+  public boolean isStalled() {
+    boolean found = stalled.getAndSet(false);
+    onEventLoop(this::look);
+    return found;
+  }
+
+  private void look() {
+    long socket = socketProgress();
+    long now = wire.progress(socket);
+    stuckLooks = socket != 0 && socket == socketProgress ? stuckLooks + 1 : 0;
+    stalled.set(!looked || now == progress);
+    looked = true;
+    socketProgress = socket;
+    progress = now;
+  }
+
+  /** Returns a number for the next byte that the socket must take; 0 if there is none. */
+  private long socketProgress() {
+    ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
+    return unsent == null
+        ? 0
+        : System.identityHashCode(unsent.current()) + unsent.currentProgress();
+  }
+
+  /**
+   * Ends the call and frees its unsent bytes. The other calls of the connection go on, unless its
+   * socket takes no byte: only a close frees the buffers that wait for the socket.
+   *
+   * @param repeatable true if the client may send the same request again by itself
+   */
+  public void abort(boolean repeatable) {
+    onEventLoop(
+        () -> {
+          boolean dead = stuckLooks >= STUCK_LOOKS_MAX && socketProgress() == socketProgress;
+          wire.reset(repeatable);
+          if (dead) {
+            Disconnection.close(channel);
+          }
+        });
+  }
+
+  private void onEventLoop(Runnable task) {
+    try {
+      channel.eventLoop().execute(task);
+    } catch (RejectedExecutionException e) {
+      stalled.set(true); // The port has closed, and with it the connection.
+    }
+  }
+}

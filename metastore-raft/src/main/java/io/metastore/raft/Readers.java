@@ -2,6 +2,7 @@ package io.metastore.raft;
 
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.storage.StorageEngine;
+import io.metastore.core.ScanPool;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.hash.StoreHash;
 import io.metastore.core.message.HashKVResponse;
@@ -28,7 +29,7 @@ final class Readers implements AutoCloseable {
   /** The largest records of all threads of a pool for the disk fit this often into the budget. */
   private static final int DISK_SHARE = 4;
 
-  final ExecutorService scans;
+  final ThreadPool scans;
   final LargeReplies replies;
   final DiskReaders disk;
   private final ExecutorService lists;
@@ -50,7 +51,7 @@ final class Readers implements AutoCloseable {
         new DiskReaders(
             engine::hasSlowReads,
             diskPool(member + "/disk-get", threads),
-            diskPool(member + "/disk-scan", threads / 2),
+            new ScanPool(diskPool(member + "/disk-scan", threads / 2)),
             diskPool(member + "/short-scan", 1),
             diskPool(member + "/disk-drain", threads),
             threads);

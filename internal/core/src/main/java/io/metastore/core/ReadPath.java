@@ -87,18 +87,23 @@ final class ReadPath {
     if (views.isDistrusted()) {
       return distrusted(); // its read barrier would wait
     }
+    CallerTurn turn = CallerTurn.current();
     return request.getSerializable()
-        ? start(request, ranges)
-        : consensus.readBarrier().await(timeout).thenCompose(passed -> start(request, ranges));
+        ? start(turn, request, ranges)
+        : consensus
+            .readBarrier()
+            .await(timeout)
+            .thenCompose(passed -> start(turn, request, ranges));
   }
 
-  private CompletableFuture<RangeResponse> start(RangeRequest request, RangeCollector ranges) {
+  private CompletableFuture<RangeResponse> start(
+      CallerTurn turn, RangeRequest request, RangeCollector ranges) {
     Supplier<RangeResponse> read = () -> read(request, ranges);
     if (RangeReader.isSingleKey(request)) {
       return runGet(view -> isCached(view, request), read);
     }
     List<RangeRequest> one = List.of(request);
-    return scans.run(ScanThreads.isSmall(one, ranges), probe -> probe.fits(one), read);
+    return scans.run(turn, ScanThreads.isSmall(one, ranges), probe -> probe.fits(one), read);
   }
 
   private static boolean isCached(StorageView view, RangeRequest get) {
@@ -106,7 +111,8 @@ final class ReadPath {
     return get.getRevision() <= 0 && view.isCached(Keyspace.CURRENT, get.getKey().toByteArray());
   }
 
-  private CompletableFuture<TxnResponse> start(TxnRequest request, RangeCollector ranges) {
+  private CompletableFuture<TxnResponse> start(
+      CallerTurn turn, TxnRequest request, RangeCollector ranges) {
     List<RangeRequest> gets = Txns.reads(request);
     if (gets.size() <= TXN_GETS_MAX && gets.stream().allMatch(RangeReader::isSingleKey)) {
       // Clients check in this way whether they still hold a lock.
@@ -122,7 +128,7 @@ final class ReadPath {
                     branch ->
                         ScanThreads.isSmall(
                             branch.stream().map(RequestOp::getRequestRange).toList(), ranges));
-    return scans.run(small, probe -> probe.fits(gets), read);
+    return scans.run(turn, small, probe -> probe.fits(gets), read);
   }
 
   /** Runs a transaction that only reads, with a collector. The request must have been checked. */
@@ -130,9 +136,13 @@ final class ReadPath {
     if (views.isDistrusted()) {
       return distrusted();
     }
+    CallerTurn turn = CallerTurn.current();
     return Txns.isSerializable(request)
-        ? start(request, ranges)
-        : consensus.readBarrier().await(timeout).thenCompose(passed -> start(request, ranges));
+        ? start(turn, request, ranges)
+        : consensus
+            .readBarrier()
+            .await(timeout)
+            .thenCompose(passed -> start(turn, request, ranges));
   }
 
   /** Returns a collector that refuses a reply above the limit. */
@@ -350,7 +360,7 @@ final class ReadPath {
 
   /** Runs a read on the scan executor, or beside it if the read is short. */
   <R> CompletableFuture<R> runScan(Predicate<ScanProbe> isShort, Supplier<R> read) {
-    return scans.run(/* small= */ false, isShort, read);
+    return scans.run(CallerTurn.current(), /* small= */ false, isShort, read);
   }
 
   /** Runs a few seeks on threads that no client's scan occupies. */

@@ -47,15 +47,16 @@ record ScanThreads(PublishedViews views, Executor scans) {
    *
    * @param small true if it needs little memory, so that many may wait for a slow disk at a time
    */
-  <R> CompletableFuture<R> run(boolean small, Predicate<ScanProbe> isShort, Supplier<R> read) {
+  <R> CompletableFuture<R> run(
+      CallerTurn turn, boolean small, Predicate<ScanProbe> isShort, Supplier<R> read) {
     Executor usual = small && views.diskReaders().areNeeded() ? views.diskReaders().scans() : scans;
-    return usual instanceof ThreadPool pool
-            && (!pool.getQueue().isEmpty() || pool.getActiveCount() >= pool.getCorePoolSize())
-        ? ThreadPool.supply(read, work -> queueTwice(new Queued(work, isShort), pool))
+    return usual instanceof ScanPool pool && pool.isBusy()
+        ? ThreadPool.supply(
+            read, work -> queueTwice(turn.caller(), new Queued(work, isShort), pool))
         : ThreadPool.supply(read, usual);
   }
 
-  private void queueTwice(Queued scan, ThreadPool pool) {
+  private void queueTwice(Object caller, Queued scan, ScanPool pool) {
     // The thread that runs the scan clears this, so the other queue does not keep the reply.
     AtomicReference<@Nullable Queued> waiting = new AtomicReference<>(scan);
     Runnable once =
@@ -65,12 +66,13 @@ record ScanThreads(PublishedViews views, Executor scans) {
             taken.work().run();
           }
         };
-    pool.execute(once);
+    var entry = new ScanPool.WaitingScan(caller, once);
+    pool.add(entry);
     // If the probe fails or is refused, the scan stays queued and reports its own failure.
     var unused =
         ThreadPool.supply(
             () -> {
-              boolean overtakes = isShort(waiting.get()) && pool.remove(once);
+              boolean overtakes = isShort(waiting.get()) && pool.remove(entry);
               if (overtakes) {
                 once.run();
               }

@@ -17,7 +17,9 @@ import io.metastore.core.reply.ReplyReader;
 import io.metastore.core.task.ThreadPool;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -84,6 +86,25 @@ final class CompetingListsTest {
   }
 
   @Test
+  void callersGetTheirLongScansInRotation() {
+    List<String> order = new CopyOnWriteArrayList<>();
+    CompletableFuture<Void> busy = new CompletableFuture<>();
+    try (ThreadPool scans = new ThreadPool("scan", 1, 10)) {
+      scans.execute(busy::join);
+      scans.execute(busy::join);
+      ReplicatedStore queued = rig.over(new ScanPool(scans));
+      for (String caller : List.of("greedy", "greedy", "other")) {
+        var unused =
+            new CallerTurn(caller, () -> {})
+                .start(() -> queued.range(ALL, TIMEOUT))
+                .thenRun(() -> order.add(caller));
+      }
+      busy.complete(null);
+    }
+    assertEquals(List.of("greedy", "other", "greedy"), order);
+  }
+
+  @Test
   void shortScansOvertakeALongOneWhichKeepsItsPlace() throws Exception {
     RangeRequest few = ALL.toBuilder().setKey(ByteString.copyFromUtf8("k8")).build();
     RangeRequest page = ALL.toBuilder().setLimit(1).build();
@@ -98,7 +119,7 @@ final class CompetingListsTest {
     try (ThreadPool scans = new ThreadPool("scan", 1, 10)) {
       scans.execute(busy::join);
       scans.execute(busy::join);
-      ReplicatedStore queued = rig.over(scans);
+      ReplicatedStore queued = rig.over(new ScanPool(scans));
       var longScan = queued.range(newest, TIMEOUT);
       try {
         assertEquals(2, queued.range(few, TIMEOUT).get(1, TimeUnit.MINUTES).getKvsCount());

@@ -60,6 +60,11 @@ lines() { # label row figure digits [costs]
   done
 }
 
+flood_lines() { # row label
+  lines "$2 at a time: p99 of a quiet client's puts, ms" "$1" p99 0
+  lines "the same: the greedy client's requests per s" "$1" rate 0
+}
+
 row_lines() { # row
   local n=${1#*:} with=''
   if [[ $1 == tls-* ]]; then with='mutual TLS, '; fi
@@ -79,6 +84,9 @@ row_lines() { # row
     put | get) lines "$with$n clients only $(kind "$1"): per s" "$1" rate 0 costs ;;
     large) lines "${with}puts and gets of $((LARGE_SIZE / 1024)) KiB, $n at a time: per s" "$1" rate 0 costs ;;
     connect) lines "${with}connect, get and close, $n at a time: per s" "$1" rate 0 costs ;;
+    putflood) flood_lines "$1" "${with}beside $n puts of 100 KiB" ;;
+    smallflood) flood_lines "$1" "${with}beside $n small gets and puts" ;;
+    listflood) flood_lines "$1" "${with}beside $n lists of 20 MB" ;;
     start)
       lines "${with}from the start until all members are healthy, s" "$1" seconds 1 costs
       lines "the same: CPU time, s" "$1" cpu-seconds 1

@@ -17,6 +17,9 @@
 #     large:C          C clients that put and get values of LARGE_SIZE
 #     connect:C        C clients that connect, get and close
 #                    The other rows:
+#     putflood:C       50 puts per second beside a greedy client that sends C puts of 100 KiB at a time
+#     smallflood:C     the same beside C small gets and puts at a time
+#     listflood:C      the same beside C lists of 20 MB at a time
 #     start            from the start of a new cluster until all members are healthy
 #     kill, silent     the first put after SIGKILL or SIGSTOP of the leader
 #     stop             the longest pause of puts at SIGTERM of the leader
@@ -56,6 +59,8 @@ MEMBERS=${MEMBERS:-3}
 . "$(dirname "$0")/clusters.sh"
 # shellcheck source=tests/benchmarks/loads.sh
 . "$(dirname "$0")/loads.sh"
+# shellcheck source=tests/benchmarks/floods.sh
+. "$(dirname "$0")/floods.sh"
 # shellcheck source=tests/benchmarks/api-server.sh
 . "$(dirname "$0")/api-server.sh"
 # shellcheck source=tests/benchmarks/real-loads-table.sh
@@ -71,6 +76,7 @@ read -rd '' -a servers <<<"${SERVERS//,/ }" || true
 read -rd '' -a rows <<<"${ROWS//,/ }" || true
 read -rd '' -a warmup_loads <<<"${WARMUP_LOADS//,/ }" || true
 load_pattern='(random|mix|cas|put|get|large|connect):[1-9][0-9]*'
+flood_pattern='(put|small|list)flood:[1-9][0-9]*'
 proxy='' stage=''
 
 check_settings() {
@@ -88,7 +94,7 @@ check_settings() {
   [[ $MEMBERS -gt 1 || $TARGET != follower ]] || refuse "TARGET=follower needs at least 2 MEMBERS"
   [[ $ROUND_TRIP =~ ^[0-9]+m?s$ ]] || refuse "ROUND_TRIP must be a time such as 20ms, not '$ROUND_TRIP'"
   for row in "${rows[@]}"; do
-    [[ ${row#tls-} =~ ^((new-|far-)?$load_pattern|kube:[1-9][0-9]*|start|kill|silent|stop|idle)$ ]] ||
+    [[ ${row#tls-} =~ ^((new-|far-)?$load_pattern|$flood_pattern|kube:[1-9][0-9]*|start|kill|silent|stop|idle)$ ]] ||
       refuse "ROWS has the unknown row '$row': the top of $0 lists the rows"
     [[ $MEMBERS -ge 3 || ! $row =~ kill|silent|stop ]] || refuse "the row $row needs at least 3 MEMBERS"
     [[ -n $TABLE_ONLY || $row != *kube:* ]] || command -v "$KUBE_APISERVER" >/dev/null ||
@@ -145,7 +151,11 @@ take_turns() { # round row...
   for row in "$@"; do
     for server in $(running_in_turn "$round"); do
       use "$server"
-      if [[ $row == *idle ]]; then measure_idle "$server" "$row" "$round"; else measure_load "$server" "$row" "$round"; fi
+      case $row in
+        *idle) measure_idle "$server" "$row" "$round" ;;
+        *flood:*) measure_flood "$server" "$row" "$round" ;;
+        *) measure_load "$server" "$row" "$round" ;;
+      esac
       settle
     done
   done
@@ -332,6 +342,7 @@ run_stage() { # function regular-expression
 end_run() {
   if [ -n "$stage" ]; then kill "$stage" 2>/dev/null && { wait "$stage" || true; }; fi
   stop_generator
+  stop_greedy_generator
 }
 
 check_settings
@@ -339,9 +350,10 @@ if [ -z "$TABLE_ONLY" ]; then
   forget_results
   say "results go to $results"
   trap end_run EXIT
+  if [[ $ROWS == *flood:* ]]; then start_greedy_generator; fi
   start_generator
   for TLS in '' 1; do
-    run_stage warm_rounds "$load_pattern|idle"
+    run_stage warm_rounds "$load_pattern|$flood_pattern|idle"
     run_stage far_rows far-
     run_stage new_rounds 'start|new-|kill|silent|stop'
     run_stage kube_rows kube

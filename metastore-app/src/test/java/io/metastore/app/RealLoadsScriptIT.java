@@ -72,7 +72,8 @@ final class RealLoadsScriptIT {
             "MEMBERS=1",
             "ROUNDS=1",
             "ROWS=tls-far-mix:2000000 tls-far-mix:8 tls-far-cas:8 tls-start tls-new-random:100"
-                + " tls-new-large:1 tls-new-connect:1 tls-kube:20",
+                + " tls-new-large:1 tls-new-connect:1 tls-kube:20"
+                + " putflood:2 smallflood:8 listflood:1",
             "KUBE_APISERVER=" + Programs.require("kube-apiserver"),
             "WARMUP=0",
             "KEYS=50",
@@ -87,6 +88,10 @@ final class RealLoadsScriptIT {
           " 8 clients mix", " 8 clients compare", " 100 puts/s", "300 KiB", "connect, get"
         }) {
       Pattern measured = Pattern.compile("mutual TLS,[^|]*" + row + MEASURED);
+      assertTrue(measured.matcher(run.output()).find(), run::toString);
+    }
+    for (String flood : List.of("2 puts of 100 KiB", "8 small gets and puts", "1 lists of 20 MB")) {
+      Pattern measured = Pattern.compile("beside " + flood + "[^|]*\\| etcd \\| [0-9]+ \\|");
       assertTrue(measured.matcher(run.output()).find(), run::toString);
     }
     assertTrue(

@@ -24,6 +24,9 @@ final class RangeCommand extends CheckedCommand {
       description = "Put a value to every key of the key space before the measurement.")
   private boolean prefill;
 
+  @Option(names = "--all-keys", description = "Get all keys with the prefix in each request.")
+  private boolean allKeys;
+
   @Override
   int run() throws InterruptedException {
     return BenchRun.with(load.run(), command(), this::run);
@@ -37,7 +40,13 @@ final class RangeCommand extends CheckedCommand {
     load.describe(settings);
     keys.describe(settings);
     settings.put("consistency", consistency.isSerializable() ? "serializable" : "linearizable");
-    Workload workload = Workload.gets(keys.keys(), consistency.isSerializable());
+    if (allKeys) {
+      settings.put("allKeys", true);
+    }
+    Workload workload =
+        allKeys
+            ? Workload.lists(keys.keys(), consistency.isSerializable())
+            : Workload.gets(keys.keys(), consistency.isSerializable());
     return run.report("range", settings, run.measure("range", workload, load));
   }
 

@@ -8,26 +8,30 @@ import io.metastore.core.message.RangeResponse;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Gets of single keys. An answer without the key counts as an error. */
+/** Gets of single keys, or of all. An answer without a key counts as an error. */
 final class RangeWorkload extends Workload {
   private static final String NOT_FOUND = "key not found (fill the key space with --prefill)";
 
   private final KeySequence keys;
   private final boolean serializable;
+  private final boolean allKeys;
 
-  RangeWorkload(KeySequence keys, boolean serializable) {
+  RangeWorkload(KeySequence keys, boolean serializable, boolean allKeys) {
     super(EtcdMethod.RANGE);
     this.keys = keys;
     this.serializable = serializable;
+    this.allKeys = allKeys;
   }
 
   @Override
   byte[] request(long number) {
-    return RangeRequest.newBuilder()
-        .setKey(UnsafeByteOperations.unsafeWrap(keys.forRequest(number)))
-        .setSerializable(serializable)
-        .build()
-        .toByteArray();
+    RangeRequest.Builder request = RangeRequest.newBuilder().setSerializable(serializable);
+    if (allKeys) {
+      request.setKey(keys.rangeStart()).setRangeEnd(keys.rangeEnd());
+    } else {
+      request.setKey(UnsafeByteOperations.unsafeWrap(keys.forRequest(number)));
+    }
+    return request.build().toByteArray();
   }
 
   @Override

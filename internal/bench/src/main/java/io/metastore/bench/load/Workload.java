@@ -35,7 +35,12 @@ public abstract class Workload {
 
   /** Returns gets of single keys. An answer without the key counts as an error. */
   public static Workload gets(KeySequence keys, boolean serializable) {
-    return new RangeWorkload(keys, serializable);
+    return new RangeWorkload(keys, serializable, false);
+  }
+
+  /** Returns lists of all keys with the prefix. An empty answer counts as an error. */
+  public static Workload lists(KeySequence keys, boolean serializable) {
+    return new RangeWorkload(keys, serializable, true);
   }
 
   /** Returns linearizable gets and puts at random; {@code putShare} of them, 0 to 1, are puts. */

@@ -1,0 +1,63 @@
+# The rows of real-loads.sh that measure a quiet client beside a greedy one. The greedy client has a load generator of
+# its own, so that it can delay the quiet one only in the server. It takes the file descriptors 6 and 7.
+# shellcheck shell=bash
+# shellcheck disable=SC2153,SC2154  # real-loads.sh and servers.sh set the variables
+
+greedy_generator=''
+listed_keys='--key-prefix listed/ --key-space 20000 --val-size 1000'
+
+# To be called before start_generator.
+start_greedy_generator() {
+  mkdir -p "$WORK/greedy"
+  # It holds all lists that are on their way.
+  WORK=$WORK/greedy METASTORE_JAVA_OPTS="${METASTORE_JAVA_OPTS-} -Xmx4g" start_generator
+  exec 6>&4 7<&5
+  greedy_generator=$generator
+}
+
+stop_greedy_generator() {
+  WORK=$WORK/greedy generator=$greedy_generator stop_generator
+}
+
+# Runs the greedy client of a row, with one connection to the first member of AT.
+flood() { # json-file row seconds
+  local load
+  case $(kind "$2") in
+    putflood) load='put --key-prefix flood/ --val-size 102400' ;;
+    smallflood) load="mix $(keys mix:1) --gets 1 --puts 1" ;;
+    listflood) load="range --all-keys $listed_keys" ;;
+  esac
+  WORK=$WORK/greedy AT=${AT%%[!0-9]*} generate "$1" \
+    "$load --clients ${2#*:} --conns 1 --give-up 60s --warmup 0s --duration $(as_duration "$3")" 4>&6 5<&7
+}
+
+fill_for_flood() { # server row
+  fill_for "$1" mix:1
+  [[ $2 == *listflood:* && ${filled[$1]:-} != *"[$listed_keys]"* ]] || return 0
+  generate "$results/$1/fill.json" "put --sequential-keys $listed_keys --total 20000 --warmup 0s --clients 500" ||
+    say "filling $1 failed: $(generator_failure "$results/$1/fill.json")"
+  filled[$1]+="[$listed_keys]"
+}
+
+# The quiet client uses the member after that of the greedy one.
+measure_flood() { # server row round
+  local file=$results/$1/$2.$3.json greedy_file=$results/$1/$2.$3.greedy.json at greedy reason=''
+  say "round $3, $1, $2"
+  fill_for_flood "$1" "$2"
+  if ! at=$(targets); then
+    failed "$1" "$2" "round $3: no member leads"
+    return 0
+  fi
+  AT=$at flood "$greedy_file" "$2" "$(calculate "$DURATION + 1.2")" &
+  greedy=$!
+  AT=$((${at%%[!0-9]*} % MEMBERS + 1)) generate "$file" \
+    "put --key-prefix quiet/ --arrivals random --rate 50 --conns 1 --warmup 1s --duration $(as_duration "$DURATION")" ||
+    reason=$(generator_failure "$file")
+  wait "$greedy" || reason="the greedy client: $(WORK=$WORK/greedy generator_failure "$greedy_file")"
+  if [ -n "$reason" ]; then
+    failed "$1" "$2" "round $3: $reason"
+  else
+    record "$@" p99 "$(value "$file" p99 latencyMillis)"
+    record "$@" rate "$(value "$greedy_file" perSecond)"
+  fi
+}

@@ -106,7 +106,9 @@ public final class ProposeStage {
    */
   private boolean isDue() {
     boolean busy = diskWrites || (storeApplies && leads.getAsBoolean());
-    return ((proposals.isReady() || entries.isReady()) && !busy) || forwardFailure != null;
+    // A full batch gains nothing by waiting.
+    boolean full = entries.hasFullBatch() || proposals.hasFullBatch();
+    return ((proposals.isReady() || entries.isReady()) && !busy) || full || forwardFailure != null;
   }
 
   /** Returns true if a leader has something to append. */

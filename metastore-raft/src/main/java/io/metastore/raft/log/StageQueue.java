@@ -27,6 +27,9 @@ public final class StageQueue<T> {
   /** Maximum size of a batch in bytes, unless a single element is larger. */
   public static final long BYTES_MAX = 1L << 20;
 
+  /** More batches in flight add little to the rate, and each delays the other callers. */
+  private static final int OVERLAPPING_MAX = 2;
+
   /** Result of {@link #offer}. */
   public enum Offer {
     /** The element is in the queue. */
@@ -56,8 +59,9 @@ public final class StageQueue<T> {
   private final FairQueue<T> waiting;
   private final Window window = new Window();
   private int pauses;
-  // These two are read without the lock.
+  // These three are read without the lock.
   private volatile boolean ready;
+  private volatile boolean full;
   private volatile boolean closed;
 
   /**
@@ -80,6 +84,11 @@ public final class StageQueue<T> {
   /** Returns true if an element waits, and neither the window nor a pause holds it back. */
   public boolean isReady() {
     return ready;
+  }
+
+  /** Returns true if the bytes for a whole batch are ready, and at most one is in flight. */
+  boolean hasFullBatch() {
+    return full;
   }
 
   /** Returns true if the queue accepts no more elements. */
@@ -158,6 +167,7 @@ public final class StageQueue<T> {
     try {
       result = change.get();
       ready = !waiting.isEmpty() && pauses == 0 && window.isOpen();
+      full = ready && waiting.bytes() >= BYTES_MAX && window.size() < OVERLAPPING_MAX;
       reported = ready || closed;
       if (closed) {
         ending.signalAll();

@@ -43,6 +43,11 @@ public final class Window {
     return slots.size() < BATCHES_MAX && bytes < BYTES_MAX;
   }
 
+  /** Returns the number of batches. */
+  int size() {
+    return slots.size();
+  }
+
   /** Returns true if all batches are answered. */
   public boolean isEmpty() {
     return slots.isEmpty();

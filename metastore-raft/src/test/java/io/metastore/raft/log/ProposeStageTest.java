@@ -92,6 +92,19 @@ class ProposeStageTest {
   }
 
   @Test
+  void oneFullBatchFollowsWhileTheDiskIsBusy() {
+    int full = (int) StageQueue.BYTES_MAX;
+    append(1);
+    awaitPositions(1);
+    append(full);
+    awaitPositions(2);
+    append(full);
+    assertEquals(List.of(List.of(1), List.of(full)), positions);
+    answers.get(0).complete(null);
+    awaitPositions(3);
+  }
+
+  @Test
   void theCallerLeavesTheLogToTheStage() {
     append(1);
     awaitPositions(1);

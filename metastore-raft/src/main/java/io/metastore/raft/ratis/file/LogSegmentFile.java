@@ -32,7 +32,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.WireFormat;
  * <pre>
  *   … | record | reco0000000 0000000000…   zeros from some byte on: killed while writing
  *   … | record | re…000…000…d | …          zeros in a whole sector: power failure while writing
- *   … | record | re                        end of the file: power failure while writing
+ *   … | record | re                        end of the file: killed, or power failure
  * </pre>
  *
  * @param path path of the file

@@ -62,7 +62,11 @@ final class LogFilesTest {
 
   /** An entry longer than a sector, without zeros. */
   private static LogEntryProto entry(long index) {
-    byte[] data = new byte[3 * SECTOR / 2];
+    return entry(index, 3 * SECTOR / 2);
+  }
+
+  private static LogEntryProto entry(long index, int bytes) {
+    byte[] data = new byte[bytes];
     Arrays.fill(data, (byte) (index + 1));
     return LogEntryProto.newBuilder()
         .setTerm(1)
@@ -99,6 +103,29 @@ final class LogFilesTest {
     byte[] before = Files.readAllBytes(open);
     assertStarts();
     assertTrue(Arrays.equals(before, Files.readAllBytes(open)));
+  }
+
+  /** Only small entries get preallocated zeros, so the file may also end within an entry. */
+  @Test
+  void smallAndLargeEntriesInRandomOrderSurviveAKill() throws Exception {
+    Random random = new Random(66);
+    long next = 2;
+    try (SegmentedRaftLogOutputStream out =
+        new SegmentedRaftLogOutputStream(
+            open.toFile(), false, 64 << 20, 256 << 10, ByteBuffer.allocateDirect(512 << 10))) {
+      while (next < 30) {
+        out.write(entry(next++, random.nextInt(random.nextBoolean() ? SECTOR : 600 << 10)));
+        if (random.nextBoolean()) {
+          out.flush();
+          assertEquals(next, LogSegmentFile.of(open).orElseThrow().read().next());
+        }
+      }
+      out.write(entry(next, 1 << 20));
+      LogSegmentFile.Content killed = LogSegmentFile.of(open).orElseThrow().read();
+      assertEquals(next, killed.next());
+      assertTrue(killed.torn());
+      assertEquals(killed.end() + (1 << 20), length(open));
+    }
   }
 
   @Test

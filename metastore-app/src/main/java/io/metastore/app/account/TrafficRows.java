@@ -31,13 +31,18 @@ record TrafficRows(CostRates total) {
   }
 
   /** Returns the rows with keys of a prefix. The empty prefix has only requests for all keys. */
-  static List<TrafficRow> within(ByteString prefix, List<TrafficRow> rows) {
+  private static List<TrafficRow> within(ByteString prefix, List<TrafficRow> rows) {
     return rows.stream().filter(row -> isWithin(prefix, row)).toList();
   }
 
-  static boolean isWithin(ByteString prefix, TrafficRow row) {
-    return row.hasKey()
-        && (prefix.isEmpty() ? row.getKey().isEmpty() : row.getKey().startsWith(prefix));
+  private static boolean isWithin(ByteString prefix, TrafficRow row) {
+    ByteString key = row.getKey();
+    if (prefix.isEmpty()) {
+      return row.hasKey() && key.isEmpty();
+    }
+    // Most keys differ in this byte, which spares the object that startsWith makes.
+    int last = prefix.size() - 1;
+    return last < key.size() && key.byteAt(last) == prefix.byteAt(last) && key.startsWith(prefix);
   }
 
   private double weight(TrafficRow row) {
@@ -72,8 +77,9 @@ record TrafficRows(CostRates total) {
             .max(Comparator.comparingDouble(calls -> weight(calls)))
             .orElseThrow();
     TrafficRow.Builder row = merged(rows).setCall(main.getFirst().getCall()).clearKey();
+    double most = weight(main) * 2 / 3;
     prefixes(main).stream()
-        .filter(prefix -> 3 * weight(within(prefix, main)) > 2 * weight(main))
+        .filter(prefix -> weight(within(prefix, main)) > most)
         .findFirst()
         .ifPresent(row::setKey);
     return row.build();

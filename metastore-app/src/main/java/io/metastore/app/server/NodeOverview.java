@@ -30,8 +30,14 @@ record NodeOverview(Node node) implements OverviewSource {
   /** Time after which a member counts as silent. */
   private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
 
+  /** The same for the traffic. It is longer, because the most overloaded member matters most. */
+  private static final Duration TRAFFIC_ANSWER_MAX = Duration.ofSeconds(5);
+
   private static final PeerRequest STATUS =
-      PeerRequest.newBuilder().setStatus(PeerNothing.getDefaultInstance()).build();
+      PeerRequest.newBuilder()
+          .setStatus(PeerNothing.getDefaultInstance())
+          .setTimeoutMillis(ANSWER_MAX.toMillis())
+          .build();
 
   @Override
   public CallerReport revisions() {
@@ -54,8 +60,10 @@ record NodeOverview(Node node) implements OverviewSource {
 
   @Override
   public CompletableFuture<TrafficReport> traffic(Duration timeout) {
-    return collect(STATUS.toBuilder().setWithTraffic(true).build(), timeout, member -> true)
-        .thenApply(TrafficReports::ofCluster);
+    // The rest of the caller's time is for the sum and its way back.
+    long waitMillis = Math.min(TRAFFIC_ANSWER_MAX.toMillis(), timeout.toMillis() * 3 / 4);
+    var question = STATUS.toBuilder().setWithTraffic(true).setTimeoutMillis(waitMillis);
+    return collect(question.build(), timeout, member -> true).thenApply(TrafficReports::ofCluster);
   }
 
   private CompletableFuture<ClusterReport> collect(
@@ -92,7 +100,8 @@ record NodeOverview(Node node) implements OverviewSource {
   private CompletableFuture<MemberReport> report(long member, PeerRequest question) {
     return member == node.consensus().memberId()
         ? node.report().answer(question)
-        : node.ask(member, question.toBuilder(), ANSWER_MAX).thenApply(PeerResponse::getReport);
+        : node.ask(member, question.toBuilder(), Duration.ofMillis(question.getTimeoutMillis()))
+            .thenApply(PeerResponse::getReport);
   }
 
   private static boolean isOfEarlierRelease(Throwable failure) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.net.InetAddresses;
 import io.metastore.app.config.SlowRequestLimits;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -54,7 +55,9 @@ final class AccountsTest {
 
   @Test
   void aCallersTextIsOneLine() {
-    Account account = accounts.of(new CallOrigin(new InetSocketAddress("::1", 7), "", 0));
+    Account account =
+        accounts.of(
+            new CallOrigin(new InetSocketAddress(InetAddresses.forString("::1"), 7), "", 0));
     assertEquals("[::1]:7", account.toString());
     account.introduce("a\nb", null);
     assertEquals("a\\nb@[::1]:7", account.toString());

@@ -4,6 +4,7 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.net.InetAddresses;
 import com.google.protobuf.MessageLite;
 import io.metastore.app.config.SlowRequestLimits;
 import io.metastore.core.message.ClusterReport;
@@ -33,7 +34,8 @@ final class TrafficReportsTest {
           () -> TimeUnit.SECONDS.toNanos(seconds));
 
   private Account account(int port) {
-    return accounts.of(new CallOrigin(new InetSocketAddress("127.0.0.1", port), "", 0));
+    return accounts.of(
+        new CallOrigin(new InetSocketAddress(InetAddresses.forString("127.0.0.1"), port), "", 0));
   }
 
   private void call(int port, String method, MessageLite request, int responseBytes) {

@@ -3,12 +3,14 @@ package io.metastore.app.config;
 import static io.metastore.app.config.value.Setting.Group.LIMITS;
 
 import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryShare;
 import io.metastore.app.config.value.Parsers;
 import io.metastore.app.config.value.Setting;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Setting for the memory of the whole process (ADR 55). A JVM cannot change the maximum of its
@@ -16,10 +18,22 @@ import java.util.Optional;
  * with a heap of two fifths of it. The other limits are shares of that heap.
  */
 public final class MemoryLimit {
-  /** The JVM needs about 170 MiB, and the heap and the engine take half of the limit. */
+  /** Smallest limit that has room for the fixed costs beside the shares. */
   private static final long BYTES_MIN = 384L << 20;
 
   private static final long BYTES_MAX = 1L << 40;
+
+  /** The JVM's classes, compiled code, compilers and stacks. */
+  private static final long FIXED_BYTES = 104L << 20;
+
+  /** Threads and pools of buffers that exist for each processor. */
+  private static final long PROCESSOR_BYTES = 2L << 20;
+
+  /** Size of a request up to which the shares have room for its copies outside the heap. */
+  private static final long USUAL_REQUEST_BYTES = 1536L << 10;
+
+  /** Copies of a large value that sockets, memtables and merges hold beyond their shares. */
+  private static final int NATIVE_COPIES = 16;
 
   /** The log, the store, watches and replies each hold copies of a large write. */
   private static final int LIMIT_PER_REQUEST = 64;
@@ -56,6 +70,16 @@ public final class MemoryLimit {
     return found.present(MEMORY_LIMIT) ? Optional.of(found.get(MEMORY_LIMIT)) : Optional.empty();
   }
 
+  /** Returns the warnings about the memory of this process. */
+  static List<String> warnings(Resolution found) throws ConfigException {
+    Optional<String> ofSum =
+        sumWarning(found, heapBytes(), Runtime.getRuntime().availableProcessors());
+    return Stream.of(
+            warning(found, heapBytes()).or(() -> ofSum), requestWarning(found, heapBytes()))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
   /** Returns a warning if the JVM was started with a heap that does not fit into the limit. */
   static Optional<String> warning(Resolution found, long heapBytes) throws ConfigException {
     return given(found)
@@ -68,6 +92,54 @@ public final class MemoryLimit {
                         found.value(MEMORY_LIMIT).spelled(),
                         heapBytes >> 20,
                         (limit * 2 / 5) >> 20));
+  }
+
+  /** Returns a warning if the parts of the process together can take more than the limit. */
+  static Optional<String> sumWarning(Resolution found, long heapBytes, int processors)
+      throws ConfigException {
+    Optional<Long> limit = given(found);
+    if (limit.isEmpty()) {
+      return Optional.empty();
+    }
+    long jvm = FIXED_BYTES + processors * PROCESSOR_BYTES;
+    long network = networkBytes(heapBytes);
+    long engine = engineBytes(found, heapBytes);
+    long requests =
+        NATIVE_COPIES * Math.max(0, found.get(Settings.MAX_REQUEST_BYTES) - USUAL_REQUEST_BYTES);
+    long sum = jvm + heapBytes + network + engine + requests;
+    if (sum <= limit.get()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        ("%s may be exceeded, because the member can take %d MiB (JVM on %d processors %d, heap %d,"
+                + " network buffers %d, storage engine %d, raised --max-request-bytes %d): raise"
+                + " the limit, or lower a part that you have set")
+            .formatted(
+                found.value(MEMORY_LIMIT).spelled(),
+                Math.ceilDiv(sum, 1 << 20),
+                processors,
+                jvm >> 20,
+                heapBytes >> 20,
+                network >> 20,
+                engine >> 20,
+                requests >> 20));
+  }
+
+  /** Returns the sum of the network's shares, which is proportional to the heap. */
+  private static long networkBytes(long heapBytes) {
+    MemoryBudget smallest = new MemoryBudget(MemoryBudget.BYTES_MIN);
+    return (heapBytes >> 20) * smallest.sum(MemoryShare.Area.NETWORK) / (smallest.bytes() >> 20);
+  }
+
+  private static long engineBytes(Resolution found, long heapBytes) throws ConfigException {
+    if (!found.get(Settings.STORAGE_ENGINE).equals("rocksdb")) {
+      return 0;
+    }
+    // The engine itself refuses a setting that is no number.
+    String bytes = engineSettings(found, heapBytes).getOrDefault("memory-bytes", "");
+    return bytes.matches("[0-9]{1,15}")
+        ? Long.parseLong(bytes)
+        : Math.min(heapBytes, LARGE_HEAP_BYTES) / 4;
   }
 
   /** Returns a warning if the copies of the largest request may not fit into the heap. */

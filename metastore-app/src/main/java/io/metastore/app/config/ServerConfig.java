@@ -312,8 +312,7 @@ public record ServerConfig(
       throws ConfigException {
     List<String> warnings = new ArrayList<>(ignored.warnings());
     warnings.addAll(ofUrls);
-    MemoryLimit.warning(found, MemoryLimit.heapBytes()).ifPresent(warnings::add);
-    MemoryLimit.requestWarning(found, MemoryLimit.heapBytes()).ifPresent(warnings::add);
+    warnings.addAll(MemoryLimit.warnings(found));
     if (found.get(RaftLogSettings.UNSAFE_NO_FSYNC)) {
       warnings.add(
           found.value(RaftLogSettings.UNSAFE_NO_FSYNC).spelled() + ": " + RaftLogSettings.UNSAFE);

@@ -73,6 +73,30 @@ final class MemoryLimitTest {
     assertTrue(warning.endsWith("-Xmx409m"), warning);
   }
 
+  /** The heaps and processors are those of the start script; G1 rounds the heap up. */
+  @ParameterizedTest
+  @CsvSource({"384MiB,156,4", "512MiB,204,5", "1GiB,412,10", "2GiB,820,256", "1024GiB,419432,256"})
+  void theSharesLeaveRoomForTheFixedCosts(String limit, long heapMib, int processors)
+      throws Exception {
+    Resolution found = Resolution.of(flag(limit), Map.of());
+    assertEquals(Optional.empty(), MemoryLimit.sumWarning(found, heapMib << 20, processors));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "NAME,a,156,64,JVM on 64 processors 232",
+    "NAME,a,192,2,'heap 192, network buffers 84'",
+    "STORAGE_OPTION,memory-bytes=134217728,156,2,storage engine 128",
+    "MAX_REQUEST_BYTES,6291456,156,2,--max-request-bytes 72",
+  })
+  void aPartThatDoesNotFitIsReported(
+      String setting, String value, long heapMib, int processors, String part) throws Exception {
+    Resolution found = Resolution.of(flag("384MiB"), Map.of("METASTORE_" + setting, value));
+    String warning = MemoryLimit.sumWarning(found, heapMib << 20, processors).orElseThrow();
+    assertTrue(warning.startsWith("--memory-limit=384MiB may be exceeded"), warning);
+    assertTrue(warning.contains(part), warning);
+  }
+
   @Test
   void rocksDbGetsATenthOfALargeLimitUnlessItHasItsOwnSetting() throws Exception {
     assertEquals(Map.of("memory-bytes", "" + GIB), engineSettings(Map.of(), 4 * GIB));

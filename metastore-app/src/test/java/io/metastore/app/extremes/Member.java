@@ -11,18 +11,24 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Member at the smallest memory limit. Thread-safe. */
 final class Member implements AutoCloseable {
-  static final long HEAP_BYTES = (384L << 20) * 2 / 5;
+  static final long LIMIT_BYTES = 384L << 20;
+  static final long HEAP_BYTES = LIMIT_BYTES * 2 / 5;
 
+  private static final Pattern ANONYMOUS = Pattern.compile("RssAnon:\\s+(\\d+) kB");
   private static final int LOG_LINES = 30;
   private static final long PAUSE_MILLIS = 300;
 
@@ -35,6 +41,7 @@ final class Member implements AutoCloseable {
   private final String initialCluster;
   private final Map<String, String> environment;
   private final int port = FreePorts.next();
+  private final LongAccumulator peakMib = new LongAccumulator(Math::max, 0);
 
   /** With a thread of its own, a small put does not wait behind a crowd in the test's process. */
   private final EventLoopGroup thread =
@@ -164,6 +171,24 @@ final class Member implements AutoCloseable {
   /** Returns the connection that is not part of any crowd. */
   ManagedChannel channel() {
     return channel;
+  }
+
+  /** Records the memory that the system cannot take back from the process. Only Linux tells it. */
+  void sampleMemory() {
+    try {
+      Matcher line =
+          ANONYMOUS.matcher(Files.readString(Path.of("/proc/" + process.pid() + "/status")));
+      if (line.find()) {
+        peakMib.accumulate(Long.parseLong(line.group(1)) >> 10);
+      }
+    } catch (IOException expected) {
+      // The process is being replaced, or this is not Linux.
+    }
+  }
+
+  /** Returns the largest sample since the last call. */
+  long takePeakMib() {
+    return peakMib.getThenReset();
   }
 
   Duration processorTime() {

@@ -19,14 +19,19 @@ import java.util.concurrent.atomic.LongAccumulator;
 /** Execution of one round on a new cluster. Used by one thread. */
 final class RoundRun {
   private static final long SMALL_PUT_PAUSE_MILLIS = 500;
+  private static final long SAMPLE_PAUSE_MILLIS = 100;
 
   /** Longest wait for a small put. It allows for an election on a busy machine. */
   private static final Duration SMALL_PUT_WAIT_MAX = Duration.ofSeconds(60);
+
+  /** The peak of the memory depends on the moments at which RocksDB flushes and merges. */
+  private static final long MARGIN_BYTES = Member.LIMIT_BYTES / 8;
 
   private final Round round;
   private final Cluster cluster = new Cluster();
   private String current = "the start";
   private int steps;
+  private long writtenKeyBytes;
 
   RoundRun(Round round) {
     this.round = round;
@@ -67,6 +72,7 @@ final class RoundRun {
     for (int i = 1; i <= round.workloads().size(); i++) {
       Workload workload = round.workloads().get(i - 1);
       System.out.println("  " + workload.shape());
+      writtenKeyBytes += (long) workload.shape().keys() * workload.shape().keyBytes();
       WorkloadRun run = new WorkloadRun(cluster, new Records("/w" + i + "/", workload.shape(), i));
       for (List<Step> group : workload.groups()) {
         Member disturbed = cluster.member(steps);
@@ -98,14 +104,36 @@ final class RoundRun {
           for (int i = 0; !done.await(SMALL_PUT_PAUSE_MILLIS, TimeUnit.MILLISECONDS); i++) {
             longest.accumulate(smallPutNanos(cluster.member(i)));
           }
+        },
+        () -> {
+          do {
+            cluster.members().forEach(Member::sampleMemory);
+          } while (!done.await(SAMPLE_PAUSE_MILLIS, TimeUnit.MILLISECONDS));
         });
     for (Member member : cluster.members()) {
       longest.accumulate(smallPutNanos(member));
       member.reconnected();
     }
+    List<Long> peaksMib = cluster.members().stream().map(Member::takePeakMib).toList();
     System.out.printf(
-        "  %5.1f s, small put %4.1f s: %s%s%n",
-        (System.nanoTime() - start) / 1e9, longest.get() / 1e9, name, cluster.takeRefusals());
+        "  %5.1f s, small put %4.1f s, %s MiB: %s%s%n",
+        (System.nanoTime() - start) / 1e9,
+        longest.get() / 1e9,
+        peaksMib,
+        name,
+        cluster.takeRefusals());
+    assertTrue(
+        Collections.max(peaksMib) <= memoryMibMax(),
+        () -> "anonymous memory of " + peaksMib + " MiB is above " + memoryMibMax());
+  }
+
+  /**
+   * Returns the limit, with what docs/reference/memory.md adds for large requests and long keys.
+   */
+  private long memoryMibMax() {
+    int requestBytes = round.first().stream().mapToInt(Flags::requestBytesMax).max().orElseThrow();
+    long forRequests = 16L * Math.max(0, requestBytes - (1536 << 10));
+    return (Member.LIMIT_BYTES + MARGIN_BYTES + forRequests + 2 * writtenKeyBytes) >> 20;
   }
 
   private long smallPutNanos(Member member) throws Exception {

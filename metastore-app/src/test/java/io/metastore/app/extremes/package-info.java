@@ -11,6 +11,7 @@
  *       retry succeeds ({@code Client});
  *   <li>no alarm is raised, and a small put is answered throughout;
  *   <li>a member serves while all its pools of memory are overloaded ({@code Overload});
+ *   <li>the anonymous memory of each process stays within its limit and a margin;
  *   <li>costs grow no faster than sizes ({@code Growth}).
  * </ul>
  *

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests when {@code bin/metastore} asks for the memory limit, and what it does with the answer. */
@@ -22,7 +23,7 @@ final class LauncherMemoryTest {
       """
       case $* in
         *-Dmetastore.print-memory-limit=true*) echo "$*" >asked; echo "$ANSWER" ;;
-        *) echo "$*" ;;
+        *) echo "malloc=$MALLOC_ARENA_MAX/$MALLOC_MMAP_THRESHOLD_ $*" ;;
       esac
       """;
   private static final String HEAP_OF_5_GIB = " -Xmx2048m ";
@@ -108,6 +109,61 @@ final class LauncherMemoryTest {
     Outcome lowered = run("--memory-limit=5GiB");
     assertTrue(lowered.output().contains(" -Xmx1638m "), lowered::output);
     assertTrue(lowered.errors().endsWith("container's limit; using 4096MiB"), lowered::errors);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "384,64,max,'',4",
+    "1024,64,max,'',10",
+    "2048,64,max,'',''",
+    "384,3,max,'',''",
+    "384,64,150000,'',''",
+    "384,64,450000,'',4",
+    "384,2,max,-XX:ActiveProcessorCount=64 -Da=1,4",
+    "384,64,max,-XX:ActiveProcessorCount=1,''",
+  })
+  void aSmallLimitLowersTheProcessorsAndNeverRaisesThem(
+      long limitMib, int processors, String quota, String options, String used) throws Exception {
+    machine.set("ANSWER", Long.toString(limitMib << 20));
+    machine.set("JAVA_TOOL_OPTIONS", options);
+    machine.onPath("nproc", "echo " + processors);
+    machine.groupMemory("0::/a/b", "a/cpu.max", quota + " 100000");
+    Outcome outcome = run("--memory-limit=" + limitMib + "MiB");
+    assertEquals(used, usedProcessors(outcome), outcome::output);
+    assertEquals("", outcome.errors());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"-1,4", "200000,''"})
+  void theQuotaOfAControlGroupOfVersion1Counts(String quota, String used) throws Exception {
+    machine.set("ANSWER", Long.toString(384L << 20));
+    machine.onPath("nproc", "echo 64");
+    machine.groupMemory("3:cpu,cpuacct:/", "cpu/cpu.cfs_quota_us", quota);
+    machine.groupMemory("3:cpu,cpuacct:/", "cpu/cpu.cfs_period_us", "100000");
+    assertEquals(used, usedProcessors(run("--memory-limit=384MiB")));
+  }
+
+  @Test
+  void onlyASmallLimitMakesMallocReturnFreedMemory() throws Exception {
+    assertTrue(run("serve").output().startsWith("malloc=/ "));
+    assertTrue(run("--memory-limit=5GiB").output().startsWith("malloc=/ "));
+    machine.groupMemory("0::/", "memory.max", Long.toString(512L << 20));
+    assertTrue(run("serve").output().startsWith("malloc=5/131072 "));
+    machine.set("MALLOC_ARENA_MAX", "1");
+    assertTrue(run("serve").output().startsWith("malloc=1/131072 "));
+  }
+
+  @Test
+  void aContainerBelowTheSmallestLimitStartsWithAWarning() throws Exception {
+    machine.groupMemory("0::/", "memory.max", Long.toString(256L << 20));
+    Outcome outcome = run("serve");
+    assertTrue(outcome.output().contains(" -Xmx102m "), outcome::output);
+    assertTrue(outcome.errors().contains("limit of 256MiB may be exceeded"), outcome::errors);
+  }
+
+  /** Returns the number of processors on the JVM's command line; empty if it has none. */
+  private static String usedProcessors(Outcome outcome) {
+    return outcome.output().replaceFirst("(?:.*ActiveProcessorCount=(\\d+))?.*", "$1");
   }
 
   private Outcome run(String arguments) throws IOException, InterruptedException {

@@ -369,7 +369,8 @@ final class ProcessCluster implements AutoCloseable {
   String logs() throws IOException {
     StringBuilder text = new StringBuilder();
     for (String name : processes.started()) {
-      List<String> lines = process(name).errors().lines().toList();
+      List<String> lines =
+          process(name).errors().lines().filter(line -> !line.contains("slow request")).toList();
       text.append(name);
       text.append(":\n");
       lines

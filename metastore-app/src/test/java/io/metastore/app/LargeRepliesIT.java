@@ -9,6 +9,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -214,21 +215,36 @@ final class LargeRepliesIT {
   }
 
   @Test
-  void aStalledListEndsWithoutItsConnection() throws Exception {
-    byte[] list = range("list/").setLimit(10).build().toByteArray();
-    byte[] message =
-        ByteBuffer.allocate(5 + list.length).put((byte) 0).putInt(list.length).put(list).array();
+  void aStalledListEndsWithoutItsConnectionAndOnlyAReadMayBeRepeated() throws Exception {
+    RangeRequest list = range("list/").setLimit(10).build();
+    TxnRequest read =
+        TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestRange(list)).build();
+    TxnRequest write = read.toBuilder().addSuccess(delete("absent/")).build();
     try (Http2Client proxy = Http2Client.connect(server.clientPort())) {
       proxy.window(0);
-      String[] grpc = {"content-type", "application/grpc", "te", "trailers"};
-      Http2Client.Call first = proxy.send("POST", "/etcdserverpb.KV/Range", message, grpc);
-      assertEquals(200, first.status());
+      Http2Client.Call writing = call(proxy, "Txn", write);
+      assertEquals(200, writing.status());
+      Http2Client.Call reading = call(proxy, "Txn", read);
+      assertEquals(200, reading.status());
+      Http2Client.Call listing = call(proxy, "Range", list);
+      assertEquals(200, listing.status());
       for (int i = 0; i < 2 * TURNS; i++) {
-        proxy.send("POST", "/etcdserverpb.KV/Range", message, grpc);
+        call(proxy, "Range", list);
       }
-      assertEquals("CANCEL", first.awaitReset());
+      assertEquals("INTERNAL_ERROR", writing.awaitReset());
+      assertEquals("CANCEL", listing.awaitReset());
+      assertEquals("CANCEL", reading.awaitReset());
       assertEquals(200, proxy.get("/version").status());
     }
+  }
+
+  private static Http2Client.Call call(Http2Client client, String method, MessageLite request)
+      throws IOException {
+    byte[] body = request.toByteArray();
+    byte[] message =
+        ByteBuffer.allocate(5 + body.length).put((byte) 0).putInt(body.length).put(body).array();
+    String[] grpc = {"content-type", "application/grpc", "te", "trailers"};
+    return client.send("POST", "/etcdserverpb.KV/" + method, message, grpc);
   }
 
   @Test

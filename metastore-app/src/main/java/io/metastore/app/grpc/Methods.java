@@ -98,8 +98,10 @@ record Methods(
           Recipient recipient = new Recipient(call, callers.account(call, headers));
           return new UnaryMethod<Q, R, OpenResponse<R>>(
                   served,
-                  (caller, request, timeout) ->
-                      action.start(callers.store(caller), request, timeout, recipient),
+                  (caller, request, timeout) -> {
+                    recipient.requested(request);
+                    return action.start(callers.store(caller), request, timeout, recipient);
+                  },
                   started -> deliveries.ofList(served, started, recipient))
               .startCall(call, headers);
         });

@@ -67,7 +67,7 @@ final class OpenDelivery<R extends Message> implements UnaryMethod.Delivery<Open
       messages.sendAdmitted(response.outline());
       return;
     }
-    Transfer started = new Transfer(method, call, response);
+    Transfer started = new Transfer(method, call, response, recipient);
     transfer = started;
     if (ended) {
       started.cancel();

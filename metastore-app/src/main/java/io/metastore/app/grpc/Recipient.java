@@ -1,10 +1,13 @@
 package io.metastore.app.grpc;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.ServerCall;
 import io.metastore.app.account.Account;
-import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.http.Outlet;
+import io.metastore.core.message.RangeRequest;
+import io.metastore.core.message.TxnRequest;
 import io.metastore.core.reply.ReplyReader;
+import io.metastore.core.txn.Txns;
 import io.metastore.protocol.logging.LogLine;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -20,6 +23,7 @@ final class Recipient implements ReplyReader {
   private final Account account;
   private final @Nullable Outlet outlet;
   private final AtomicLong heldBytes = new AtomicLong();
+  private volatile boolean onlyReads;
 
   /** Creates the recipient of the call that is starting on this thread. */
   Recipient(ServerCall<?, ?> call, Account account) {
@@ -29,9 +33,16 @@ final class Recipient implements ReplyReader {
     this.outlet = source == null ? null : source.get();
   }
 
-  /** Returns true if a client may repeat a call of this method whose response was broken off. */
-  static boolean mayRepeat(String method) {
-    return method.equals(KVGrpc.getRangeMethod().getFullMethodName());
+  /** Notes the request of a unary call. */
+  void requested(MessageLite request) {
+    onlyReads =
+        request instanceof RangeRequest
+            || (request instanceof TxnRequest txn && Txns.isReadOnly(txn));
+  }
+
+  /** Returns true if the client may repeat the call after its response was broken off. */
+  boolean mayRepeat() {
+    return onlyReads;
   }
 
   @Override
@@ -63,7 +74,7 @@ final class Recipient implements ReplyReader {
           .addKeyValue("client", account)
           .addKeyValue("method", method)
           .log("call ended, because its client did not read the response in time");
-      outlet.abort(mayRepeat(method));
+      outlet.abort(mayRepeat());
     }
   }
 }

@@ -20,14 +20,17 @@ final class Transfer implements Backpressure {
   private final ServedMethod method;
   private final ServerCall<?, ?> call;
   private final OpenResponse<?> response;
+  private final Recipient recipient;
   private final @Nullable Runnable flush;
   private final Semaphore signals = new Semaphore(0);
   private volatile boolean cancelled;
 
-  Transfer(ServedMethod method, ServerCall<?, ?> call, OpenResponse<?> response) {
+  Transfer(
+      ServedMethod method, ServerCall<?, ?> call, OpenResponse<?> response, Recipient recipient) {
     this.method = method;
     this.call = call;
     this.response = response;
+    this.recipient = recipient;
     this.flush = call.getAttributes().get(WriteQueueFlush.KEY);
   }
 
@@ -67,7 +70,7 @@ final class Transfer implements Backpressure {
         cause == null || cancelled ? Status.CANCELLED : Statuses.of(cause, method.name());
     // After either code, etcd's Go client may repeat a write that was executed.
     if (status.getCode() == Status.Code.UNAVAILABLE || status.getCode() == Status.Code.CANCELLED) {
-      boolean harmless = cancelled || call.isCancelled() || Recipient.mayRepeat(method.name());
+      boolean harmless = cancelled || call.isCancelled() || recipient.mayRepeat();
       status =
           (harmless ? Status.CANCELLED : Status.INTERNAL).withDescription(status.getDescription());
     }

@@ -6,6 +6,7 @@ import io.metastore.core.message.TrafficReport;
 import io.metastore.core.message.TrafficRow;
 import io.metastore.core.message.WatchCreateRequest;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reports of the busiest callers and prefixes, and of who watches what. Stateless. */
 public final class TrafficReports {
-  /** Different keys that are listed for the watches of one caller. */
+  /** Different keys that are listed for the watches of one caller, besides its busiest. */
   private static final int WATCHED_KEYS_MAX = 8;
 
   /** Open stream of watches. */
@@ -91,13 +92,16 @@ public final class TrafficReports {
 
   private static List<TrafficRow> watchesOf(
       TrafficRow caller, List<WatchingCall> streams, List<TrafficRow> events) {
+    ByteString busiest = busiestKey(events);
     Map<ByteString, Long> listed = new HashMap<>();
     TrafficRow.Builder others = caller.toBuilder();
     for (WatchingCall stream : streams) {
       stream.forEachWatch(
           watch -> {
             ByteString prefix = NamedKeys.ofWatch(watch).prefix();
-            if (listed.size() < WATCHED_KEYS_MAX || listed.containsKey(prefix)) {
+            if (listed.size() < WATCHED_KEYS_MAX
+                || listed.containsKey(prefix)
+                || busiest.startsWith(prefix)) {
               listed.merge(prefix, 1L, Long::sum);
             } else {
               others.setWatches(others.getWatches() + 1);
@@ -115,6 +119,20 @@ public final class TrafficReports {
       found.add(others.build());
     }
     return found;
+  }
+
+  /** Returns the key in the middle of all bytes. A prefix with over half of them covers it. */
+  private static ByteString busiestKey(List<TrafficRow> costs) {
+    double left = bytes(costs, key -> true) / 2;
+    Comparator<TrafficRow> byKey =
+        Comparator.comparing(TrafficRow::getKey, ByteString.unsignedLexicographicalComparator());
+    for (TrafficRow cost : costs.stream().sorted(byKey).toList()) {
+      left -= cost.getBytes();
+      if (left < 0) {
+        return cost.getKey();
+      }
+    }
+    return ByteString.EMPTY;
   }
 
   private static double bytes(List<TrafficRow> costs, Predicate<ByteString> keys) {

@@ -157,6 +157,16 @@ final class TrafficReportsTest {
   }
 
   @Test
+  void theBusyWatchIsListedAmongManyQuietOnes() {
+    account(1).openCalls().incrementAndGet();
+    accounts.watching().add(new ManyWatches(account(1), 100));
+    call(1, "Watch", PutRequest.newBuilder().setKey(copyFromUtf8("k77")).build(), 1000);
+    List<TrafficRow> watches = report().getWatchesList();
+    assertEquals(
+        1, watches.stream().filter(row -> row.getKey().equals(copyFromUtf8("k77"))).count());
+  }
+
+  @Test
   void theCallerWithMostWatchesComesFirst() {
     for (int port = 1; port <= 300; port++) {
       account(port).openCalls().incrementAndGet();

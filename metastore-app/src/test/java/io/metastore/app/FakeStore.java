@@ -3,10 +3,12 @@ package io.metastore.app;
 import com.google.protobuf.ByteString;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.app.account.Account;
 import io.metastore.app.version.Versions;
 import io.metastore.backup.BackupSink;
 import io.metastore.backup.BackupSource;
 import io.metastore.backup.file.BackupFile;
+import io.metastore.core.CallerTurn;
 import io.metastore.core.KeyStream;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.auth.Identity;
@@ -57,6 +59,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -77,6 +80,7 @@ public final class FakeStore implements MetadataStore {
   private final Queue<Runnable> held = new ConcurrentLinkedQueue<>();
   private final Queue<FakeWatchStream> streams = new ConcurrentLinkedQueue<>();
   private volatile @Nullable Throwable failure;
+  private volatile @Nullable Account lastCaller;
   private volatile boolean holding;
   private volatile Duration lastTimeout = Duration.ZERO;
 
@@ -120,6 +124,13 @@ public final class FakeStore implements MetadataStore {
     return lastTimeout;
   }
 
+  /** Returns and forgets the client that was the last to call with a turn of its own. */
+  public Optional<Account> takeLastCaller() {
+    Account caller = lastCaller;
+    lastCaller = null;
+    return Optional.ofNullable(caller);
+  }
+
   private ResponseHeader header() {
     return ResponseHeader.newBuilder()
         .setClusterId(0x1001)
@@ -131,6 +142,9 @@ public final class FakeStore implements MetadataStore {
 
   private <R> CompletableFuture<R> answer(R response, Duration timeout) {
     lastTimeout = timeout;
+    if (CallerTurn.current().caller() instanceof Account account) {
+      lastCaller = account;
+    }
     Throwable cause = failure;
     if (cause != null) {
       return CompletableFuture.failedFuture(cause);

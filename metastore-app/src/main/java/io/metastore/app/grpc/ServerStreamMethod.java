@@ -9,6 +9,7 @@ import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.memory.Reservation;
 import io.metastore.app.account.CallMeter;
+import io.metastore.core.CallerTurn;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.message.RangeRequest;
 import java.util.Objects;
@@ -113,6 +114,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
     private final Reservation responseMemory = method.messageMemory();
     private final ServerCall<Q, R> call;
     private final CallMeter meter;
+    private final CallerTurn turn;
     private final Metadata headers;
     private @Nullable Q request;
     private volatile @Nullable CallAudit audit; // set once, when the request is complete
@@ -131,6 +133,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
     Call(ServerCall<Q, R> call, Metadata headers) {
       this.call = call;
       this.meter = method.callers().meter(call, headers);
+      this.turn = new CallerTurn(meter.account(), () -> {});
       this.headers = headers;
       this.requestMemory =
           new RequestMemory(method.limit().held(), method.callers().account(call, headers));
@@ -195,7 +198,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
       if (call.isCancelled()) {
         return; // the client left while the call waited
       }
-      Source<R> opened = opener.apply(caller, message);
+      Source<R> opened = turn.start(() -> opener.apply(caller, message));
       boolean late;
       lock.lock();
       try {
@@ -230,7 +233,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
         if (from == null) {
           return;
         }
-        CompletableFuture<R> next = from.next(call::isReady);
+        CompletableFuture<R> next = turn.start(() -> from.next(call::isReady));
         work = next.thenRun(() -> {}); // does not keep the response
         if (!next.isDone()) {
           var unused =

@@ -2,6 +2,7 @@ package io.metastore.raft.log;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -74,7 +75,7 @@ final class FairQueue<T> {
     long room = bytesMax;
     while (!turns.isEmpty() && taken.size() < countMax) {
       Flow flow = turns.removeFirst();
-      long next = size.applyAsLong(flow.elements.getFirst());
+      long next = nextBytes(flow);
       if (next > room && !taken.isEmpty()) {
         passed.add(flow);
         continue;
@@ -89,9 +90,17 @@ final class FairQueue<T> {
         turns.addLast(flow);
       }
     }
+    if (room < 0) {
+      // Nothing could join this element, so those that can share a batch get the next one.
+      passed.sort(Comparator.comparing((Flow flow) -> nextBytes(flow) > bytesMax));
+    }
     passed.reversed().forEach(turns::addFirst);
     count -= taken.size();
     return taken;
+  }
+
+  private long nextBytes(Flow flow) {
+    return size.applyAsLong(flow.elements.getFirst());
   }
 
   boolean isEmpty() {

@@ -34,6 +34,18 @@ final class FairQueueTest {
   }
 
   @Test
+  void smallElementWaitsForOnlyOneThatIsLargerThanABatch() {
+    for (int owner = 0; owner < 3; owner++) {
+      queue.add(owner, 500 + owner);
+    }
+    queue.add("quiet", 1);
+    assertEquals(List.of(500), queue.take(10, 100));
+    assertEquals(List.of(1), queue.take(10, 100));
+    queue.add("quiet", 2);
+    assertEquals(List.of(501), queue.take(10, 100));
+  }
+
+  @Test
   void fullQueueGivesOthersTheirShareUpToTwiceItsLimits() {
     queue.add("greedy", 100);
     assertFalse(queue.hasRoom("greedy", 1, 10, 100));

@@ -122,6 +122,8 @@ final class NativeOptions implements AutoCloseable {
         .setAvoidUnnecessaryBlockingIO(true)
         // Write back steadily, so that the fsync at a file's end is short.
         .setBytesPerSync(FILE_STEP_BYTES)
+        // Wait for the last step, so that no queue grows before a slow disk.
+        .setStrictBytesPerSync(true)
         .setWritableFileMaxBufferSize(FILE_STEP_BYTES)
         // Flush and merge steadily too, at a rate that follows the commits.
         .setRateLimiter(fileRate)

@@ -39,6 +39,20 @@ fill_for_flood() { # server row
   filled[$1]+="[$listed_keys]"
 }
 
+# The loads of WARMUP_LOADS leave the greedy generator cold. A failure is only reported.
+warm_up_floods() { # row...
+  local row server
+  [ "$WARMUP" != 0 ] || return 0
+  for row in "$@"; do
+    [[ $row == *smallflood:* ]] || continue
+    for server in $(running_in_turn 1); do
+      use "$server"
+      fill_for_flood "$server" "$row"
+      AT=$(targets) flood "$results/$server/warm-up.json" "$row" "$DURATION" || say "warming $server up with $row failed"
+    done
+  done
+}
+
 # The quiet client uses the member after that of the greedy one.
 measure_flood() { # server row round
   local file=$results/$1/$2.$3.json greedy_file=$results/$1/$2.$3.greedy.json at greedy reason=''

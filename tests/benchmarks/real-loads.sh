@@ -170,6 +170,7 @@ warm_rounds() { # row...
   done
   for server in "${servers[@]}"; do start_cluster "$server" "$@" || true; done
   warm_up
+  warm_up_floods "$@"
   for round in $(seq "$ROUNDS"); do
     if ((${#light[@]} > 0)); then
       say "round $round, resting for $REST s"

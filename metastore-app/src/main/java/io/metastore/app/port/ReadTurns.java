@@ -16,10 +16,10 @@ import java.util.function.LongSupplier;
  */
 @SuppressWarnings("deprecation") // Netty's interface demands its deprecated type Handle.
 final class ReadTurns implements RecvByteBufAllocator {
-  static final long TURN_NANOS = 1_000_000;
+  static final long TURN_NANOS = 250_000;
 
   /** The time can be checked only between reads, so they begin small and then double. */
-  static final int FIRST_READ_BYTES = 8 << 10;
+  static final int FIRST_READ_BYTES = 4 << 10;
 
   private static final int READS_MAX = 16;
 

@@ -37,7 +37,7 @@ final class ReadTurnsTest {
     List<Integer> cheap = kibibytesOfTurn(0);
     assertEquals(16, cheap.size());
     assertEquals(64, cheap.getLast());
-    assertEquals(List.of(8, 16), kibibytesOfTurn(ReadTurns.TURN_NANOS / 2));
-    assertEquals(List.of(8), kibibytesOfTurn(ReadTurns.TURN_NANOS));
+    assertEquals(List.of(4, 8), kibibytesOfTurn(ReadTurns.TURN_NANOS / 2));
+    assertEquals(List.of(4), kibibytesOfTurn(ReadTurns.TURN_NANOS));
   }
 }

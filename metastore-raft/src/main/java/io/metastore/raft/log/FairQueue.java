@@ -14,11 +14,22 @@ import java.util.function.ToLongFunction;
  * their order. Not thread-safe.
  */
 final class FairQueue<T> {
+  /** Bytes of a batch for one owner while the queue is shared, unless its one element is larger. */
+  static final long SHARE_BYTES = 128 << 10;
+
+  /** An owner with no more waiting bytes needs a short wait rather than a high rate. */
+  private static final long LIGHT_BYTES_MAX = 16 << 10;
+
+  /** Number of batches for which the queue is shared after a light owner has met another one. */
+  static final int SHARED_BATCHES = 64;
+
   /** Elements of one owner; never empty between calls. */
   private final class Flow {
     private final Object owner;
     private final Deque<T> elements = new ArrayDeque<>();
     private long flowBytes;
+    private long takenBytes;
+    private long takenInBatch;
 
     Flow(Object owner) {
       this.owner = owner;
@@ -28,6 +39,8 @@ final class FairQueue<T> {
   private final ToLongFunction<T> size;
   private final Map<Object, Flow> flows = new HashMap<>();
   private final Deque<Flow> turns = new ArrayDeque<>();
+  private long batches;
+  private long sharedUntilBatch;
   private int count;
   private long bytes;
 
@@ -43,6 +56,9 @@ final class FairQueue<T> {
       turns.add(flow);
     }
     long added = size.applyAsLong(element);
+    if (flows.size() > 1 && flow.flowBytes + added <= LIGHT_BYTES_MAX) {
+      sharedUntilBatch = batches + SHARED_BATCHES;
+    }
     flow.elements.add(element);
     flow.flowBytes += added;
     count++;
@@ -73,13 +89,18 @@ final class FairQueue<T> {
     List<T> taken = new ArrayList<>(Math.min(count, countMax));
     List<Flow> passed = new ArrayList<>();
     long room = bytesMax;
+    long share = isShared() ? SHARE_BYTES : bytesMax;
+    batches++;
     while (!turns.isEmpty() && taken.size() < countMax) {
       Flow flow = turns.removeFirst();
       long next = nextBytes(flow);
-      if (next > room && !taken.isEmpty()) {
+      long own = flow.takenInBatch == batches ? flow.takenBytes : 0;
+      if ((next > room && !taken.isEmpty()) || (own > 0 && own + next > share)) {
         passed.add(flow);
         continue;
       }
+      flow.takenInBatch = batches;
+      flow.takenBytes = own + next;
       taken.add(flow.elements.removeFirst());
       room -= next;
       flow.flowBytes -= next;
@@ -101,6 +122,23 @@ final class FairQueue<T> {
 
   private long nextBytes(Flow flow) {
     return size.applyAsLong(flow.elements.getFirst());
+  }
+
+  /**
+   * Returns true if a light owner has lately waited beside others, so that batches should be short.
+   */
+  boolean isShared() {
+    return batches < sharedUntilBatch;
+  }
+
+  /** Removes and returns all elements. */
+  List<T> drain() {
+    List<T> all = elements();
+    flows.clear();
+    turns.clear();
+    count = 0;
+    bytes = 0;
+    return all;
   }
 
   boolean isEmpty() {

@@ -86,7 +86,7 @@ public final class StageQueue<T> {
     return ready;
   }
 
-  /** Returns true if the bytes for a whole batch are ready, and at most one is in flight. */
+  /** Returns true if the next batch will have its full size, and at most one is in flight. */
   boolean hasFullBatch() {
     return full;
   }
@@ -167,7 +167,11 @@ public final class StageQueue<T> {
     try {
       result = change.get();
       ready = !waiting.isEmpty() && pauses == 0 && window.isOpen();
-      full = ready && waiting.bytes() >= BYTES_MAX && window.size() < OVERLAPPING_MAX;
+      full =
+          ready
+              && !waiting.isShared()
+              && waiting.bytes() >= BYTES_MAX
+              && window.size() < OVERLAPPING_MAX;
       reported = ready || closed;
       if (closed) {
         ending.signalAll();
@@ -211,7 +215,7 @@ public final class StageQueue<T> {
     return change(
         () -> {
           closed = true;
-          return waiting.take(Integer.MAX_VALUE, Long.MAX_VALUE);
+          return waiting.drain();
         });
   }
 

@@ -46,6 +46,25 @@ final class FairQueueTest {
   }
 
   @Test
+  void batchesAreShortOnlyWhileALightOwnerSharesTheQueue() {
+    int large = (int) FairQueue.SHARE_BYTES;
+    for (int i = 0; i < 100; i++) {
+      queue.add("one", large);
+      queue.add("other", large);
+    }
+    assertEquals(8, queue.take(8, Long.MAX_VALUE).size());
+    queue.add("quiet", 1);
+    assertEquals(List.of(large, large, 1), queue.take(8, Long.MAX_VALUE));
+    for (int batch = 1; batch < FairQueue.SHARED_BATCHES; batch++) {
+      assertEquals(2, queue.take(8, Long.MAX_VALUE).size());
+    }
+    assertEquals(8, queue.take(8, Long.MAX_VALUE).size());
+    queue.add("quiet", 1);
+    assertEquals(queue.elements(), queue.drain());
+    assertTrue(queue.isEmpty());
+  }
+
+  @Test
   void fullQueueGivesOthersTheirShareUpToTwiceItsLimits() {
     queue.add("greedy", 100);
     assertFalse(queue.hasRoom("greedy", 1, 10, 100));
@@ -63,13 +82,13 @@ final class FairQueueTest {
     List<Integer> waiting = new ArrayList<>();
     for (int step = 0; step < 2000; step++) {
       for (int i = random.nextInt(4); i > 0; i--) {
-        int element = random.nextInt(120);
+        int element = random.nextInt(1 << random.nextInt(19));
         queue.add(element % 7, element);
         waiting.add(element);
       }
-      List<Integer> batch = queue.take(4, 100);
+      List<Integer> batch = queue.take(4, 200_000);
       assertEquals(waiting.isEmpty(), batch.isEmpty());
-      assertTrue(batch.size() == 1 || (batch.size() <= 4 && sum(batch) <= 100));
+      assertTrue(batch.size() == 1 || (batch.size() <= 4 && sum(batch) <= 200_000));
       for (Integer element : batch) {
         assertEquals(
             waiting.stream().filter(other -> other % 7 == element % 7).findFirst().orElseThrow(),

@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.RecvByteBufAllocator;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
@@ -21,7 +22,17 @@ final class ReadTurns implements RecvByteBufAllocator {
   /** The time can be checked only between reads, so they begin small and then double. */
   static final int FIRST_READ_BYTES = 4 << 10;
 
+  /** Short turns make small batches, so a connection that is alone gets long ones. */
+  static final long SOLE_TURN_NANOS = 20_000_000;
+
+  /** Time without a read of another connection after which a connection is alone. */
+  static final long SHARED_NANOS = 1_000_000_000;
+
   private static final int READS_MAX = 16;
+
+  // Of each event loop: the number of turns of all its connections.
+  private static final ThreadLocal<AtomicLong> LOOP_TURNS =
+      ThreadLocal.withInitial(AtomicLong::new);
 
   private final RecvByteBufAllocator sizes =
       new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(READS_MAX);
@@ -36,22 +47,33 @@ final class ReadTurns implements RecvByteBufAllocator {
     return new DelegatingHandle(sizes.newHandle()) {
       private long beganNanos;
       private int reads;
+      private long lastTurn = -1;
+      private long sharedAtNanos;
+      private boolean shared;
 
       @Override
       public void reset(ChannelConfig config) {
         super.reset(config);
         beganNanos = clockNanos.getAsLong();
         reads = 0;
+        long turn = LOOP_TURNS.get().incrementAndGet();
+        if (turn != lastTurn + 1) {
+          sharedAtNanos = beganNanos;
+        }
+        lastTurn = turn;
+        shared = beganNanos - sharedAtNanos < SHARED_NANOS;
       }
 
       @Override
       public ByteBuf allocate(ByteBufAllocator allocator) {
-        return allocator.ioBuffer(Math.min(guess(), FIRST_READ_BYTES << reads++));
+        return allocator.ioBuffer(
+            shared ? Math.min(guess(), FIRST_READ_BYTES << reads++) : guess());
       }
 
       @Override
       public boolean continueReading() {
-        return super.continueReading() && clockNanos.getAsLong() - beganNanos < TURN_NANOS;
+        return super.continueReading()
+            && clockNanos.getAsLong() - beganNanos < (shared ? TURN_NANOS : SOLE_TURN_NANOS);
       }
     };
   }

@@ -33,6 +33,15 @@ final class ReadTurnsTest {
   }
 
   @Test
+  void connectionHasLongTurnsUntilAnotherOneIsRead() {
+    assertEquals(16, kibibytesOfTurn(0).size());
+    nowNanos += ReadTurns.SHARED_NANOS;
+    assertEquals(List.of(64, 64), kibibytesOfTurn(ReadTurns.SOLE_TURN_NANOS / 2));
+    new ReadTurns(() -> nowNanos).newHandle().reset(new EmbeddedChannel().config());
+    assertEquals(List.of(4), kibibytesOfTurn(ReadTurns.TURN_NANOS));
+  }
+
+  @Test
   void cheapBytesComeInLargeReadsAndCostlyOnesEndTheTurn() {
     List<Integer> cheap = kibibytesOfTurn(0);
     assertEquals(16, cheap.size());

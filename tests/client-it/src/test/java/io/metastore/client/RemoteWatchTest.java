@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.metastore.api.ConnectOptions;
+import io.metastore.api.Delete;
+import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.core.message.WatchCreateRequest;
@@ -73,6 +75,8 @@ final class RemoteWatchTest {
       for (int i = 0; i < 3; i++) {
         server.put("k" + i, "v".repeat(1 << 20));
       }
+      // One revision with all three values, because a server may send revisions one by one.
+      server.delete(Delete.of(Keys.prefix("k")));
       ClusterConnection connection =
           new ClusterConnection(ConnectOptions.to(server.endpoints().getFirst().toString()));
       try {
@@ -85,6 +89,8 @@ final class RemoteWatchTest {
                         .setKey(ByteString.copyFromUtf8("k"))
                         .setRangeEnd(ByteString.copyFromUtf8("l"))
                         .setStartRevision(1)
+                        .addFilters(WatchCreateRequest.FilterType.NOPUT)
+                        .setPrevKv(true)
                         .setFragment(true))
                 .build());
         assertEquals(fragments, receiver.events.get(60, TimeUnit.SECONDS).getFragment());

@@ -26,7 +26,6 @@ import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RequestOp;
 import io.metastore.core.message.RevisionAtRequest;
 import io.metastore.core.message.TxnRequest;
-import io.metastore.core.reply.ReplyReader;
 import io.metastore.raft.ratis.Callers;
 import io.metastore.testkit.network.Link;
 import java.net.InetAddress;
@@ -178,9 +177,9 @@ class QuorumIT {
       for (CompletableFuture<?> call :
           List.<CompletableFuture<?>>of(
               store.range(get, brief),
-              store.openRange(get, brief, ReplyReader.LOCAL),
+              store.openRange(get, brief),
               store.txn(txn, brief),
-              store.openTxn(txn, brief, ReplyReader.LOCAL),
+              store.openTxn(txn, brief),
               store.deleteRange(delete.setPrevKv(true).build(), brief),
               store.origins(OriginsRequest.getDefaultInstance(), brief),
               store.revisionAt(RevisionAtRequest.getDefaultInstance(), brief),

@@ -17,7 +17,6 @@ import io.metastore.core.mvcc.range.RangeHalves;
 import io.metastore.core.mvcc.range.RangeScan;
 import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.reply.OpenResponse;
-import io.metastore.core.reply.ReplyReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -99,8 +98,7 @@ final class ListHalvesTest {
                 .setMaxModRevision(random.nextInt(4) == 0 ? random.nextInt(KEYS) : 0)
                 .build();
         ByteString.Output sent = ByteString.newOutput();
-        try (OpenResponse<RangeResponse> open =
-            store.openRange(range, TIMEOUT, ReplyReader.LOCAL).join()) {
+        try (OpenResponse<RangeResponse> open = store.openRange(range, TIMEOUT).join()) {
           open.writeTo(sent);
           assertEquals(open.size(), sent.size());
         }

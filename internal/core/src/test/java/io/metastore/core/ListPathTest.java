@@ -26,7 +26,6 @@ import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
 import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.reply.OpenResponse;
-import io.metastore.core.reply.ReplyReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -192,7 +191,7 @@ final class ListPathTest {
         List<Integer> unput = new ArrayList<>(IntStream.range(0, KEYS / 2).boxed().toList());
         TxnRequest txn =
             TxnRequest.newBuilder().addAllSuccess(randomOperations(random, unput, 0)).build();
-        OpenResponse<TxnResponse> open = done(store.openTxn(txn, TIMEOUT, ReplyReader.LOCAL));
+        OpenResponse<TxnResponse> open = done(store.openTxn(txn, TIMEOUT));
         deferred += open.isWhole() ? 0 : 1;
         Reply reply =
             done(plain.consensus.propose(Proposal.newBuilder().setTxn(txn).build(), TIMEOUT));
@@ -202,7 +201,7 @@ final class ListPathTest {
         RangeRequest range = randomRange(random).build();
         assertEncodes(
             done(store.range(range, TIMEOUT)),
-            done(store.openRange(range, TIMEOUT, ReplyReader.LOCAL)),
+            done(store.openRange(range, TIMEOUT)),
             round % 2 == 0,
             "seed " + seed + ": " + range);
       }
@@ -222,7 +221,7 @@ final class ListPathTest {
   void aReplyShowsItsRevisionAfterADeleteAndACompaction() throws IOException {
     fill();
     RangeResponse expected = done(store.range(ALL, TIMEOUT));
-    OpenResponse<RangeResponse> open = done(store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL));
+    OpenResponse<RangeResponse> open = done(store.openRange(ALL, TIMEOUT));
     done(store.deleteRange(DELETE_ALL.toBuilder().clearPrevKv().build(), TIMEOUT));
     done(store.compact(CompactionRequest.newBuilder().setRevision(KEYS + 2).build(), TIMEOUT));
     assertEncodes(expected, open, true, "the reply has changed");
@@ -232,11 +231,10 @@ final class ListPathTest {
   void largeRepliesWaitForTheirTurnAndSmallOnesDoNot() throws IOException {
     limit(MIB, 1, 64 * MIB);
     fill();
-    OpenResponse<RangeResponse> first = done(store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL));
-    var cancelled = store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL);
-    var third = store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL);
-    try (var small =
-        done(store.openRange(ALL.toBuilder().setLimit(3).build(), TIMEOUT, ReplyReader.LOCAL))) {
+    OpenResponse<RangeResponse> first = done(store.openRange(ALL, TIMEOUT));
+    var cancelled = store.openRange(ALL, TIMEOUT);
+    var third = store.openRange(ALL, TIMEOUT);
+    try (var small = done(store.openRange(ALL.toBuilder().setLimit(3).build(), TIMEOUT))) {
       assertEquals(3, small.outline().getKvsCount());
     }
     assertTrue(cancelled.cancel(false));
@@ -247,12 +245,9 @@ final class ListPathTest {
   @Test
   void aSingleRecordWithoutMemoryWaitsForItsTurn() throws IOException {
     fill();
-    OpenResponse<RangeResponse> first = done(store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL));
-    var get =
-        passBarriers(store.openRange(Texts.range(key(1)).build(), TIMEOUT, ReplyReader.LOCAL));
-    var put =
-        store.openPut(
-            StoreRig.put(key(1), "new").setPrevKv(true).build(), TIMEOUT, ReplyReader.LOCAL);
+    OpenResponse<RangeResponse> first = done(store.openRange(ALL, TIMEOUT));
+    var get = passBarriers(store.openRange(Texts.range(key(1)).build(), TIMEOUT));
+    var put = store.openPut(StoreRig.put(key(1), "new").setPrevKv(true).build(), TIMEOUT);
     assertFalse(get.isDone() || put.isDone());
     first.close();
     KeyValue before = RangeResponse.parseFrom(encoding(done(get))).getKvs(0);
@@ -264,9 +259,9 @@ final class ListPathTest {
   void aListWithAVeryLargeRecordWaitsForALargerTurn() throws IOException {
     limit(0, 2, 64 * MIB);
     put("a", VALUE_BYTES);
-    OpenResponse<RangeResponse> first = done(store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL));
+    OpenResponse<RangeResponse> first = done(store.openRange(ALL, TIMEOUT));
     put("b", 5 * MIB);
-    var second = store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL);
+    var second = store.openRange(ALL, TIMEOUT);
     assertFalse(second.isDone());
     first.close();
     assertEquals(2, RangeResponse.parseFrom(encoding(done(second))).getKvsCount());
@@ -285,8 +280,7 @@ final class ListPathTest {
     put("a", 200);
     RequestOp get = RequestOp.newBuilder().setRequestRange(Texts.range("a")).build();
     TxnRequest txn = TxnRequest.newBuilder().addAllSuccess(Collections.nCopies(128, get)).build();
-    var open =
-        done(rig.withLargeRequests(replies, 64 * MIB).openTxn(txn, TIMEOUT, ReplyReader.LOCAL));
+    var open = done(rig.withLargeRequests(replies, 64 * MIB).openTxn(txn, TIMEOUT));
     assertEquals(2, tasks.size());
     assertEncodes(done(store.txn(txn, TIMEOUT)), open, true, "the replies differ");
   }
@@ -300,8 +294,7 @@ final class ListPathTest {
       RangeRequest range = randomRange(random).setRevision(random.nextInt(2) * 90L).build();
       RangeResponse expected = done(store.range(range, TIMEOUT));
       List<KeyValue> read = new ArrayList<>();
-      try (OpenResponse<RangeResponse> open =
-          done(store.openRange(range, TIMEOUT, ReplyReader.LOCAL))) {
+      try (OpenResponse<RangeResponse> open = done(store.openRange(range, TIMEOUT))) {
         for (KeyValue kv : open.outline().getKvsList()) {
           open.forEach(
               kv,
@@ -342,11 +335,10 @@ final class ListPathTest {
   void aReaderIsDroppedAfterThirtySecondsWithoutProgress() {
     limit(MIB, 1, 64 * MIB);
     fill();
-    OpenResponse<RangeResponse> large = done(store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL));
+    OpenResponse<RangeResponse> large = done(store.openRange(ALL, TIMEOUT));
     AtomicBoolean largeDropped = dropOf(large);
     AtomicBoolean wholeDropped =
-        dropOf(
-            done(store.openRange(ALL.toBuilder().setLimit(3).build(), TIMEOUT, ReplyReader.LOCAL)));
+        dropOf(done(store.openRange(ALL.toBuilder().setLimit(3).build(), TIMEOUT)));
     KeyValue rest = large.outline().getKvsList().getLast();
     tick(30);
     assertFalse(wholeDropped.get());
@@ -362,7 +354,7 @@ final class ListPathTest {
   @Test
   void aReaderIsDroppedAfterFifteenMinutesInAll() {
     fill();
-    OpenResponse<RangeResponse> large = done(store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL));
+    OpenResponse<RangeResponse> large = done(store.openRange(ALL, TIMEOUT));
     AtomicBoolean dropped = dropOf(large);
     for (int i = 0; i < 15 * 3; i++) {
       done(large.next(large.outline().getKvsList().getLast()));
@@ -377,12 +369,11 @@ final class ListPathTest {
   void aStalledReaderLosesItsTurnAfterFiveSecondsIfAnotherNeedsIt() {
     limit(0, 2, 64 * MIB);
     fill();
-    AtomicBoolean longest = dropOf(done(store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL)));
+    AtomicBoolean longest = dropOf(done(store.openRange(ALL, TIMEOUT)));
     tick(1);
-    try (OpenResponse<RangeResponse> second =
-        done(store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL))) {
+    try (OpenResponse<RangeResponse> second = done(store.openRange(ALL, TIMEOUT))) {
       AtomicBoolean notNeeded = dropOf(second);
-      var waiting = store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL);
+      var waiting = store.openRange(ALL, TIMEOUT);
       tick(4);
       assertFalse(waiting.isDone());
       tick(10);
@@ -405,10 +396,10 @@ final class ListPathTest {
             .build();
     for (CompletableFuture<?> call :
         List.of(
-            store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL),
-            store.openDeleteRange(DELETE_ALL, TIMEOUT, ReplyReader.LOCAL),
+            store.openRange(ALL, TIMEOUT),
+            store.openDeleteRange(DELETE_ALL, TIMEOUT),
             store.deleteRange(DELETE_ALL, TIMEOUT),
-            store.openTxn(txn, TIMEOUT, ReplyReader.LOCAL),
+            store.openTxn(txn, TIMEOUT),
             store.txn(txn, TIMEOUT))) {
       assertEquals(ErrorCode.REPLY_TOO_LARGE, StoreRig.refusal(passBarriers(call)));
     }
@@ -423,14 +414,12 @@ final class ListPathTest {
     rig.consensus.before(() -> put("late", 2 * VALUE_BYTES));
     assertEquals(
         ErrorCode.REPLY_TOO_LARGE,
-        StoreRig.refusal(
-            passBarriers(store.openDeleteRange(DELETE_ALL, TIMEOUT, ReplyReader.LOCAL))));
+        StoreRig.refusal(passBarriers(store.openDeleteRange(DELETE_ALL, TIMEOUT))));
     assertEquals(KEYS + 1, keys());
 
     put("late", 1);
     DeleteRangeResponse response =
-        DeleteRangeResponse.parseFrom(
-            encoding(done(store.openDeleteRange(DELETE_ALL, TIMEOUT, ReplyReader.LOCAL))));
+        DeleteRangeResponse.parseFrom(encoding(done(store.openDeleteRange(DELETE_ALL, TIMEOUT))));
     assertEquals(StoreRig.header(KEYS + 4), response.getHeader());
     assertEquals(KEYS + 1, response.getDeleted());
     assertEquals(KEYS + 1, response.getPrevKvsCount());
@@ -444,8 +433,7 @@ final class ListPathTest {
         TxnRequest.newBuilder()
             .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(DELETE_ALL))
             .build();
-    TxnResponse response =
-        TxnResponse.parseFrom(encoding(done(store.openTxn(txn, TIMEOUT, ReplyReader.LOCAL))));
+    TxnResponse response = TxnResponse.parseFrom(encoding(done(store.openTxn(txn, TIMEOUT))));
     assertEquals(StoreRig.header(KEYS + 2), response.getHeader());
     assertTrue(response.getSucceeded());
     assertEquals(KEYS, response.getResponses(0).getResponseDeleteRange().getPrevKvsCount());
@@ -474,12 +462,12 @@ final class ListPathTest {
   @Test
   void aWriteWhoseCallerLeavesIsNotProposedOrHoldsNothing() {
     fill();
-    var left = store.openDeleteRange(DELETE_ALL, TIMEOUT, ReplyReader.LOCAL);
+    var left = store.openDeleteRange(DELETE_ALL, TIMEOUT);
     left.cancel(false);
     assertTrue(passBarriers(left).isCancelled());
     assertEquals(KEYS, keys());
 
-    var leaving = store.openDeleteRange(DELETE_ALL, TIMEOUT, ReplyReader.LOCAL);
+    var leaving = store.openDeleteRange(DELETE_ALL, TIMEOUT);
     rig.consensus.before(() -> leaving.cancel(false));
     assertTrue(passBarriers(leaving).isCancelled());
     assertEquals(0, keys());
@@ -513,12 +501,11 @@ final class ListPathTest {
   @Test
   void theEndOfTheMemberEndsAllReplies() {
     fill();
-    AtomicBoolean dropped = dropOf(done(store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL)));
-    var waiting = store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL);
+    AtomicBoolean dropped = dropOf(done(store.openRange(ALL, TIMEOUT)));
+    var waiting = store.openRange(ALL, TIMEOUT);
     replies.close();
     assertTrue(dropped.get());
     assertEquals(ErrorCode.STOPPED, StoreRig.refusal(waiting));
-    assertEquals(
-        ErrorCode.STOPPED, StoreRig.refusal(store.openRange(ALL, TIMEOUT, ReplyReader.LOCAL)));
+    assertEquals(ErrorCode.STOPPED, StoreRig.refusal(store.openRange(ALL, TIMEOUT)));
   }
 }

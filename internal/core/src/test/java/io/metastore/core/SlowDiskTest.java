@@ -17,7 +17,6 @@ import io.metastore.core.message.Proposal;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.TxnRequest;
-import io.metastore.core.reply.ReplyReader;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -93,7 +92,7 @@ final class SlowDiskTest {
   void keysOfAReadOnlyTransactionArePrefetched() throws Exception {
     rig.disk.slowDown(() -> {});
     TxnRequest txn = Ops.txn(Ops.range(get("k1")), Ops.range(get("k2"))).build();
-    var response = rig.store.openTxn(txn, TIMEOUT, ReplyReader.LOCAL);
+    var response = rig.store.openTxn(txn, TIMEOUT);
     assertEquals(0, rig.scans.size());
     response.get().close();
     assertEquals(List.of(), rig.disk.stalls());
@@ -105,8 +104,7 @@ final class SlowDiskTest {
     RangeRequest.Builder all = get("k").setRangeEnd(bytes("l"));
     var whole = rig.store.range(all.build(), TIMEOUT);
     var sorted =
-        rig.store.openRange(
-            all.setSortTarget(RangeRequest.SortTarget.MOD).build(), TIMEOUT, ReplyReader.LOCAL);
+        rig.store.openRange(all.setSortTarget(RangeRequest.SortTarget.MOD).build(), TIMEOUT);
     assertEquals(2, rig.scans.size());
     rig.scan();
     assertEquals(KEYS, whole.get().getCount());

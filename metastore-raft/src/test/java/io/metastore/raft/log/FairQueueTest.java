@@ -93,7 +93,7 @@ final class FairQueueTest {
         assertEquals(
             waiting.stream().filter(other -> other % 7 == element % 7).findFirst().orElseThrow(),
             element);
-        waiting.remove(waiting.indexOf(element));
+        waiting.remove(/* index */ waiting.indexOf(element));
       }
       assertEquals(sum(waiting), queue.bytes());
       assertEquals(waiting.size(), queue.elements().size());

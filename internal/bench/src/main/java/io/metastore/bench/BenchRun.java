@@ -96,7 +96,7 @@ final class BenchRun {
   /** Puts a value to every key of the key space, without measuring it. */
   void prefill(KeyOptions keys, LoadOptions load) throws IOException, InterruptedException {
     KeySequence all = keys.inOrder();
-    Workload puts = Workload.puts(all, keys.valueSize(), AckLog.none());
+    Workload puts = Workload.puts(all, keys.values(), AckLog.none());
     prepare("prefill", puts, all.space(), load.preparingClients());
   }
 

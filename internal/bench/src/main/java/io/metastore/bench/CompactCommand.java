@@ -49,7 +49,7 @@ final class CompactCommand extends CheckedCommand {
   }
 
   private int run(BenchRun run) throws IOException, InterruptedException {
-    Workload puts = Workload.puts(keys.keys(), keys.valueSize(), AckLog.none());
+    Workload puts = Workload.puts(keys.keys(), keys.values(), AckLog.none());
     Limits unlimited = load.limits().ending(Long.MAX_VALUE, Limits.UNLIMITED);
     Limits limits = unlimited.ending(Long.MAX_VALUE, around);
     run.warmUp(puts, load);

@@ -60,7 +60,7 @@ final class FailoverCommand extends CheckedCommand {
   }
 
   private int run(BenchRun run) throws IOException, InterruptedException {
-    ProbingPuts puts = new ProbingPuts(keys.keys(), keys.valueSize());
+    ProbingPuts puts = new ProbingPuts(keys.keys(), keys.values());
     Limits endless = new Limits(Long.MAX_VALUE, Limits.UNLIMITED, rate, Limits.UNLIMITED);
     Loop loop = new OpenLoop(puts, endless, Requester.inTurns(run.connections()), Arrivals.EVEN, 0);
     Duration firstPut;

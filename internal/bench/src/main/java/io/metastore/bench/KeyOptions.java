@@ -1,6 +1,7 @@
 package io.metastore.bench;
 
 import io.metastore.bench.load.KeySequence;
+import io.metastore.bench.load.Values;
 import java.util.Map;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,7 +37,7 @@ final class KeyOptions implements CheckedOptions {
       description = "Use the keys in order, from the first again after the last (at random).")
   private boolean sequential;
 
-  @Mixin private ValueSizeOption valueSize = new ValueSizeOption();
+  @Mixin private ValueOptions values = new ValueOptions();
 
   @Option(
       names = "--seed",
@@ -49,7 +50,7 @@ final class KeyOptions implements CheckedOptions {
   public void check(OptionChecks checks) {
     checks.between("--key-size", keySize, 1, KEY_BYTES_MAX);
     checks.between("--key-space", keySpace, 1, KEYS_MAX);
-    valueSize.check(checks);
+    values.check(checks);
     checks.allow(
         keyPrefix.indexOf('\n') < 0 && keyPrefix.indexOf('\r') < 0,
         "--key-prefix",
@@ -79,13 +80,16 @@ final class KeyOptions implements CheckedOptions {
     return new KeySequence(keyPrefix, (int) keySize, keySpace, true, seed);
   }
 
-  int valueSize() {
-    return valueSize.bytes();
+  Values values() {
+    return values.values();
   }
 
   void describe(Map<String, Object> settings) {
     settings.put("keySize", keySize);
-    settings.put("valueSize", valueSize.bytes());
+    settings.put("valueSize", values().size());
+    if (values().compressible()) {
+      settings.put("compressible", true);
+    }
     settings.put("keySpace", keySpace);
     settings.put("keyOrder", sequential ? "sequential" : "random");
     settings.put("seed", seed);

@@ -117,7 +117,7 @@ final class ListCommand extends CheckedCommand {
       fill(run);
     }
     Connection listing = run.connections().getFirst();
-    Lister lister = new Lister(listing, keys.keys(), keys.valueSize(), pageSize, options.giveUp());
+    Lister lister = new Lister(listing, keys.keys(), keys.values(), pageSize, options.giveUp());
     for (ListKind kind : lists) {
       try {
         measured.put(kind.toString(), measure(lister, kind));
@@ -133,9 +133,9 @@ final class ListCommand extends CheckedCommand {
 
   private void fill(BenchRun run) throws IOException, InterruptedException {
     KeySequence all = keys.inOrder();
-    long fitting = Math.min(all.space(), FILL_BYTES_MAX / (all.size() + keys.valueSize()));
+    long fitting = Math.min(all.space(), FILL_BYTES_MAX / (all.size() + keys.values().size()));
     int puts = Math.clamp(fitting, 1, FILL_PUTS_MAX);
-    Workload transactions = Workload.transactions(all, keys.valueSize(), puts, 0);
+    Workload transactions = Workload.transactions(all, keys.values(), puts, 0);
     run.prepare("prefill", transactions, Math.ceilDiv(all.space(), puts), FILL_CLIENTS);
   }
 
@@ -162,7 +162,7 @@ final class ListCommand extends CheckedCommand {
   }
 
   private void measurePuts(BenchRun run, Lister lister) throws InterruptedException {
-    Workload puts = Workload.puts(keys.keys(), keys.valueSize(), AckLog.none());
+    Workload puts = Workload.puts(keys.keys(), keys.values(), AckLog.none());
     List<Connection> writing = List.of(run.connections().getLast());
     Limits limits = new Limits(Long.MAX_VALUE, putTime, putRate, options.giveUp());
     addPuts("putsWithoutList", run.measure("puts", puts, writing, PUT_CLIENTS, limits));

@@ -58,7 +58,7 @@ final class MixCommand extends CheckedCommand {
     keys.describe(settings);
     settings.put("gets", gets);
     settings.put("puts", puts);
-    Workload mix = Workload.mix(keys.keys(), keys.valueSize(), (double) puts / (gets + puts));
+    Workload mix = Workload.mix(keys.keys(), keys.values(), (double) puts / (gets + puts));
     return run.report("mix", settings, run.measure("mix", mix, load));
   }
 }

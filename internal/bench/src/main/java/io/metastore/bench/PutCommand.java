@@ -59,12 +59,12 @@ final class PutCommand extends CheckedCommand {
     keys.describe(settings);
     if (deleteAfter != null) {
       settings.put("deleteAfter", deleteAfter);
-      Workload churn = Workload.putsAndDeletes(keys.keys(), keys.valueSize(), deleteAfter);
+      Workload churn = Workload.putsAndDeletes(keys.keys(), keys.values(), deleteAfter);
       return run.report("put", settings, run.measure("put", churn, load));
     }
     Measurements outcome;
     try (AckLog acked = recordAcked == null ? AckLog.none() : AckLog.appendingTo(recordAcked)) {
-      outcome = run.measure("put", Workload.puts(keys.keys(), keys.valueSize(), acked), load);
+      outcome = run.measure("put", Workload.puts(keys.keys(), keys.values(), acked), load);
     }
     return run.report("put", settings, outcome);
   }

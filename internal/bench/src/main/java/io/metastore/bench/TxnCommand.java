@@ -58,7 +58,7 @@ final class TxnCommand extends CheckedCommand {
     settings.put("operations", operations);
     settings.put("gets", gets);
     Workload workload =
-        Workload.transactions(keys.keys(), keys.valueSize(), (int) operations, (int) gets);
+        Workload.transactions(keys.keys(), keys.values(), (int) operations, (int) gets);
     return run.report("txn", settings, run.measure("txn", workload, load));
   }
 }

@@ -28,7 +28,7 @@ final class VerifyCommand extends CheckedCommand {
   private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
 
   @Mixin private EndpointsOption endpoints = new EndpointsOption();
-  @Mixin private ValueSizeOption valueSize = new ValueSizeOption();
+  @Mixin private ValueOptions values = new ValueOptions();
 
   @Option(
       names = "--acked",
@@ -60,7 +60,7 @@ final class VerifyCommand extends CheckedCommand {
   }
 
   private int verify(CommandLine command, ConnectionPool pool) throws InterruptedException {
-    Workload workload = Workload.verification(keys, valueSize.bytes(), command.getOut());
+    Workload workload = Workload.verification(keys, values.values(), command.getOut());
     Limits limits = new Limits(keys.size(), Limits.UNLIMITED, Limits.UNPACED, SILENCE_MAX);
     Measurements outcome =
         new ClosedLoop(workload, limits, pool.all(), CLIENTS)

@@ -14,10 +14,10 @@ final class ChurnWorkload extends Workload {
   private final Workload puts;
   private final long lag;
 
-  ChurnWorkload(KeySequence keys, int valueSize, long lag) {
+  ChurnWorkload(KeySequence keys, Values values, long lag) {
     super(EtcdMethod.PUT);
     this.keys = keys;
-    this.puts = Workload.puts(keys, valueSize, AckLog.none());
+    this.puts = Workload.puts(keys, values, AckLog.none());
     this.lag = lag;
   }
 

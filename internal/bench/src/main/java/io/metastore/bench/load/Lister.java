@@ -18,7 +18,7 @@ import java.util.function.BooleanSupplier;
 public final class Lister {
   private final Connection connection;
   private final KeySequence keys;
-  private final int valueSize;
+  private final Values values;
   private final long pageSize;
   private final Duration giveUp;
   private final Workload puts;
@@ -39,13 +39,13 @@ public final class Lister {
    * @param giveUp silence of the server after which a list fails
    */
   public Lister(
-      Connection connection, KeySequence keys, int valueSize, long pageSize, Duration giveUp) {
+      Connection connection, KeySequence keys, Values values, long pageSize, Duration giveUp) {
     this.connection = connection;
     this.keys = keys;
-    this.valueSize = valueSize;
+    this.values = values;
     this.pageSize = pageSize;
     this.giveUp = giveUp;
-    this.puts = Workload.puts(keys, valueSize, AckLog.none());
+    this.puts = Workload.puts(keys, values, AckLog.none());
   }
 
   /**
@@ -124,7 +124,7 @@ public final class Lister {
     receivedBytes += answer.bytes();
     checkEqual("the count", answer.count(), count);
     checkEqual("the number of records", answer.records(), records);
-    long valueBytes = request.getKeysOnly() ? 0 : records * valueSize;
+    long valueBytes = request.getKeysOnly() ? 0 : records * values.size();
     checkEqual("the size of the values", answer.valueBytes(), valueBytes);
     return answer;
   }

@@ -25,9 +25,9 @@ public final class ProbingPuts extends Workload {
   private record Awaited(long from, CompletableFuture<Long> nanos) {}
 
   /** Creates puts of keys, each with the value that follows from it. */
-  public ProbingPuts(KeySequence keys, int valueSize) {
+  public ProbingPuts(KeySequence keys, Values values) {
     super(EtcdMethod.PUT);
-    this.puts = puts(keys, valueSize, AckLog.none());
+    this.puts = puts(keys, values, AckLog.none());
   }
 
   /**

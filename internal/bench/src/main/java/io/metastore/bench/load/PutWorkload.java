@@ -8,13 +8,13 @@ import java.util.Optional;
 /** Puts of keys, each with the value that {@link Values} defines for it. */
 final class PutWorkload extends Workload {
   private final KeySequence keys;
-  private final int valueSize;
+  private final Values values;
   private final AckLog acked;
 
-  PutWorkload(KeySequence keys, int valueSize, AckLog acked) {
+  PutWorkload(KeySequence keys, Values values, AckLog acked) {
     super(EtcdMethod.PUT);
     this.keys = keys;
-    this.valueSize = valueSize;
+    this.values = values;
     this.acked = acked;
   }
 
@@ -24,7 +24,7 @@ final class PutWorkload extends Workload {
     // Wrapped without a copy, as the arrays do not change before they are encoded.
     return PutRequest.newBuilder()
         .setKey(UnsafeByteOperations.unsafeWrap(key))
-        .setValue(UnsafeByteOperations.unsafeWrap(Values.of(key, valueSize)))
+        .setValue(UnsafeByteOperations.unsafeWrap(values.of(key)))
         .build()
         .toByteArray();
   }

@@ -25,15 +25,15 @@ final class TxnWorkload extends Workload {
   private static final String NOT_TAKEN = "transaction did not take the branch of its comparison";
 
   private final KeySequence keys;
-  private final int valueSize;
+  private final Values values;
   private final int operations;
   private final int gets;
 
   /** Creates transactions of {@code operations}, of which the first {@code gets} are gets. */
-  TxnWorkload(KeySequence keys, int valueSize, int operations, int gets) {
+  TxnWorkload(KeySequence keys, Values values, int operations, int gets) {
     super(EtcdMethod.TXN);
     this.keys = keys;
-    this.valueSize = valueSize;
+    this.values = values;
     this.operations = operations;
     this.gets = gets;
   }
@@ -68,7 +68,7 @@ final class TxnWorkload extends Workload {
         .setRequestPut(
             PutRequest.newBuilder()
                 .setKey(UnsafeByteOperations.unsafeWrap(key))
-                .setValue(UnsafeByteOperations.unsafeWrap(Values.of(key, valueSize))))
+                .setValue(UnsafeByteOperations.unsafeWrap(values.of(key))))
         .build();
   }
 

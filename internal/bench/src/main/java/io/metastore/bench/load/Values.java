@@ -3,20 +3,34 @@ package io.metastore.bench.load;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 
 /**
- * Function from a key and a size to a value that cannot be compressed.
+ * Function from a key to a value.
  *
- * <p>So a stored value can be checked with the key and the size alone, and a log of acknowledged
- * keys is enough to check a server after a crash.
+ * <p>So a stored value can be checked with the key alone, and a log of acknowledged keys is enough
+ * to check a server after a crash.
+ *
+ * @param size length of a value in bytes
+ * @param compressible whether random bytes take turns with zeros, so that they compress to half
  */
-final class Values {
+public record Values(int size, boolean compressible) {
+  private static final int RUN_BYTES = 64;
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-  private Values() {}
-
   /** Returns the value of a key, in a new array. */
+  byte[] of(byte[] key) {
+    byte[] value = of(key, size);
+    if (compressible) {
+      for (int i = RUN_BYTES; i < size; i += 2 * RUN_BYTES) {
+        Arrays.fill(value, i, Math.min(i + RUN_BYTES, size), (byte) 0);
+      }
+    }
+    return value;
+  }
+
+  /** Returns a value of a key that cannot be compressed, in a new array. */
   static byte[] of(byte[] key, int size) {
     long state = 0;
     for (byte b : key) {

@@ -21,14 +21,14 @@ final class VerifyWorkload extends Workload {
   private static final int PRINTED_MAX = 10;
 
   private final List<byte[]> keys;
-  private final int valueSize;
+  private final Values values;
   private final PrintWriter out;
   private final AtomicInteger printed = new AtomicInteger();
 
-  VerifyWorkload(List<byte[]> keys, int valueSize, PrintWriter out) {
+  VerifyWorkload(List<byte[]> keys, Values values, PrintWriter out) {
     super(EtcdMethod.RANGE);
     this.keys = keys;
-    this.valueSize = valueSize;
+    this.values = values;
     this.out = out;
   }
 
@@ -48,7 +48,7 @@ final class VerifyWorkload extends Workload {
       if (range.getKvsCount() == 0) {
         return failed(key, MISSING);
       }
-      ByteString expected = UnsafeByteOperations.unsafeWrap(Values.of(key, valueSize));
+      ByteString expected = UnsafeByteOperations.unsafeWrap(values.of(key));
       return range.getKvs(0).getValue().equals(expected) ? Optional.empty() : failed(key, WRONG);
     } catch (InvalidProtocolBufferException e) {
       return failed(key, MALFORMED);

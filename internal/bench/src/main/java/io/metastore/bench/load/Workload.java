@@ -24,13 +24,13 @@ public abstract class Workload {
   }
 
   /** Returns puts of keys, each with the value that follows from it. */
-  public static Workload puts(KeySequence keys, int valueSize, AckLog acked) {
-    return new PutWorkload(keys, valueSize, acked);
+  public static Workload puts(KeySequence keys, Values values, AckLog acked) {
+    return new PutWorkload(keys, values, acked);
   }
 
   /** Returns puts that take turns with deletes of the key that was put {@code lag} puts before. */
-  public static Workload putsAndDeletes(KeySequence keys, int valueSize, long lag) {
-    return new ChurnWorkload(keys, valueSize, lag);
+  public static Workload putsAndDeletes(KeySequence keys, Values values, long lag) {
+    return new ChurnWorkload(keys, values, lag);
   }
 
   /** Returns gets of single keys. An answer without the key counts as an error. */
@@ -44,19 +44,19 @@ public abstract class Workload {
   }
 
   /** Returns linearizable gets and puts at random; {@code putShare} of them, 0 to 1, are puts. */
-  public static Workload mix(KeySequence keys, int valueSize, double putShare) {
+  public static Workload mix(KeySequence keys, Values values, double putShare) {
     return new MixedWorkload(
-        gets(keys, false), puts(keys, valueSize, AckLog.none()), putShare, keys.seed());
+        gets(keys, false), puts(keys, values, AckLog.none()), putShare, keys.seed());
   }
 
   /** Returns transactions of {@code operations}, of which the first {@code gets} are gets. */
-  public static Workload transactions(KeySequence keys, int valueSize, int operations, int gets) {
-    return new TxnWorkload(keys, valueSize, operations, gets);
+  public static Workload transactions(KeySequence keys, Values values, int operations, int gets) {
+    return new TxnWorkload(keys, values, operations, gets);
   }
 
   /** Returns gets that check the values of acknowledged puts, and print the first wrong keys. */
-  public static Workload verification(List<byte[]> keys, int valueSize, PrintWriter out) {
-    return new VerifyWorkload(keys, valueSize, out);
+  public static Workload verification(List<byte[]> keys, Values values, PrintWriter out) {
+    return new VerifyWorkload(keys, values, out);
   }
 
   /** Returns the method of the request with a number. */

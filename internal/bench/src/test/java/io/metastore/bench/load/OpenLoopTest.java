@@ -27,7 +27,7 @@ final class OpenLoopTest {
   private static final Duration BRIEF = Duration.ofMillis(20);
 
   private static Measurements run(Limits limits, Requester server) throws InterruptedException {
-    return run(Workload.puts(KEYS, 1, AckLog.none()), limits, server);
+    return run(Workload.puts(KEYS, new Values(1, false), AckLog.none()), limits, server);
   }
 
   private static Measurements run(Workload workload, Limits limits, Requester server)
@@ -116,7 +116,7 @@ final class OpenLoopTest {
 
   @Test
   void aProbeWaitsForAPutThatIsSentLaterAndKeepsTheLongestPause() throws Exception {
-    ProbingPuts probe = new ProbingPuts(KEYS, 1);
+    ProbingPuts probe = new ProbingPuts(KEYS, new Values(1, false));
     var unused = probe.request(0);
     try (TaskScope scope = TaskScope.open("test")) {
       scope.forkEvery("old put", Duration.ofMillis(1), () -> probe.error(0, new byte[0]));

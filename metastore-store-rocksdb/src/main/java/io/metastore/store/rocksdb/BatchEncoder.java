@@ -28,7 +28,7 @@ final class BatchEncoder implements WriteBatch.Visitor {
   /**
    * Mean size from which a call for each operation costs less than the copies of the whole form.
    */
-  private static final int LARGE_OPERATION_BYTES = 16 << 10;
+  private static final int LARGE_OPERATION_BYTES = 1 << 10;
 
   // Tags of operations with a family id; those without are for the unused default family.
   private static final byte DELETE = 0x4;

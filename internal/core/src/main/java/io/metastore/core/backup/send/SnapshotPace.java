@@ -21,6 +21,12 @@ final class SnapshotPace {
   /** Length of a pause, as a multiple of the work before it. */
   private static final int PAUSE_FACTOR = 3;
 
+  /**
+   * Sum of pauses after which each is only as long as the work before it. A large store would
+   * otherwise be copied for hours, while its view keeps old files on the disk.
+   */
+  private static final long LONG_PAUSES_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+
   /** Time after a write in which further ones are expected. */
   private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -30,11 +36,12 @@ final class SnapshotPace {
   private final LongSupplier newestRevision;
   private final LongSupplier nanoTime;
   private final Pause pause;
-  private final Pace pace = new Pace(PAUSE_FACTOR, Duration.ofNanos(STEP_NANOS));
+  private final Pace pace = new Pace(1, Duration.ofNanos(STEP_NANOS));
   private long revision;
   private int records;
   private long stepStarted;
   private long lastWrite;
+  private long pausedNanos;
 
   /** Pause of the copying thread. */
   @FunctionalInterface
@@ -78,7 +85,9 @@ final class SnapshotPace {
       lastWrite = now;
     }
     if (now - lastWrite < QUIET_NANOS) {
-      pause(pace.pauseNanos(work));
+      long nanos = pace.pauseNanos(work) * (pausedNanos < LONG_PAUSES_NANOS_MAX ? PAUSE_FACTOR : 1);
+      pausedNanos += nanos;
+      pause(nanos);
     }
     stepStarted = nanoTime.getAsLong();
   }

@@ -51,6 +51,12 @@ final class SnapshotPaceTest {
   }
 
   @Test
+  void aCopyThatHasPausedForAMinuteGetsHalfOfTheTime() {
+    assertEquals(60_000, copy(20_000, true));
+    assertEquals(100, copy(100, true));
+  }
+
+  @Test
   void aPauseOfTheProcessDoesNotCountAsWork() {
     now += Duration.ofMinutes(1).toNanos();
     assertEquals(6, copy(1, true));

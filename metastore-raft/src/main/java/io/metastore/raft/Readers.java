@@ -53,6 +53,7 @@ final class Readers implements AutoCloseable {
             diskPool(member + "/disk-get", threads),
             new ScanPool(diskPool(member + "/disk-scan", threads / 2)),
             diskPool(member + "/short-scan", 1),
+            diskPool(member + "/client-hash", 1),
             diskPool(member + "/disk-drain", threads),
             threads);
   }
@@ -68,7 +69,7 @@ final class Readers implements AutoCloseable {
     return ThreadPool.supply(
         () -> {
           try (PublishedView view = views.acquire()) {
-            return StoreHash.kv(view, revision).build();
+            return StoreHash.kv(view, revision, hashes::isShutdown).build();
           }
         },
         hashes);

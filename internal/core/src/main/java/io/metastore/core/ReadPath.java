@@ -265,24 +265,24 @@ final class ReadPath {
 
   /** Hashes the history up to a revision. */
   CompletableFuture<HashKVResponse> hashKv(long revision) {
-    return runOnScanThread(
-        () -> {
-          try (PublishedView view = views.acquire()) {
-            HashKVResponse.Builder response = StoreHash.kv(view, revision);
-            return response.setHeader(complete(response.getHeader())).build();
-          }
-        });
+    return runOnHashThread(view -> StoreHash.kv(view, revision, views.diskReaders()::areClosing))
+        .thenApply(response -> response.setHeader(complete(response.getHeader())).build());
   }
 
   /** Hashes all replicated state. */
   CompletableFuture<HashResponse> hash() {
-    return runOnScanThread(
+    return runOnHashThread(view -> StoreHash.all(view, views.diskReaders()::areClosing))
+        .thenApply(response -> response.setHeader(complete(response.getHeader())).build());
+  }
+
+  private <R> CompletableFuture<R> runOnHashThread(Function<PublishedView, R> hash) {
+    return ThreadPool.supply(
         () -> {
           try (PublishedView view = views.acquire()) {
-            HashResponse.Builder response = StoreHash.all(view);
-            return response.setHeader(complete(response.getHeader())).build();
+            return hash.apply(view);
           }
-        });
+        },
+        views.diskReaders().hashes());
   }
 
   private RangeResponse read(RangeRequest request, RangeCollector ranges) {

@@ -39,7 +39,7 @@ public final class SlowDisk extends ForwardingEngine {
 
   /** Returns the threads that may wait for this disk. */
   public DiskReaders readers() {
-    return new DiskReaders(() -> slow, gets, scans, scans, gets, THREADS);
+    return new DiskReaders(() -> slow, gets, scans, scans, scans, gets, THREADS);
   }
 
   /** Waits for the scans that have started, and refuses further ones. */

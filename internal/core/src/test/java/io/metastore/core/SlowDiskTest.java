@@ -3,25 +3,34 @@ package io.metastore.core;
 import static io.metastore.core.StoreRig.TIMEOUT;
 import static io.metastore.core.Texts.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.apply.ApplyListeners;
 import io.metastore.core.apply.Commit;
 import io.metastore.core.apply.EntryCodec;
 import io.metastore.core.apply.LocalProposals;
 import io.metastore.core.apply.StateMachine;
+import io.metastore.core.message.HashKVRequest;
+import io.metastore.core.message.HashRequest;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.LeaseRevokeRequest;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.TxnRequest;
+import io.metastore.core.task.ThreadPool;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -109,6 +118,29 @@ final class SlowDiskTest {
     rig.scan();
     assertEquals(KEYS, whole.get().getCount());
     sorted.get().close();
+  }
+
+  @Test
+  void hashesOfTheWholeStoreTakeNoScanThread() throws Exception {
+    var history = rig.store.hashKv(HashKVRequest.getDefaultInstance(), TIMEOUT);
+    var all = rig.store.hash(HashRequest.getDefaultInstance(), TIMEOUT);
+    assertEquals(0, rig.scans.size());
+    assertEquals(KEYS + 1, history.get().getHashRevision());
+    assertEquals(KEYS + 1, all.get().getHeader().getRevision());
+  }
+
+  @Test
+  void aMemberThatClosesDoesNotFinishItsHashes() {
+    ThreadPool pool = (ThreadPool) rig.disk.readers().hashes();
+    Semaphore closing = new Semaphore(0);
+    for (int i = 0; i < pool.getCorePoolSize(); i++) {
+      pool.execute(closing::acquireUninterruptibly);
+    }
+    var hash = rig.store.hashKv(HashKVRequest.getDefaultInstance(), TIMEOUT);
+    pool.shutdown();
+    closing.release(pool.getCorePoolSize());
+    Throwable failure = assertThrows(ExecutionException.class, hash::get).getCause();
+    assertEquals(ErrorCode.STOPPED, assertInstanceOf(MetastoreException.class, failure).code());
   }
 
   @Test

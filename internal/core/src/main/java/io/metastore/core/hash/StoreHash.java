@@ -15,6 +15,7 @@ import io.metastore.core.mvcc.ReadState;
 import io.metastore.core.mvcc.StoreState;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
 
 /**
@@ -30,8 +31,11 @@ public final class StoreHash {
       List.of(Keyspace.LEASE, Keyspace.AUTH, Keyspace.ALARM, Keyspace.MEMBER);
 
   private final CRC32C crc = new CRC32C();
+  private final BooleanSupplier stopping;
 
-  private StoreHash() {}
+  private StoreHash(BooleanSupplier stopping) {
+    this.stopping = stopping;
+  }
 
   /**
    * Hashes the retained versions up to a revision. The result is equal on all members with the same
@@ -43,6 +47,12 @@ public final class StoreHash {
    * @throws MetastoreException if the revision is compacted or does not exist yet
    */
   public static HashKVResponse.Builder kv(ReadState state, long revision) {
+    return kv(state, revision, () -> false);
+  }
+
+  /** The same, but fails with {@code STOPPED} as soon as {@code stopping} returns true. */
+  public static HashKVResponse.Builder kv(
+      ReadState state, long revision, BooleanSupplier stopping) {
     long newest = revision <= 0 ? state.revisionToRead() : revision;
     if (newest < state.compactedRevision()) {
       throw MetastoreException.of(ErrorCode.COMPACTED);
@@ -50,7 +60,7 @@ public final class StoreHash {
     if (newest > state.revisionToRead()) {
       throw MetastoreException.of(ErrorCode.FUTURE_REV);
     }
-    StoreHash hash = new StoreHash();
+    StoreHash hash = new StoreHash(stopping);
     hash.addVersions(state, newest);
     return HashKVResponse.newBuilder()
         .setHeader(ResponseHeader.newBuilder().setRevision(state.revisionToRead()))
@@ -66,8 +76,13 @@ public final class StoreHash {
    * @return the response, whose header has only the revision
    */
   public static HashResponse.Builder all(PublishedView view) {
+    return all(view, () -> false);
+  }
+
+  /** The same, but fails with {@code STOPPED} as soon as {@code stopping} returns true. */
+  public static HashResponse.Builder all(PublishedView view, BooleanSupplier stopping) {
     StoreState state = view.state();
-    StoreHash hash = new StoreHash();
+    StoreHash hash = new StoreHash(stopping);
     // The position in the log is left out, because an entry without changes moves it too.
     hash.add(
         ByteBuffer.allocate(3 * Long.BYTES)
@@ -88,7 +103,7 @@ public final class StoreHash {
    * @param view held by the caller during the call
    */
   public static int table(PublishedView view, Keyspace table) {
-    StoreHash hash = new StoreHash();
+    StoreHash hash = new StoreHash(() -> false);
     hash.addTable(view, table);
     return (int) hash.crc.getValue();
   }
@@ -105,6 +120,9 @@ public final class StoreHash {
   private void addVersions(ReadState state, long newest) {
     try (RetainedScan versions = new RetainedScan(state, newest)) {
       while (versions.next()) {
+        if (stopping.getAsBoolean()) {
+          throw MetastoreException.of(ErrorCode.STOPPED);
+        }
         add(versions.key());
         add(versions.value());
       }

@@ -2,6 +2,7 @@ package io.metastore.core.mvcc;
 
 import io.metastore.api.storage.StorageView;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -13,6 +14,7 @@ import java.util.function.BooleanSupplier;
  * @param gets for single records that clients and watchers need
  * @param scans for ranges and transactions that need little memory
  * @param shortScans for short scans whose usual threads are busy, on any disk
+ * @param hashes for clients' hashes of the whole store, which may take minutes, on any disk
  * @param drains for records that the apply thread needs
  * @param parallelism number of threads of {@code gets}, and of {@code drains}
  */
@@ -21,15 +23,28 @@ public record DiskReaders(
     Executor gets,
     Executor scans,
     Executor shortScans,
+    Executor hashes,
     Executor drains,
     int parallelism) {
   /** Every thread reads for itself. */
   public static final DiskReaders NONE =
-      new DiskReaders(() -> false, Runnable::run, Runnable::run, Runnable::run, Runnable::run, 1);
+      new DiskReaders(
+          () -> false,
+          Runnable::run,
+          Runnable::run,
+          Runnable::run,
+          Runnable::run,
+          Runnable::run,
+          1);
 
   /** Returns true while the engine has slow reads. */
   public boolean areNeeded() {
     return slow.getAsBoolean();
+  }
+
+  /** Returns true if the member closes, and so cannot wait for the end of a hash. */
+  public boolean areClosing() {
+    return hashes instanceof ExecutorService pool && pool.isShutdown();
   }
 
   /** Begins a prefetch for a client or a watcher. */

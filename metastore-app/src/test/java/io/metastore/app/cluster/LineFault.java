@@ -40,8 +40,11 @@ enum LineFault implements FaultRun.Trouble {
       String through = cluster.leader();
       membership.begin(through, MEMBER);
       killAt(cluster.process(MEMBER), run.count(), SNAPSHOT_INSTALLED);
+      String firstLog = text(cluster.process(MEMBER));
       membership.add(through, MEMBER);
       assertTrue(Files.exists(cluster.data(MEMBER).resolve("current-store")), "no snapshot");
+      String logs = firstLog + text(cluster.process(MEMBER));
+      assertTrue(logs.contains("receiving the leader's snapshot"), logs);
       long lines = lines(cluster.process(MEMBER));
       cluster.process(MEMBER).terminate();
       killAt(cluster.process(MEMBER), lines + run.count(), STOPPED);

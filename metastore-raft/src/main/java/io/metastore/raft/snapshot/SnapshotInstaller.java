@@ -58,6 +58,9 @@ public final class SnapshotInstaller {
   private static final Duration PIECE_MAX = Duration.ofSeconds(30);
   private static final Duration TURN_INTERVAL = Duration.ofMillis(250);
 
+  /** Bytes between two log lines about the progress. A large store takes many minutes. */
+  private static final long REPORT_BYTES = 512L << 20;
+
   /** Open store with the contents of a snapshot. */
   record Installed(StorageEngine engine, StoreState state, Path directory) {}
 
@@ -194,8 +197,19 @@ public final class SnapshotInstaller {
     try {
       long bytes = begun.getFilesList().stream().mapToLong(SnapshotFile::getBytes).sum();
       requireRoom(into, bytes);
+      long received = 0;
+      long nextReport = 0;
       for (SnapshotFile file : begun.getFilesList()) {
+        if (received >= nextReport) {
+          LogLine.info(LOG)
+              .addKeyValue("from", from)
+              .addKeyValue("received-bytes", received)
+              .addKeyValue("bytes", bytes)
+              .log("receiving the leader's snapshot");
+          nextReport = received + REPORT_BYTES;
+        }
         receive(from, begun.getNumber(), file, into);
+        received += file.getBytes();
       }
       return bytes;
     } finally {

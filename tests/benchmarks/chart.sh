@@ -46,6 +46,8 @@ bars() { # row
     put) bar "$1" rate "puts per second, $n clients" ;;
     get) bar "$1" rate "gets per second, $n clients" ;;
     large) bar "$1" rate 'large values per second' ;;
+    blob) bar "$1" rate "puts of 100 KiB per second, $n clients" ;;
+    bulk) bar "$1" rate 'keys per second in large transactions' ;;
     connect) bar "$1" rate 'new connections per second' ;;
     kube) bar "$1" rate "ConfigMaps per second, the first $n" ;;
     start) bar "$1" seconds 'time to start a cluster' ;;

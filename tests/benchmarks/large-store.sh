@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Compares servers with a store of several GB, and prints a Markdown table. Each server has one member, which compacts
-# automatically. The script fills the member, updates its keys at a steady rate, defragments it, kills it, and starts
-# it again.
+# automatically. The script fills the member, updates its keys at a steady rate, kills it, and starts it again.
 #
 #   tests/benchmarks/large-store.sh > table.md
 #
@@ -73,15 +72,6 @@ update() { # server
   note "$1" disk "$(server_disk "$1") / 1e6"
 }
 
-defragment() { # server
-  local file=$results/defragmentation-$1.json
-  # shellcheck disable=SC2086  # the command is meant to be split into words
-  $BENCH failover "${keys[@]}" --rate 100 --warmup 1s --give-up 300s --json "$file" --endpoints "$(endpoints 1)" \
-    -- "${post[@]}" '{}' "$(endpoints 1)/v3/maintenance/defragment" >/dev/null
-  note "$1" pause "$(value "$file" longestPauseMillis) / 1000"
-  note "$1" defragmented-disk "$(server_disk "$1") / 1e6"
-}
-
 restart() { # server
   local began count
   stop KILL
@@ -111,7 +101,7 @@ say "results go to $results"
 record server row round figure value
 for server in "${servers[@]}"; do
   start_empty "$server"
-  for step in load await_compaction update defragment restart; do
+  for step in load await_compaction update restart; do
     say "$SECONDS s: $server, ${step/_/ }"
     "$step" "$server"
   done
@@ -130,6 +120,4 @@ line 'p99 of an update, ms' p99 1
 line 'resident memory after the updates, MB' memory 0
 line 'the same without mapped files, MB' anonymous-memory 0
 line 'data directory after the updates, MB' disk 0
-line 'longest pause of puts at a defragmentation, s' pause 2
-line 'data directory after the defragmentation, MB' defragmented-disk 0
 line "from a restart after \`kill -9\` until healthy, s" restart-seconds 1

@@ -15,6 +15,11 @@ kind() { # row
 keys() { # row
   case $(kind "$1") in
     large) echo "--key-prefix large/ --key-space 20 --val-size $LARGE_SIZE" ;;
+    blob) echo "--key-prefix blob/ --key-space 1000000000 --seed $SRANDOM --val-size 102400 --compressible=$COMPRESSIBLE" ;;
+    bulk)
+      echo "--key-prefix $SRANDOM/ --key-size 20 --key-space 1000000000 --sequential-keys --val-size 1000" \
+        "--compressible=$COMPRESSIBLE"
+      ;;
     connect) echo "--key-prefix few/ --key-space 20 --val-size $VALUE_SIZE" ;;
     *) echo "--key-space $KEYS --val-size $VALUE_SIZE" ;;
   esac
@@ -33,6 +38,8 @@ load() { # row seconds
     get) echo -n "range $keys $GET $in_turns" ;;
     large) echo -n "mix $keys --gets 1 --puts 1 $in_turns" ;;
     connect) echo -n "range $keys --reconnect $in_turns" ;;
+    blob) echo -n "put $keys --clients $n --round-robin --conns $MEMBERS" ;;
+    bulk) echo -n "txn $keys --txn-ops 50 --txn-gets 0 --total $(((BULK_KEYS + 49) / 50)) $in_turns" ;;
     cas) echo -n "compare-and-put $CAS $in_turns" ;;
     put) if ((conns > n)); then echo -n "put $keys $in_turns"; else echo -n "put $keys --clients $n --conns $conns"; fi ;;
   esac
@@ -54,6 +61,8 @@ measure_load() { # server row round
   local file=$results/$1/$2.$3.json seconds=$DURATION at cpu switches requests latency=latencyMillis
   say "round $3, $1, $2"
   if [[ $2 == *random:* ]]; then seconds=$RANDOM_DURATION; fi
+  # This load ends with its last key.
+  if [[ $2 == *bulk:* ]]; then seconds=3600; fi
   fill_for "$1" "$2"
   if ! at=$(targets); then
     failed "$1" "$2" "round $3: no member leads"

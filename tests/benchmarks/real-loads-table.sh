@@ -83,6 +83,8 @@ row_lines() { # row
     cas) lines "$with$n clients compare and put, with watches: per s" "$1" rate 0 costs ;;
     put | get) lines "$with$n clients only $(kind "$1"): per s" "$1" rate 0 costs ;;
     large) lines "${with}puts and gets of $((LARGE_SIZE / 1024)) KiB, $n at a time: per s" "$1" rate 0 costs ;;
+    blob) lines "${with}puts of 100 KiB, $n at a time: per s" "$1" rate 0 costs ;;
+    bulk) lines "$with$BULK_KEYS keys of 1 kB in transactions of 50, $n at a time: transactions per s" "$1" rate 0 costs ;;
     connect) lines "${with}connect, get and close, $n at a time: per s" "$1" rate 0 costs ;;
     putflood) flood_lines "$1" "${with}beside $n puts of 100 KiB" ;;
     smallflood) flood_lines "$1" "${with}beside $n small gets and puts" ;;

@@ -15,6 +15,8 @@
 #     cas:C            C clients that compare and put watched keys
 #     put:C, get:C     C clients that only put, or only get
 #     large:C          C clients that put and get values of LARGE_SIZE
+#     blob:C           C clients that put values of 100 KiB to new keys
+#     bulk:C           C clients that put BULK_KEYS new keys of 1 kB, in transactions of 50
 #     connect:C        C clients that connect, get and close
 #                    The other rows:
 #     putflood:C       50 puts per second beside a greedy client that sends C puts of 100 KiB at a time
@@ -38,6 +40,8 @@
 #   TIMES            leaders lost in each round, for each signal (2)
 #   ROUND_TRIP       (20ms)
 #   KEYS, VALUE_SIZE of most rows (10000, 256); LARGE_SIZE (307200)
+#   BULK_KEYS        (1000000)
+#   COMPRESSIBLE     true if the values of blob and bulk compress to half, false if not at all (true)
 #   MIX, CAS, GET    options of bench mix (--gets 9 --puts 1), of bench compare-and-put
 #                    (--val-size 2048 --watchers 20 --ranges 10), and of bench range (none)
 #   KUBE_APISERVER   the program (kube-apiserver)
@@ -69,13 +73,13 @@ MEMBERS=${MEMBERS:-3}
 : "${ROWS:=random:250 cas:8 mix:16 put:100 put:1000 start tls-start tls-new-random:150 tls-new-large:1 tls-new-connect:1}"
 : "${WARMUP:=65}" "${WARMUP_LOADS:=put:1000 cas:100 mix:100 put:100 mix:8 put:8 random:1000}"
 : "${DURATION:=6}" "${RANDOM_DURATION:=12}" "${IDLE:=8}" "${REST:=30}" "${SETTLE:=5}" "${TABLE_ONLY:=}"
-: "${KEYS:=10000}" "${VALUE_SIZE:=256}" "${LARGE_SIZE:=307200}"
+: "${KEYS:=10000}" "${VALUE_SIZE:=256}" "${LARGE_SIZE:=307200}" "${BULK_KEYS:=1000000}" "${COMPRESSIBLE:=true}"
 : "${MIX:=--gets 9 --puts 1}" "${CAS:=--val-size 2048 --watchers 20 --ranges 10}" "${GET:=}"
 
 read -rd '' -a servers <<<"${SERVERS//,/ }" || true
 read -rd '' -a rows <<<"${ROWS//,/ }" || true
 read -rd '' -a warmup_loads <<<"${WARMUP_LOADS//,/ }" || true
-load_pattern='(random|mix|cas|put|get|large|connect):[1-9][0-9]*'
+load_pattern='(random|mix|cas|put|get|large|blob|bulk|connect):[1-9][0-9]*'
 flood_pattern='(put|small|list)flood:[1-9][0-9]*'
 proxy='' stage=''
 
@@ -85,10 +89,11 @@ check_settings() {
     [[ ${!name} =~ ^([0-9]+(\.[0-9]+)?)s?$ ]] || refuse "$name must be seconds, such as 10 or 0.5, not '${!name}'"
     printf -v "$name" %s "${BASH_REMATCH[1]}"
   done
-  for name in ROUNDS TIMES KEYS VALUE_SIZE LARGE_SIZE MEMBERS; do
+  for name in ROUNDS TIMES KEYS VALUE_SIZE LARGE_SIZE BULK_KEYS MEMBERS; do
     [[ ${!name} =~ ^[1-9][0-9]*$ ]] || refuse "$name must be a whole number above 0, not '${!name}'"
   done
   ((MEMBERS <= 5)) || refuse "MEMBERS must be at most 5, not $MEMBERS"
+  [[ $COMPRESSIBLE =~ ^(true|false)$ ]] || refuse "COMPRESSIBLE must be true or false, not '$COMPRESSIBLE'"
   [ -z "$TLS" ] || refuse "TLS is no setting here: put tls- before a row"
   [[ $TARGET =~ ^(all|leader|follower)$ ]] || refuse "TARGET must be all, leader or follower, not '$TARGET'"
   [[ $MEMBERS -gt 1 || $TARGET != follower ]] || refuse "TARGET=follower needs at least 2 MEMBERS"

@@ -61,21 +61,18 @@ print_conditions() {
 # Extends the costs with the most replicas in a straight line. The variables of awk are in µs.
 print_estimate() {
   local most=${counts[-1]} low=${put_rates[0]} high=${put_rates[1]}
-  awk -v most="$most" -v low="$low" -v high="$high" -v cpus="$LEADER_CPUS" -v trip="$ROUND_TRIP_MICROS" \
-    -v bytes="$VALUE_SIZE" -v idle0="$(median_of 3 0 idle leader)" -v idle="$(median_of 3 "$most" idle leader)" \
+  awk -v most="$most" -v high="$high" -v cpus="$LEADER_CPUS" -v trip="$ROUND_TRIP_MICROS" \
+    -v idle0="$(median_of 3 0 idle leader)" -v idle="$(median_of 3 "$most" idle leader)" \
     -v low0="$(median_of 3 0 "put:$low" leader)" -v low_most="$(median_of 3 "$most" "put:$low" leader)" \
     -v high0="$(median_of 3 0 "put:$high" leader)" \
-    -v read_index="$(median_of 3 "$most" "spread:${get_rates[1]}" leader-per-index)" \
-    -v get="$(median_of 3 "$most" "get:${get_rates[1]}" reader)" \
-    -v event="$(median_of 3 "$most" "watch:${watches[1]}" reader)" '
+    -v read_index="$(median_of 3 "$most" "spread:${get_rates[1]}" leader-per-index)" '
     function appends(rate) { return append * (rate < limit ? rate : limit) }
-    function busy(n, rate, put) { return (idle0 + rate * put + n * (idle + appends(rate))) / 1e6 }
-    function last(each) { return (cpus - busy(0, high, high0)) * 1e6 / each }
+    function last(each) { return (cpus * 1e6 - idle0 - high * high0) / each }
     BEGIN {
       idle = (idle - idle0) / most; append = (low_most - low0) / most; limit = 1e6 / trip
       printf "\nEach replica costs the leader %.0f µs in an idle second, %.0f µs for an append, and %.0f µs for a read index.\n",
         idle, append, read_index
-      if (append <= 0 || read_index <= 0 || get <= 0 || event <= 0 || idle + appends(high) <= 0) {
+      if (append <= 0 || read_index <= 0 || idle + appends(high) <= 0) {
         print "There is no estimate, because a cost is missing or below the noise."
         exit
       }
@@ -83,15 +80,7 @@ print_estimate() {
       print "- These costs stay the same with more replicas, and the work of the leader spreads over its CPUs."
       printf "- A replica has at most one append and one request for a read index in flight, and each takes %d µs.\n", trip
       printf "  So it causes at most %.0f of each in a second. Further puts and gets share them at no cost.\n", limit
-      print "- Each replica has one CPU for gets or for events, and its gets ask for read indexes without a pause.\n"
-      printf "| replicas | gets per s | or events per s | CPUs of the leader: idle | at %d puts per s | at %d puts per s", low, high
-      printf " | more for the gets | values to replicas at %d puts per s, MB/s |\n|--:|--:|--:|--:|--:|--:|--:|--:|\n", high
-      split("2 6 20 50", sizes, " ")
-      for (i = 1; i in sizes; i++) {
-        n = sizes[i]
-        printf "| %d | %.0f | %.0f | %.2f | %.2f | %.2f | %.2f | %.1f |\n", n, n * 1e6 / get, n * 1e6 / event, busy(n, 0, 0),
-          busy(n, low, low0), busy(n, high, high0), n * limit * read_index / 1e6, n * high * bytes / 1e6
-      }
+      print "- A replica that serves gets asks for read indexes without a pause."
       printf "\nAt %d puts per s, a leader with %d CPUs ends at %d replicas that serve watches,", high, cpus,
         last(idle + appends(high))
       printf " or at %d that also serve linearizable gets.\n", last(idle + appends(high) + limit * read_index)

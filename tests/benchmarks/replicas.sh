@@ -4,7 +4,7 @@
 #   tests/benchmarks/replicas.sh > tables.md
 #
 # The parts take about six minutes each:
-#   costs   the leader's CPU time for puts, gets and events, and an estimate for up to 50 replicas
+#   costs   the leader's CPU time for puts, gets and events, and an estimate of how many replicas fill its CPUs
 #   frozen  two clusters under the same load, one of them with a replica that gets SIGSTOP
 #
 # Settings from the environment, besides those of tests/benchmarks/servers.sh. Times are seconds, rates are per second.

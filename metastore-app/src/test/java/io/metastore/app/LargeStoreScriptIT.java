@@ -39,7 +39,7 @@ final class LargeStoreScriptIT {
 
     assertEquals(0, run.exitCode(), run::toString);
     Pattern measured = Pattern.compile("(?m)^\\|[^|]*(\\| [0-9.]+ ){3}\\|$");
-    assertEquals(9, measured.matcher(run.output()).results().count(), run::toString);
+    assertEquals(7, measured.matcher(run.output()).results().count(), run::toString);
     Command chart =
         BenchmarkChartIT.chart(folder, folder.resolve("results/figures.tsv"), "rocksdb");
     assertEquals(

@@ -73,7 +73,8 @@ final class RealLoadsScriptIT {
             "ROUNDS=1",
             "ROWS=tls-far-mix:2000000 tls-far-mix:8 tls-far-cas:8 tls-start tls-new-random:100"
                 + " tls-new-large:1 tls-new-connect:1 tls-kube:20"
-                + " putflood:2 smallflood:8 listflood:1",
+                + " putflood:2 smallflood:8 listflood:1 tls-new-blob:2 tls-new-bulk:2",
+            "BULK_KEYS=200",
             "KUBE_APISERVER=" + Programs.require("kube-apiserver"),
             "WARMUP=0",
             "KEYS=50",
@@ -85,7 +86,13 @@ final class RealLoadsScriptIT {
     assertEquals(1, run.exitCode(), run::toString);
     for (String row :
         new String[] {
-          " 8 clients mix", " 8 clients compare", " 100 puts/s", "300 KiB", "connect, get"
+          " 8 clients mix",
+          " 8 clients compare",
+          " 100 puts/s",
+          "300 KiB",
+          "connect, get",
+          "puts of 100 KiB",
+          "200 keys of 1 kB"
         }) {
       Pattern measured = Pattern.compile("mutual TLS,[^|]*" + row + MEASURED);
       assertTrue(measured.matcher(run.output()).find(), run::toString);

@@ -72,8 +72,6 @@ final class ReplicasScriptIT {
         6 put:100 1 leader 1600
         0 put:1000 1 leader 490
         6 spread:4000 1 leader-per-index 200
-        6 get:4000 1 reader 50
-        6 watch:10000 1 reader 5
         """
             .replace(' ', '\t'));
     Map<String, String> settings =
@@ -87,8 +85,6 @@ final class ReplicasScriptIT {
 
     assertEquals(0, run.exitCode(), run::toString);
     // A replica costs 2 ms in each second, and at most 500 appends and 500 read indexes.
-    String fifty = "| 50 | 1000000 | 10000000 | 0.11 | 0.71 | 3.10 | 5.00 | 12.8 |";
-    assertTrue(run.output().contains(fifty), run::toString);
     assertTrue(run.output().contains("144 replicas that serve watches, or at 49 "), run::toString);
   }
 

@@ -43,6 +43,8 @@ final class Contender {
   private boolean created;
   // True if a request to create the key got no answer.
   private boolean unanswered;
+  // Null unless the call has joined with a view of the queue.
+  private @Nullable DeferredJoins joins;
   // The last watch. The thread that closes the store reads it.
   private volatile @Nullable Watch watching;
 
@@ -67,7 +69,27 @@ final class Contender {
 
   /** Joins at the end of the queue. If the lease has a place already, returns that one. */
   Joined join(Range... reads) {
-    Joined joined = persistently(() -> joinOnce(reads));
+    return adopt(persistently(() -> joinOnce(reads)));
+  }
+
+  /** Joins at the end of the queue, if possible in the write of another thread's release. */
+  Place joinInView(QueueView view) {
+    session.requireOpen();
+    joins = view.joins();
+    DeferredJoins.Join join = new DeferredJoins.Join(store, Put.of(key, value).withLease(lease));
+    boolean patient = left() > ContenderQueue.CHECK_INTERVAL.toNanos();
+    OptionalLong revision = view.joins().await(join, patient && view.hasSeveralWaiters());
+    unanswered = join.isUnanswered();
+    if (unanswered && left() <= 0) {
+      throw MetastoreException.of(ErrorCode.TIMEOUT);
+    }
+    created = revision.isPresent();
+    return created
+        ? adopt(new Joined(new Place(key, revision.getAsLong(), lease), null)).place()
+        : join().place();
+  }
+
+  private Joined adopt(Joined joined) {
     taken = joined.place();
     if (claim != null) {
       claim.joined(joined.place());
@@ -169,7 +191,7 @@ final class Contender {
 
   private void giveBack(Place place, Duration ttl) {
     try {
-      if (lease.isAlive() && place.delete(store)) {
+      if (lease.isAlive() && (joins == null ? place.delete(store) : joins.release(store, place))) {
         session.spares().giveBack(lease, ttl, context);
         return;
       }

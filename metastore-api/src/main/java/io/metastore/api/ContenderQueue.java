@@ -207,7 +207,8 @@ final class ContenderQueue {
   }
 
   private Optional<Front> advanceInView(Contender contender, QueueView view) {
-    Place place = contender.join().place();
+    // A writer joins at once, because later readers would pass it.
+    Place place = prefix.equals(rivals) ? contender.joinInView(view) : contender.join().place();
     OptionalLong first = contender.awaitFirst(view, place);
     return first.isPresent()
         ? Optional.of(hold(contender, place, first.getAsLong()))

@@ -15,6 +15,9 @@ import java.util.Optional;
  * }
  * }</pre>
  *
+ * <p>The order is that in which the requests reach the store. While the lock changes hands quickly
+ * among the threads of one store, a request may wait up to 50 ms to share a write with a release.
+ *
  * <p>The two sides of a {@link FairReadWriteLock} are locks too, with that class's keys and rules.
  *
  * <p>A holder that dies or is cut off from the store loses the lock when its lease ends: after 60

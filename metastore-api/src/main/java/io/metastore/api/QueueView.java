@@ -21,6 +21,10 @@ import java.util.concurrent.locks.ReentrantLock;
  * connection, and its waiters then read the queue themselves. Thread-safe.
  */
 final class QueueView {
+  /** Longest time for which a later call can pass a deferred join. */
+  private static final Duration JOIN_DELAY_MAX = Duration.ofMillis(50);
+
+  private final DeferredJoins joins = new DeferredJoins(JOIN_DELAY_MAX);
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition ending = lock.newCondition();
   // Number of the watch's notices that are not handled yet.
@@ -107,7 +111,7 @@ final class QueueView {
     try {
       change.run();
       revision = reached;
-      if (!keys.isEmpty()) {
+      if (reached != 0 && !keys.isEmpty()) {
         signal(keys.firstEntry().getKey());
       }
     } finally {
@@ -129,6 +133,20 @@ final class QueueView {
       while (!ended && (!waiters.isEmpty() || System.nanoTime() - lastUseNanos < interval)) {
         long unused = ending.awaitNanos(interval);
       }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  DeferredJoins joins() {
+    return joins;
+  }
+
+  /** Returns true if a new contender would be behind at least two waiters of this copy. */
+  boolean hasSeveralWaiters() {
+    lock.lock();
+    try {
+      return waiters.size() > 1;
     } finally {
       lock.unlock();
     }

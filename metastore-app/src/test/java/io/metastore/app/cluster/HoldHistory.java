@@ -54,6 +54,16 @@ final class HoldHistory {
     return (int) holds.stream().filter(hold -> hold.written() > 0).count();
   }
 
+  /** Returns the number of keys that were created in the revision that deleted another one. */
+  long sharedWrites(List<Event> events) {
+    List<Long> revisions =
+        events.stream()
+            .filter(event -> event.getKv().getKey().toStringUtf8().startsWith(name + "/"))
+            .map(event -> event.getKv().getModRevision())
+            .toList();
+    return revisions.size() - revisions.stream().distinct().count();
+  }
+
   /** Returns the number of holds of a read lock. */
   int reads() {
     return (int) holds.stream().filter(Hold::reads).count();

@@ -18,7 +18,6 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.Event;
 import io.metastore.testkit.Await;
-import io.metastore.testkit.TestThread;
 import io.metastore.testkit.network.Link;
 import io.metastore.testkit.network.LinkFault;
 import java.io.IOException;
@@ -27,9 +26,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.Random;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -43,18 +40,14 @@ import java.util.function.BooleanSupplier;
  */
 final class RecipeLoad implements AutoCloseable {
   private static final int CLIENTS = 3;
+  private static final int BRIEF_HOLDERS = 4;
   private static final int PERMITS = 2;
   private static final int PARTIES = 2;
   private static final int KEYS = 5;
-  private static final long PACE_MILLIS = 60;
   private static final long HELD_MILLIS = 100;
   private static final long ARRIVAL_MILLIS = 1000;
   private static final Duration TTL = Duration.ofSeconds(2);
   private static final Duration TIMEOUT = Duration.ofMillis(1500);
-
-  private interface Step {
-    void run() throws InterruptedException;
-  }
 
   private final ProcessCluster cluster;
   private final String prefix;
@@ -69,8 +62,7 @@ final class RecipeLoad implements AutoCloseable {
   private final List<PrefixCache> caches = new ArrayList<>();
   private final List<CacheHistory> views = new ArrayList<>();
   private final List<Event> compacted = new ArrayList<>();
-  private final List<Thread> threads = new ArrayList<>();
-  private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
+  private final PacedThreads threads;
   private final CountHistory counts;
   // Empty if the release is not built.
   private final List<ReleasedClient> released = new ArrayList<>();
@@ -84,6 +76,7 @@ final class RecipeLoad implements AutoCloseable {
     this.cluster = cluster;
     this.prefix = prefix;
     this.random = new Random(seed);
+    threads = new PacedThreads(cluster, stop);
     cached = prefix + "cache-keys/";
     locks = new HoldHistory(prefix + "mutex", 1);
     permits = new HoldHistory(prefix + "permits", PERMITS);
@@ -157,13 +150,13 @@ final class RecipeLoad implements AutoCloseable {
   void start() throws IOException {
     holdAndVanish();
     for (Metastore store : stores.subList(0, CLIENTS)) {
-      repeat(() -> lockOnce(store));
-      repeat(() -> permitOnce(store));
+      threads.repeat(() -> lockOnce(store));
+      threads.repeat(() -> permitOnce(store));
       // In a namespace, whose keys the checks find under their whole names.
       Metastore view = store.namespace(prefix);
-      repeat(() -> sideOnce(view));
-      repeat(() -> arriveOnce(view));
-      repeat(
+      threads.repeat(() -> sideOnce(view));
+      threads.repeat(() -> arriveOnce(view));
+      threads.repeat(
           () -> {
             write(store);
             count(store);
@@ -172,17 +165,19 @@ final class RecipeLoad implements AutoCloseable {
     // Further threads of one client, which share its leases, watches and writes.
     Metastore shared = stores.getFirst();
     for (int i = 0; i < 2; i++) {
-      repeat(() -> lockOnce(shared));
-      repeat(() -> count(shared));
+      threads.repeat(() -> count(shared));
+    }
+    for (int i = 0; i < BRIEF_HOLDERS; i++) {
+      threads.repeat(() -> lockTwiceBriefly(shared));
     }
     for (ReleasedClient client : released) {
-      repeat(() -> lockAsReleased(client));
-      repeat(() -> counts.record(client::increment));
+      threads.repeat(() -> lockAsReleased(client));
+      threads.repeat(() -> counts.record(client::increment));
     }
     for (PrefixCache cache : caches) {
       CacheHistory snapshots = new CacheHistory(cached);
       views.add(snapshots);
-      repeat(() -> snapshots.add(cache.snapshot()));
+      threads.repeat(() -> snapshots.add(cache.snapshot()));
     }
   }
 
@@ -197,9 +192,10 @@ final class RecipeLoad implements AutoCloseable {
     lock.onLost(losses::countDown);
     permit.onLost(losses::countDown);
     own.forEach(link -> link.setFault(new LinkFault.Silence()));
-    run(() -> locks.add(observe(lock.fencingToken(), lock::isHeld, Long.MAX_VALUE, 0)));
-    run(() -> permits.add(observe(permit.fencingToken(), permit::isHeld, Long.MAX_VALUE, 0)));
-    run(() -> observeSide(side, reads, Long.MAX_VALUE, 0));
+    threads.run(() -> locks.add(observe(lock.fencingToken(), lock::isHeld, Long.MAX_VALUE, 0)));
+    threads.run(
+        () -> permits.add(observe(permit.fencingToken(), permit::isHeld, Long.MAX_VALUE, 0)));
+    threads.run(() -> observeSide(side, reads, Long.MAX_VALUE, 0));
   }
 
   private static Lock side(Metastore view, boolean reads) {
@@ -253,6 +249,15 @@ final class RecipeLoad implements AutoCloseable {
     }
   }
 
+  /** The second call can join the queue in the write of another thread's release. */
+  private void lockTwiceBriefly(Metastore store) throws InterruptedException {
+    for (int i = 0; i < 2; i++) {
+      try (Lock.Held held = lock(store).acquire()) {
+        locks.add(observe(held.fencingToken(), held::isHeld, 1, 0));
+      }
+    }
+  }
+
   private void lockAsReleased(ReleasedClient client) throws InterruptedException {
     try (ReleasedClient.Held held = client.acquire(prefix + "mutex", TTL)) {
       locks.add(observe(held.fencingToken(), held::isHeld, HELD_MILLIS, 0));
@@ -279,7 +284,7 @@ final class RecipeLoad implements AutoCloseable {
     for (long now = from; isHeld.getAsBoolean(); now = System.nanoTime()) {
       until = now;
       if (TimeUnit.NANOSECONDS.toMillis(now - from) >= millis
-          || stop.await(PACE_MILLIS / 4, TimeUnit.MILLISECONDS)) {
+          || stop.await(PacedThreads.PACE_MILLIS / 4, TimeUnit.MILLISECONDS)) {
         break;
       }
     }
@@ -303,34 +308,6 @@ final class RecipeLoad implements AutoCloseable {
     hasCounted = true;
   }
 
-  private void repeat(Step step) {
-    run(
-        () -> {
-          while (!stop.await(PACE_MILLIS, TimeUnit.MILLISECONDS)) {
-            cluster.starts().giveWay();
-            try {
-              step.run();
-            } catch (MetastoreException e) {
-              // The member is down or has no leader, or the lease has ended.
-            }
-          }
-        });
-  }
-
-  private void run(Step step) {
-    threads.add(
-        TestThread.start(
-            () -> {
-              try {
-                step.run();
-              } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-              } catch (RuntimeException e) {
-                failures.add(e);
-              }
-            }));
-  }
-
   /** Waits until all recipes work again after the fault, and stops the clients. */
   void end() throws Exception {
     int reads = sides.reads();
@@ -351,9 +328,7 @@ final class RecipeLoad implements AutoCloseable {
                 && sides.size() - sides.reads() > Math.max(1, writes));
     cluster.await("a round passes the barrier", () -> rounds.wholeRounds() > wholeRounds);
     stop.countDown();
-    for (Thread thread : threads) {
-      thread.join();
-    }
+    threads.join();
     long revision = Await.answer("a write", () -> write(stores.getFirst())).revision();
     for (PrefixCache cache : caches) {
       cluster.await("a cache catches up", () -> cache.awaitRevision(revision, TIMEOUT));
@@ -367,7 +342,7 @@ final class RecipeLoad implements AutoCloseable {
    * @param events all events of the load's keys since {@link #prepare}, in order
    */
   String check(List<Event> events) {
-    assertEquals(List.of(), List.copyOf(failures));
+    assertEquals(List.of(), threads.failures());
     locks.check(events);
     permits.check(events);
     sides.check(events);
@@ -375,10 +350,11 @@ final class RecipeLoad implements AutoCloseable {
     List<Event> all = new ArrayList<>(compacted);
     all.addAll(events);
     views.forEach(view -> view.check(all));
-    return ("%d locks, %d read locks, %d write locks, %d rounds, %d permits, %s,"
-            + " of which by 0.3.0 %s, %d states of caches, %d relists")
+    return ("%d locks, %d joins with a release, %d read locks, %d write locks, %d rounds,"
+            + " %d permits, %s, of which by 0.3.0 %s, %d states of caches, %d relists")
         .formatted(
             locks.size(),
+            locks.sharedWrites(events),
             sides.reads(),
             sides.size() - sides.reads(),
             rounds.wholeRounds(),

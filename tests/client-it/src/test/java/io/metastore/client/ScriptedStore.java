@@ -13,6 +13,7 @@ import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -27,7 +28,7 @@ final class ScriptedStore {
 
   private final Metastore real;
   private final Map<String, Queue<Step>> steps = new ConcurrentHashMap<>();
-  private final Map<Predicate<Txn>, TxnResult> answers = new ConcurrentHashMap<>();
+  private final Map<Predicate<Txn>, Function<Txn, TxnResult>> answers = new ConcurrentHashMap<>();
 
   ScriptedStore(Metastore real) {
     this.real = real;
@@ -40,7 +41,12 @@ final class ScriptedStore {
 
   /** Replaces the result of all transactions of a kind, which are not run. */
   void answerAll(Predicate<Txn> kind, TxnResult result) {
-    answers.put(kind, result);
+    replaceAll(kind, txn -> result);
+  }
+
+  /** Runs a function in place of all transactions of a kind. */
+  void replaceAll(Predicate<Txn> kind, Function<Txn, TxnResult> replacement) {
+    answers.put(kind, replacement);
   }
 
   private Queue<Step> stepsOf(String method) {
@@ -76,9 +82,9 @@ final class ScriptedStore {
   }
 
   private Object call(Method method, Object[] arguments) throws Exception {
-    for (Map.Entry<Predicate<Txn>, TxnResult> answer : answers.entrySet()) {
+    for (Map.Entry<Predicate<Txn>, Function<Txn, TxnResult>> answer : answers.entrySet()) {
       if (method.getName().equals("txn") && answer.getKey().test((Txn) arguments[0])) {
-        return answer.getValue();
+        return answer.getValue().apply((Txn) arguments[0]);
       }
     }
     try {

@@ -2,7 +2,6 @@ package io.metastore.app.account;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.ThreadLocalRandom;
@@ -35,7 +34,13 @@ final class RecentCosts {
   /** Estimated rates for which a kept cost stands. */
   record SampledCost(CostSource source, CostRates rates) {}
 
-  private record KeptCost(CostSource source, long amount, double priority) {}
+  private record KeptCost(CostSource source, long amount, double priority)
+      implements Comparable<KeptCost> {
+    @Override
+    public int compareTo(KeptCost other) {
+      return Double.compare(priority, other.priority);
+    }
+  }
 
   private final ReentrantLock lock = new ReentrantLock();
   private final int sampleSizeMax;
@@ -112,8 +117,7 @@ final class RecentCosts {
 
   /** Sample of one measure. Only {@link #takes} may be called without the lock. */
   private final class PrioritySample {
-    private final PriorityQueue<KeptCost> kept =
-        new PriorityQueue<>(Comparator.comparingDouble(KeptCost::priority));
+    private final PriorityQueue<KeptCost> kept = new PriorityQueue<>();
     private volatile double threshold; // written under lock
 
     boolean takes(long amount, double boost) {

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
+import io.metastore.app.account.CallMeter;
 import io.metastore.app.metrics.CallMetrics;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.reply.OpenResponse;
@@ -95,7 +96,8 @@ record Methods(
     service.addMethod(
         FramedResponse.writing(RequestMarshaller.reading(method)),
         (call, headers) -> {
-          Recipient recipient = new Recipient(call, callers.account(call, headers));
+          CallMeter meter = callers.meter(call, headers);
+          Recipient recipient = new Recipient(call, meter.account());
           return new UnaryMethod<Q, R, OpenResponse<R>>(
                   served,
                   (caller, request, timeout) -> {
@@ -103,7 +105,7 @@ record Methods(
                     return action.start(callers.store(caller), request, timeout, recipient);
                   },
                   started -> deliveries.ofList(served, started, recipient))
-              .startCall(call, headers);
+              .start(call, headers, meter);
         });
   }
 

@@ -104,9 +104,14 @@ final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandle
 
   @Override
   public ServerCall.Listener<Q> startCall(ServerCall<Q, R> call, Metadata headers) {
+    return start(call, headers, method.callers().meter(call, headers));
+  }
+
+  /** Starts a call that has its meter already. */
+  ServerCall.Listener<Q> start(ServerCall<Q, R> call, Metadata headers, CallMeter meter) {
     ErrorCode refusal = method.start(headers);
-    Call active = new Call(call, headers);
-    IncomingRequests.receivedBy(active, active.meter.account());
+    Call active = new Call(call, headers, meter);
+    IncomingRequests.receivedBy(active, meter.account());
     if (refusal == null) {
       call.request(ServedMethod.SINGLE_REQUEST);
     } else {
@@ -137,10 +142,10 @@ final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandle
     private final CallMeter meter;
     private final RequestMemory memory;
 
-    Call(ServerCall<Q, R> call, Metadata headers) {
+    Call(ServerCall<Q, R> call, Metadata headers, CallMeter meter) {
       this.call = call;
       this.headers = headers;
-      this.meter = method.callers().meter(call, headers);
+      this.meter = meter;
       this.memory = new RequestMemory(method.limit().held(), meter.account());
       this.delivery = deliveries.apply(call);
     }

@@ -9,6 +9,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.metastore.api.memory.MemoryPool;
 import io.metastore.app.account.Account;
+import io.metastore.app.port.WriteQueueFlush;
 import io.metastore.core.reply.CallerQueue;
 import io.metastore.core.task.ScopeTimer;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Limit for the responses of streams that clients have not taken yet. A stream sends no more while
- * its client does not take the last response, but a client can open any number of streams.
+ * its client leaves 64 KiB untaken, but a client can open any number of streams.
  *
  * <p>The more a caller holds, the earlier its streams pause, so it leaves room for the others.
  * Paused callers continue in rotation. While a stream is paused, streams whose clients have taken
@@ -47,6 +49,15 @@ final class UntakenResponses implements ServerInterceptor {
    * A caller leaves free this fraction of what it holds. Alone, it gets four fifths of the pool.
    */
   private static final int SPARED_DIVISOR = 4;
+
+  /** Unsent bytes from which a stream's responses count. Fewer are part of a call's own memory. */
+  private static final int UNCOUNTED_BYTES = 256;
+
+  /** The objects with which gRPC and Netty queue a response. They outweigh a small event. */
+  private static final int QUEUED_OBJECT_BYTES = 256;
+
+  /** Counted bytes at which a stream of gRPC pauses, until its client has taken them. */
+  private static final int WINDOW_BYTES = 64 << 10;
 
   // Changed under the lock.
   private final MemoryPool pool;
@@ -95,7 +106,9 @@ final class UntakenResponses implements ServerInterceptor {
       @Override
       public void onReady() {
         taken(counted);
-        super.onReady();
+        if (counted.paused.getAndSet(false) || !counted.hasWindow) {
+          super.onReady();
+        }
       }
 
       @Override
@@ -115,6 +128,10 @@ final class UntakenResponses implements ServerInterceptor {
   /** Call of a stream. */
   private final class Call<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final Recipient client;
+    // False for a call from an HTTP route, which decides alone when it can take a response.
+    private final boolean hasWindow;
+    // True if the method waits for onReady. gRPC calls that after nearly every response.
+    private final AtomicBoolean paused = new AtomicBoolean(true);
     // Set before the first request arrives, and therefore before the first response.
     private Runnable ready = () -> {};
     // Guarded by lock, like the field below.
@@ -125,19 +142,33 @@ final class UntakenResponses implements ServerInterceptor {
     Call(ServerCall<Q, R> call, Recipient client) {
       super(call);
       this.client = client;
+      this.hasWindow = call.getAttributes().get(WriteQueueFlush.KEY) != null;
+      // By default gRPC would queue 32 KiB for each stream before it tells that anything waits.
+      call.setOnReadyThreshold(UNCOUNTED_BYTES);
     }
 
     @Override
     public boolean isReady() {
-      return super.isReady() && (fits() || hasRoom(this));
+      if (!canQueue()) {
+        paused.set(true);
+        // The client may have taken its responses just before the pause began.
+        if (!canQueue()) {
+          return false;
+        }
+      }
+      return fits() || hasRoom(this);
+    }
+
+    private boolean canQueue() {
+      long queued = client.heldBytes();
+      return (hasWindow && queued > 0 && queued < WINDOW_BYTES) || super.isReady();
     }
 
     @Override
     public void sendMessage(R message) {
       super.sendMessage(message);
-      // Nearly always ready: small responses wait together without being counted.
       if (!super.isReady()) {
-        sent(this, ((MessageLite) message).getSerializedSize());
+        sent(this, (long) QUEUED_OBJECT_BYTES + ((MessageLite) message).getSerializedSize());
         if (super.isReady() || isCancelled()) {
           taken(this); // The client was faster than this thread.
         }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
  * Streams of clients that take their responses, and of others. Time passes when the test says so.
  */
 class UntakenResponsesTest {
-  private static final int BYTES_MAX = 1000;
+  private static final int BYTES_MAX = 100_000;
 
   private static final SnapshotResponse LARGE =
       SnapshotResponse.newBuilder().setBlob(ByteString.copyFrom(new byte[BYTES_MAX])).build();
@@ -161,8 +161,8 @@ class UntakenResponsesTest {
 
   @Test
   void theCallerThatHoldsMostPausesAndIsShedFirst() {
-    Stream modest = new Stream().holding(50);
-    Stream greedy = new Stream().holding(800);
+    Stream modest = new Stream().holding(5000);
+    Stream greedy = new Stream().holding(80_000);
     assertFalse(new Stream(greedy.account).served.isReady());
     assertTrue(new Stream(modest.account).served.isReady());
     passPatience();

@@ -1,0 +1,91 @@
+package io.metastore.app;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.BlockingClientCall;
+import io.metastore.app.grpc.stub.KVGrpc;
+import io.metastore.app.grpc.stub.WatchGrpc;
+import io.metastore.core.message.PutRequest;
+import io.metastore.core.message.WatchCreateRequest;
+import io.metastore.core.message.WatchRequest;
+import io.metastore.core.message.WatchResponse;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A client stops reading its watches, while a small key changes again and again. */
+@Tag("loads")
+final class UnreadWatchesIT {
+  private static final ByteString KEY = ByteString.copyFromUtf8("k");
+  private static final int PUTS = 700;
+
+  private ServerProcess server;
+  private ManagedChannel unread;
+  private ManagedChannel other;
+
+  @BeforeEach
+  void start(@TempDir Path folder) throws Exception {
+    server = ServerProcess.start(folder, "--memory-limit=384MiB");
+    var channels = NettyChannelBuilder.forAddress("127.0.0.1", server.clientPort()).usePlaintext();
+    other = channels.build();
+    unread = channels.flowControlWindow(128).build();
+  }
+
+  @AfterEach
+  void stop() {
+    unread.shutdownNow();
+    other.shutdownNow();
+    server.close();
+  }
+
+  private static BlockingClientCall<WatchRequest, WatchResponse> watch(ManagedChannel channel)
+      throws Exception {
+    var call = WatchGrpc.newBlockingV2Stub(channel).watch();
+    var create = WatchCreateRequest.newBuilder().setKey(KEY);
+    assertTrue(call.write(WatchRequest.newBuilder().setCreateRequest(create).build()));
+    assertTrue(call.read(1, TimeUnit.MINUTES).getCreated());
+    return call;
+  }
+
+  /** Each put waits for its event on another connection, so that events seldom share a response. */
+  private void putAndWatch() throws Exception {
+    var events = watch(other);
+    for (int version = 1; version <= PUTS; version++) {
+      var unused = KVGrpc.newBlockingStub(other).put(PutRequest.newBuilder().setKey(KEY).build());
+      assertEquals(version, events.read(1, TimeUnit.MINUTES).getEvents(0).getKv().getVersion());
+    }
+  }
+
+  @Test
+  void thousandsOfUnreadStreamsDoNotFillTheHeap() throws Exception {
+    for (int i = 0; i < 2000; i++) {
+      watch(unread);
+    }
+
+    putAndWatch();
+
+    assertTrue(server.isAlive(), server.output());
+  }
+
+  @Test
+  void aPausedStreamContinuesWithoutAGap() throws Exception {
+    var paused = watch(unread);
+
+    putAndWatch();
+
+    int version = 0;
+    while (version < PUTS) {
+      for (var event : paused.read(1, TimeUnit.MINUTES).getEventsList()) {
+        assertEquals(++version, event.getKv().getVersion());
+      }
+    }
+  }
+}

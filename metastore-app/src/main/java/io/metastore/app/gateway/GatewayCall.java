@@ -55,6 +55,7 @@ final class GatewayCall<Q extends Message, R extends Message> extends ServerCall
   // Written by the thread that sends the first message.
   private volatile @Nullable HttpStream stream;
   private volatile boolean cancelled;
+  private volatile int readyThreshold = HttpStream.UNSENT_BYTES_MAX;
   // Belongs to the thread that responds.
   private @Nullable R response;
   // The event loop owns all fields below.
@@ -177,6 +178,15 @@ final class GatewayCall<Q extends Message, R extends Message> extends ServerCall
   }
 
   @Override
+  public void setOnReadyThreshold(int bytes) {
+    readyThreshold = bytes;
+    HttpStream ofWebSocket = stream;
+    if (ofWebSocket != null) {
+      ofWebSocket.setReadyThreshold(bytes);
+    }
+  }
+
+  @Override
   public boolean isCancelled() {
     return cancelled;
   }
@@ -215,6 +225,7 @@ final class GatewayCall<Q extends Message, R extends Message> extends ServerCall
     HttpStream begun = stream;
     if (begun == null) {
       begun = exchange.stream(Errors.HTTP_OK, HttpReply.JSON);
+      begun.setReadyThreshold(readyThreshold);
       stream = begun;
     }
     return begun;
@@ -254,6 +265,7 @@ final class GatewayCall<Q extends Message, R extends Message> extends ServerCall
   public Attributes getAttributes() {
     return Attributes.newBuilder()
         .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, exchange.call().client().address())
+        .set(Outlet.QUEUES, true)
         .set(Outlet.KEY, exchange::outlet)
         .set(ResponseWriter.KEY, this::sendLarge)
         .build();

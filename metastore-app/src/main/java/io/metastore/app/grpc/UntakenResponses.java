@@ -9,7 +9,8 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.metastore.api.memory.MemoryPool;
 import io.metastore.app.account.Account;
-import io.metastore.app.port.WriteQueueFlush;
+import io.metastore.app.http.Outlet;
+import io.metastore.core.message.WatchResponse;
 import io.metastore.core.reply.CallerQueue;
 import io.metastore.core.task.ScopeTimer;
 import java.time.Duration;
@@ -56,7 +57,10 @@ final class UntakenResponses implements ServerInterceptor {
   /** The objects with which gRPC and Netty queue a response. They outweigh a small event. */
   private static final int QUEUED_OBJECT_BYTES = 256;
 
-  /** Counted bytes at which a stream of gRPC pauses, until its client has taken them. */
+  /** The names of an event's fields in JSON. */
+  private static final int JSON_EVENT_BYTES = 128;
+
+  /** Counted bytes at which a stream pauses, until its client has taken them. */
   private static final int WINDOW_BYTES = 64 << 10;
 
   // Changed under the lock.
@@ -128,9 +132,10 @@ final class UntakenResponses implements ServerInterceptor {
   /** Call of a stream. */
   private final class Call<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final Recipient client;
-    // False for a call from an HTTP route, which decides alone when it can take a response.
+    private final boolean json;
+    // False for a call that must get no response while it is not ready.
     private final boolean hasWindow;
-    // True if the method waits for onReady. gRPC calls that after nearly every response.
+    // True if the method waits for onReady. The transport calls that after most responses.
     private final AtomicBoolean paused = new AtomicBoolean(true);
     // Set before the first request arrives, and therefore before the first response.
     private Runnable ready = () -> {};
@@ -142,8 +147,9 @@ final class UntakenResponses implements ServerInterceptor {
     Call(ServerCall<Q, R> call, Recipient client) {
       super(call);
       this.client = client;
-      this.hasWindow = call.getAttributes().get(WriteQueueFlush.KEY) != null;
-      // By default gRPC would queue 32 KiB for each stream before it tells that anything waits.
+      this.json = call.getAttributes().get(ResponseWriter.KEY) != null;
+      this.hasWindow = Boolean.TRUE.equals(call.getAttributes().get(Outlet.QUEUES));
+      // By default a transport would queue 32 KiB or more before it tells that anything waits.
       call.setOnReadyThreshold(UNCOUNTED_BYTES);
     }
 
@@ -168,11 +174,16 @@ final class UntakenResponses implements ServerInterceptor {
     public void sendMessage(R message) {
       super.sendMessage(message);
       if (!super.isReady()) {
-        sent(this, (long) QUEUED_OBJECT_BYTES + ((MessageLite) message).getSerializedSize());
+        sent(this, queuedBytes((MessageLite) message));
         if (super.isReady() || isCancelled()) {
           taken(this); // The client was faster than this thread.
         }
       }
+    }
+
+    private long queuedBytes(MessageLite message) {
+      long events = json && message instanceof WatchResponse watch ? watch.getEventsCount() : 0;
+      return events * JSON_EVENT_BYTES + QUEUED_OBJECT_BYTES + message.getSerializedSize();
     }
 
     boolean fits() {

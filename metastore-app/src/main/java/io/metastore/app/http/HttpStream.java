@@ -14,8 +14,8 @@ import java.util.function.Supplier;
  * dropped after the client has left.
  */
 public final class HttpStream {
-  /** More unsent bytes than this are a reason to wait. */
-  private static final int UNSENT_BYTES_MAX = 64 << 10;
+  /** Unsent bytes from which a stream is not ready, by default. */
+  public static final int UNSENT_BYTES_MAX = 64 << 10;
 
   /** Size of the fragments of a large part. */
   private static final int FRAGMENT_BYTES = 64 << 10;
@@ -37,6 +37,7 @@ public final class HttpStream {
   private final Sender parts;
   private final Supplier<ChannelFuture> last;
   private final AtomicLong unsentBytes = new AtomicLong();
+  private volatile int readyThreshold = UNSENT_BYTES_MAX;
 
   /**
    * Creates a stream.
@@ -54,7 +55,12 @@ public final class HttpStream {
    * wait for {@link HttpListener#ready}, because unsent parts take memory.
    */
   public boolean isReady() {
-    return unsentBytes.get() < UNSENT_BYTES_MAX;
+    return unsentBytes.get() < readyThreshold;
+  }
+
+  /** Sets the unsent bytes from which the stream is not ready. Call this before the first part. */
+  public void setReadyThreshold(int bytes) {
+    readyThreshold = bytes;
   }
 
   /** Sends a part. The stream owns the array. */
@@ -131,7 +137,7 @@ public final class HttpStream {
 
   private void sent(int bytes) {
     long before = unsentBytes.getAndAdd(-bytes);
-    if (before >= UNSENT_BYTES_MAX && before - bytes < UNSENT_BYTES_MAX && !exchange.hasEnded()) {
+    if (before >= readyThreshold && before - bytes < readyThreshold && !exchange.hasEnded()) {
       exchange.listener().ready();
     }
   }

@@ -17,6 +17,12 @@ public final class Outlet {
   /** Attribute of a call. Ask it while the call starts: gRPC names no stream later. */
   public static final Attributes.Key<Supplier<Outlet>> KEY = Attributes.Key.create("outlet");
 
+  /**
+   * True for a call that obeys {@code setOnReadyThreshold}, and queues the responses that it gets
+   * while it is not ready.
+   */
+  public static final Attributes.Key<Boolean> QUEUES = Attributes.Key.create("outlet-queues");
+
   /** Number of looks in a row after which a socket that takes no byte counts as dead. */
   private static final int STUCK_LOOKS_MAX = 3;
 

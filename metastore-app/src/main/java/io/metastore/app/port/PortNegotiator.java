@@ -187,6 +187,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
           Attributes.newBuilder()
               .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, ctx.channel().localAddress())
               .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, ctx.channel().remoteAddress())
+              .set(Outlet.QUEUES, true)
               .set(WriteQueueFlush.KEY, WriteQueueFlush.of(grpc))
               .set(GrpcAttributes.ATTR_SECURITY_LEVEL, SecurityLevel.NONE);
       if (security != null) {

@@ -25,10 +25,7 @@ final class SmallHeapBuffers extends AbstractByteBufAllocator {
    */
   private static final int MESSAGE_BYTES_MAX = 64;
 
-  /**
-   * Enough /** Enough for the compressed headers of a reply, which are written without a known
-   * size.
-   */
+  /** Enough for the compressed headers of a reply, which are written without a known size. */
   private static final int HEADERS_BYTES = 64;
 
   private final ByteBufAllocator pool;

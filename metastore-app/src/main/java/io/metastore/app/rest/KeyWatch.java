@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * so, and then all later changes. So does a client whose last id is above the store's revision, as
  * after a restore.
  */
-final class KeyWatch implements ServiceCall.Receiver<WatchResponse> {
+final class KeyWatch implements ServiceCall.QueueingReceiver<WatchResponse> {
   /** Length at which text is sent, so that a large response is not copied as a whole. */
   private static final int PART_CHARS = 64 << 10;
 
@@ -55,6 +55,7 @@ final class KeyWatch implements ServiceCall.Receiver<WatchResponse> {
   private final CompletableFuture<HttpReply> refusal = new CompletableFuture<>();
   // Set before the first request is sent, and therefore before the first response.
   private @Nullable ServiceCall<WatchRequest, WatchResponse> call;
+  private volatile int readyThreshold = HttpStream.UNSENT_BYTES_MAX;
   // Written by the thread that responds.
   private volatile @Nullable HttpStream stream;
   // Revision of a store that has gone back below the client's position; otherwise 0.
@@ -113,6 +114,11 @@ final class KeyWatch implements ServiceCall.Receiver<WatchResponse> {
   }
 
   @Override
+  public void setReadyThreshold(int bytes) {
+    readyThreshold = bytes;
+  }
+
+  @Override
   public boolean isReady() {
     HttpStream begun = stream;
     return begun == null || begun.isReady();
@@ -153,9 +159,11 @@ final class KeyWatch implements ServiceCall.Receiver<WatchResponse> {
                 json.writeNumberField("revision", revision);
               }));
     } else {
-      stream =
+      HttpStream begun =
           request.stream(
               "text/event-stream", Map.of("cache-control", "no-store", "x-accel-buffering", "no"));
+      begun.setReadyThreshold(readyThreshold);
+      stream = begun;
       write("id: " + (start > 0 ? start - 1 : revision) + "\n\n");
       askForPosition();
       if (start - 1 > revision && !request.http().header(LAST_EVENT_ID).isEmpty()) {

@@ -8,6 +8,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.metastore.app.grpc.ResponseWriter;
 import io.metastore.app.http.Backpressure;
+import io.metastore.app.http.Outlet;
 import io.metastore.core.reply.OpenResponse;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -43,6 +44,12 @@ final class ServiceCall<Q, R> extends ServerCall<Q, R> {
     }
   }
 
+  /** Receiver that queues the responses that it gets while it is not ready. */
+  interface QueueingReceiver<R> extends Receiver<R> {
+    /** Sets the unsent bytes from which it is not ready. Called before the first response. */
+    void setReadyThreshold(int bytes);
+  }
+
   private final ServerMethodDefinition<Q, R> method;
   private final Attributes attributes;
   private final Executor loop;
@@ -68,7 +75,11 @@ final class ServiceCall<Q, R> extends ServerCall<Q, R> {
       Executor loop,
       Receiver<R> receiver) {
     this.method = method;
-    this.attributes = attributes.toBuilder().set(ResponseWriter.KEY, receiver::large).build();
+    this.attributes =
+        attributes.toBuilder()
+            .set(ResponseWriter.KEY, receiver::large)
+            .set(Outlet.QUEUES, receiver instanceof QueueingReceiver)
+            .build();
     this.loop = loop;
     this.receiver = receiver;
   }
@@ -141,6 +152,13 @@ final class ServiceCall<Q, R> extends ServerCall<Q, R> {
   @Override
   public boolean isReady() {
     return receiver.isReady();
+  }
+
+  @Override
+  public void setOnReadyThreshold(int bytes) {
+    if (receiver instanceof QueueingReceiver<R> queue) {
+      queue.setReadyThreshold(bytes);
+    }
   }
 
   @Override

@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Limit for the responses of streams that clients have not taken yet. A stream sends no more while
- * its client leaves 64 KiB untaken, but a client can open any number of streams.
+ * its client leaves up to 64 KiB untaken, but a client can open any number of streams.
  *
  * <p>The more a caller holds, the earlier its streams pause, so it leaves room for the others.
  * Paused callers continue in rotation. While a stream is paused, streams whose clients have taken
@@ -51,6 +52,12 @@ final class UntakenResponses implements ServerInterceptor {
    */
   private static final int SPARED_DIVISOR = 4;
 
+  /**
+   * To count each response slows down watches. So for each such part of the pool's limit, one
+   * stream keeps the uncounted queue of its transport, which takes up to 300 KiB.
+   */
+  private static final int POOL_BYTES_PER_EXEMPTION = 1 << 20;
+
   /** Unsent bytes from which a stream's responses count. Fewer are part of a call's own memory. */
   private static final int UNCOUNTED_BYTES = 256;
 
@@ -67,6 +74,7 @@ final class UntakenResponses implements ServerInterceptor {
   private final MemoryPool pool;
   private final BiFunction<ServerCall<?, ?>, Metadata, Account> accounts;
   private final Executor later;
+  private final Semaphore exemptions;
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, like the fields below: calls whose clients have not taken the last response.
   private final Set<Call<?, ?>> untaken = new HashSet<>();
@@ -95,6 +103,7 @@ final class UntakenResponses implements ServerInterceptor {
     this.accounts = accounts;
     this.pool = pool;
     this.later = later;
+    this.exemptions = new Semaphore(Math.toIntExact(pool.bytesMax() / POOL_BYTES_PER_EXEMPTION));
   }
 
   @Override
@@ -133,7 +142,8 @@ final class UntakenResponses implements ServerInterceptor {
   private final class Call<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final Recipient client;
     private final boolean json;
-    // False for a call that must get no response while it is not ready.
+    private final boolean exempt = exemptions.tryAcquire();
+    // True if the call gets further responses while its transport is not ready.
     private final boolean hasWindow;
     // True if the method waits for onReady. The transport calls that after most responses.
     private final AtomicBoolean paused = new AtomicBoolean(true);
@@ -148,9 +158,11 @@ final class UntakenResponses implements ServerInterceptor {
       super(call);
       this.client = client;
       this.json = call.getAttributes().get(ResponseWriter.KEY) != null;
-      this.hasWindow = Boolean.TRUE.equals(call.getAttributes().get(Outlet.QUEUES));
-      // By default a transport would queue 32 KiB or more before it tells that anything waits.
-      call.setOnReadyThreshold(UNCOUNTED_BYTES);
+      this.hasWindow = !exempt && Boolean.TRUE.equals(call.getAttributes().get(Outlet.QUEUES));
+      if (!exempt) {
+        // By default a transport would queue 32 KiB or more before it tells that anything waits.
+        call.setOnReadyThreshold(UNCOUNTED_BYTES);
+      }
     }
 
     @Override
@@ -223,6 +235,9 @@ final class UntakenResponses implements ServerInterceptor {
   }
 
   private void ended(Call<?, ?> call) {
+    if (call.exempt) {
+      exemptions.release();
+    }
     lock.lock();
     try {
       held.remove(call);

@@ -19,11 +19,8 @@ final class SmallHeapBuffers extends AbstractByteBufAllocator {
    */
   private static final int FRAME_BYTES_MAX = 17;
 
-  /**
-   * Messages wait until their client reads them. Up to this size, one takes about as much heap as
-   * the object of a pooled buffer does.
-   */
-  private static final int MESSAGE_BYTES_MAX = 64;
+  /** Messages may wait long for their client, so larger ones stay off the heap. */
+  private static final int MESSAGE_BYTES_MAX = 512;
 
   /** Enough for the compressed headers of a reply, which are written without a known size. */
   private static final int HEADERS_BYTES = 64;

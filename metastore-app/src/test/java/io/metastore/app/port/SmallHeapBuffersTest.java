@@ -75,9 +75,9 @@ final class SmallHeapBuffersTest {
 
   @Test
   void aLongerMessageWaitsOffTheHeap() {
-    EmbeddedChannel channel = withReply(buffers, "", new byte[100]);
+    EmbeddedChannel channel = withReply(buffers, "", new byte[600]);
 
-    assertEquals(100, pool.metric().usedDirectMemory());
+    assertEquals(600, pool.metric().usedDirectMemory());
     channel.finishAndReleaseAll();
   }
 

@@ -110,6 +110,10 @@ final class UnreadWatchesIT {
 
   @Test
   void aPausedStreamContinuesWithoutAGap() throws Exception {
+    // The first streams of a member pause by gRPC's own rule.
+    for (int i = 0; i < 40; i++) {
+      watch(unread);
+    }
     var paused = watch(unread);
 
     putAndWatch();

@@ -8,10 +8,16 @@ export ETCD_QUOTA_BACKEND_BYTES=${ETCD_QUOTA_BACKEND_BYTES:-8000000000}
 # The process groups of each running cluster.
 declare -A clusters=()
 
-# The servers in the order of a round. Each round begins with the next one.
+# The servers in the order of a round. A server's background work can slow down the next one, so the rounds form a
+# balanced Latin square (Williams design): each server has each place, and follows each other server, equally often.
 in_turn() { # round
-  local first=$((($1 - 1) % ${#servers[@]}))
-  echo "${servers[@]:first}" "${servers[@]:0:first}"
+  local count=${#servers[@]} order=() place offset
+  for ((place = 0; place < count; place++)); do
+    offset=$((place % 2 ? (place + 1) / 2 : -place / 2))
+    if ((count % 2 == 1 && $1 % 2 == 0)); then offset=$((-offset)); fi
+    order+=("${servers[($1 - 1 + offset + count) % count]}")
+  done
+  echo "${order[@]}"
 }
 
 # The same without those that have no cluster.
@@ -68,12 +74,14 @@ start_cluster() { # server row...
 }
 
 # Waits until the members use less than a fifth of a processor: they merge files and compile after a load.
-settle() {
-  local before i
+settle() { # [row that has just run]
+  local before i ignored_looks=0
+  # MetaStore leaves its key index alone during many writes, and resumes it up to a second after their end.
+  if [[ ${1:-} =~ (put|bulk|flood): ]]; then ignored_looks=4; fi
   for ((i = 0; i < $(rounded "$(calculate "$SETTLE * 4")"); i++)); do
     before=$(server_cpu)
     sleep 0.25
-    if [[ $(calculate "($(server_cpu) - $before < 0.05)") == 1.* ]]; then break; fi
+    if [[ $i -ge $ignored_looks && $(calculate "($(server_cpu) - $before < 0.05)") == 1.* ]]; then break; fi
   done
 }
 

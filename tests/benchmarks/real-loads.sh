@@ -29,7 +29,7 @@
 #     kube:N           a kube-apiserver on one new member, until it has created N ConfigMaps
 #                    With tls- at its beginning any row has mutual TLS, for example tls-new-random:150.
 #   TARGET           the members that get the loads: all, leader or follower (all)
-#   ROUNDS           an odd number gives true medians (5)
+#   ROUNDS           the order of the servers is balanced after two rounds for each server (5)
 #   DURATION         of a row with clients (6)
 #   RANDOM_DURATION  of a row with random times (12)
 #   IDLE             of the row idle (8)
@@ -161,7 +161,7 @@ take_turns() { # round row...
         *flood:*) measure_flood "$server" "$row" "$round" ;;
         *) measure_load "$server" "$row" "$round" ;;
       esac
-      settle
+      settle "$row"
     done
   done
 }

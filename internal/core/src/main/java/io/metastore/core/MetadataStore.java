@@ -155,6 +155,11 @@ public interface MetadataStore {
    */
   KeyStream rangeStream(RangeRequest request);
 
+  /** Reads keys in pieces for a client. A sorted stream ends if that client stalls. */
+  default KeyStream rangeStream(RangeRequest request, ReplyReader reader) {
+    return rangeStream(request);
+  }
+
   /**
    * Makes older revisions unreadable. If the request is {@code physical}, the future also waits
    * until this member has removed them, which may take long.

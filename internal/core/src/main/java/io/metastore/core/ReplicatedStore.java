@@ -321,22 +321,7 @@ public final class ReplicatedStore implements MetadataStore {
   @Override
   public CompletableFuture<CompactionResponse> compact(
       CompactionRequest request, Duration timeout) {
-    CompletableFuture<CompactionResponse> compacted =
-        writes.propose(
-            () -> {},
-            Proposal.newBuilder().setCompaction(request),
-            timeout,
-            CompactionResponse.Builder.class,
-            response -> response.setHeader(writes.complete(response.getHeader())).build());
-    return request.getPhysical()
-        ? compacted.thenCompose(
-            response ->
-                parts
-                    .maintenance()
-                    .compactor()
-                    .whenPurged(request.getRevision())
-                    .thenApply(purged -> response))
-        : compacted;
+    return new CompactionFacade(writes, parts.maintenance().compactor()).request(request, timeout);
   }
 
   @Override
@@ -370,7 +355,12 @@ public final class ReplicatedStore implements MetadataStore {
 
   @Override
   public KeyStream rangeStream(RangeRequest request) {
-    return keys.rangeStream(request, parts.consensus().readBarrier().timeout());
+    return rangeStream(request, ReplyReader.LOCAL);
+  }
+
+  @Override
+  public KeyStream rangeStream(RangeRequest request, ReplyReader reader) {
+    return keys.to(reader).rangeStream(request, parts.consensus().readBarrier().timeout());
   }
 
   @Override

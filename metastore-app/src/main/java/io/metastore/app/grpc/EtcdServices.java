@@ -202,12 +202,7 @@ public final class EtcdServices implements AutoCloseable {
     methods.addStored(service, KVGrpc.getCompactMethod(), MetadataStore::compact);
     service.addMethod(
         RequestMarshaller.reading(KVGrpc.getRangeStreamMethod()),
-        new ServerStreamMethod<>(
-            methods.served(KVGrpc.getRangeStreamMethod()),
-            (caller, request) ->
-                new KeyStreamSource(methods.callers().store(caller).rangeStream(request)),
-            message -> message.getRangeResponse().hasHeader(),
-            leaders));
+        KeyStreamSource.handler(methods.served(KVGrpc.getRangeStreamMethod()), leaders));
     return service.build();
   }
 

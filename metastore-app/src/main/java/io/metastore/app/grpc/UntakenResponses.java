@@ -12,6 +12,7 @@ import io.metastore.app.account.Account;
 import io.metastore.app.http.Outlet;
 import io.metastore.core.message.WatchResponse;
 import io.metastore.core.reply.CallerQueue;
+import io.metastore.core.reply.ReplyReader;
 import io.metastore.core.task.ScopeTimer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -138,6 +139,27 @@ final class UntakenResponses implements ServerInterceptor {
     };
   }
 
+  /**
+   * Returns the client of a stream that this limit is starting on this thread. A client that has
+   * taken all responses is not stalled, however long the limit pauses its stream.
+   */
+  static ReplyReader readerOf(ServerCall<?, ?> call) {
+    Call<?, ?> counted = (Call<?, ?>) call;
+    // Not the call's own recipient: each question about a stall begins a new period of observation.
+    Recipient observed = new Recipient(call, counted.client.caller());
+    return new ReplyReader() {
+      @Override
+      public Account caller() {
+        return observed.caller();
+      }
+
+      @Override
+      public boolean isStalled() {
+        return observed.isStalled() && counted.waitsForClient();
+      }
+    };
+  }
+
   /** Call of a stream. */
   private final class Call<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final Recipient client;
@@ -175,6 +197,10 @@ final class UntakenResponses implements ServerInterceptor {
         }
       }
       return fits() || hasRoom(this);
+    }
+
+    boolean waitsForClient() {
+      return !super.isReady();
     }
 
     private boolean canQueue() {

@@ -18,6 +18,7 @@ import io.metastore.app.grpc.stub.MaintenanceGrpc;
 import io.metastore.app.http.Outlet;
 import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.SnapshotResponse;
+import io.metastore.core.reply.ReplyReader;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -157,6 +158,23 @@ class UntakenResponsesTest {
       passTime();
     }
     assertFalse(slow.disconnected);
+  }
+
+  private boolean isStalled(ReplyReader reader) {
+    var unused = reader.isStalled();
+    channel.runPendingTasks();
+    return reader.isStalled();
+  }
+
+  @Test
+  void aClientIsStalledOnlyWhileItLeavesAResponseUntaken() {
+    Stream unread = new Stream().holding(BYTES_MAX);
+    Stream paused = new Stream();
+    assertFalse(paused.served.isReady());
+
+    assertTrue(isStalled(UntakenResponses.readerOf(unread.served)));
+    assertFalse(isStalled(UntakenResponses.readerOf(paused.served)));
+    assertEquals(paused.account, UntakenResponses.readerOf(paused.served).caller());
   }
 
   @Test

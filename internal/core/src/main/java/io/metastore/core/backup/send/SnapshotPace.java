@@ -22,8 +22,8 @@ final class SnapshotPace {
   private static final int PAUSE_FACTOR = 3;
 
   /**
-   * Sum of pauses after which each is only as long as the work before it. A large store would
-   * otherwise be copied for hours, while its view keeps old files on the disk.
+   * Sum of pauses after which each is only as long as the work before it. That shortens the copy of
+   * a large store, whose view keeps old files on the disk.
    */
   private static final long LONG_PAUSES_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 

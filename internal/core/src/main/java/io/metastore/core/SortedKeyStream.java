@@ -1,10 +1,13 @@
 package io.metastore.core;
 
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.RangeStreamResponse;
 import io.metastore.core.reply.OpenResponse;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -41,6 +44,12 @@ final class SortedKeyStream implements KeyStream {
       close();
     }
     return response
+        .exceptionallyCompose(
+            failure ->
+                CompletableFuture.failedFuture(
+                    failure instanceof CancellationException
+                        ? MetastoreException.of(ErrorCode.CANCELED)
+                        : failure))
         .thenCompose(
             open ->
                 hasRoom.getAsBoolean()

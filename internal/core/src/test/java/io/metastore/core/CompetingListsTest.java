@@ -3,9 +3,12 @@ package io.metastore.core;
 import static io.metastore.core.StoreRig.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.api.memory.MemoryPool;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
@@ -72,6 +75,20 @@ final class CompetingListsTest {
     second.join().close();
     third.join().close();
     assertTrue(greedy.get(3).isDone());
+  }
+
+  @Test
+  void aSortedStreamThatIsClosedBeforeItsTurnEndsAsCancelled() {
+    List.of("a", "b", "c", "d").forEach(caller -> assertTrue(list(caller, false).isDone()));
+    KeyStream stream =
+        store.rangeStream(ALL.toBuilder().setSortTarget(RangeRequest.SortTarget.MOD).build());
+    var piece = stream.next();
+
+    stream.close();
+
+    assertEquals(
+        ErrorCode.CANCELED,
+        assertInstanceOf(MetastoreException.class, piece.exceptionNow()).code());
   }
 
   @Test

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,9 @@ final class UntakenResponses implements ServerInterceptor {
 
   /** Number of checks within which a client must take a byte, when its memory is needed. */
   static final int IDLE_CHECKS_MAX = 5;
+
+  /** Checks for which a sorted list may pause. Meanwhile it holds memory that other lists need. */
+  static final int PAUSED_CHECKS_MAX = 25;
 
   /**
    * A caller leaves free this fraction of what it holds. Alone, it gets four fifths of the pool.
@@ -140,14 +144,16 @@ final class UntakenResponses implements ServerInterceptor {
   }
 
   /**
-   * Returns the client of a stream that this limit is starting on this thread. A client that has
-   * taken all responses is not stalled, however long the limit pauses its stream.
+   * Returns the client of a stream that this limit is starting on this thread. While the limit
+   * pauses the stream, the client is not stalled, up to {@link #PAUSED_CHECKS_MAX} times.
    */
   static ReplyReader readerOf(ServerCall<?, ?> call) {
     Call<?, ?> counted = (Call<?, ?>) call;
     // Not the call's own recipient: each question about a stall begins a new period of observation.
     Recipient observed = new Recipient(call, counted.client.caller());
     return new ReplyReader() {
+      private final AtomicInteger pausedChecks = new AtomicInteger();
+
       @Override
       public Account caller() {
         return observed.caller();
@@ -155,7 +161,9 @@ final class UntakenResponses implements ServerInterceptor {
 
       @Override
       public boolean isStalled() {
-        return observed.isStalled() && counted.waitsForClient();
+        return counted.waitsForClient()
+            ? observed.isStalled()
+            : pausedChecks.incrementAndGet() > PAUSED_CHECKS_MAX;
       }
     };
   }

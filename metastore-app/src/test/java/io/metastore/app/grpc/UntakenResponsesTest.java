@@ -167,14 +167,19 @@ class UntakenResponsesTest {
   }
 
   @Test
-  void aClientIsStalledOnlyWhileItLeavesAResponseUntaken() {
+  void aPauseByTheMemberIsNoStallUntilItHasLastedLong() {
     Stream unread = new Stream().holding(BYTES_MAX);
     Stream paused = new Stream();
     assertFalse(paused.served.isReady());
 
     assertTrue(isStalled(UntakenResponses.readerOf(unread.served)));
-    assertFalse(isStalled(UntakenResponses.readerOf(paused.served)));
-    assertEquals(paused.account, UntakenResponses.readerOf(paused.served).caller());
+    ReplyReader reader = UntakenResponses.readerOf(paused.served);
+    assertEquals(paused.account, reader.caller());
+    for (int i = 0; i < UntakenResponses.PAUSED_CHECKS_MAX; i++) {
+      assertFalse(reader.isStalled());
+      channel.runPendingTasks();
+    }
+    assertTrue(reader.isStalled());
   }
 
   @Test

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Memory, threads and time limits of a member's replies with records.
@@ -97,6 +98,8 @@ public final class LargeReplies implements AutoCloseable {
   private final Map<Object, Long> turnBytesOfCallers = new HashMap<>();
   // Claims that have a turn, or whose replies are with their readers.
   private final Set<Claim> holding = new HashSet<>();
+  // Claims that have got their turns before an earlier one.
+  private final Set<Claim> passers = new HashSet<>();
   // Written under the lock.
   private volatile boolean closed;
 
@@ -194,19 +197,36 @@ public final class LargeReplies implements AutoCloseable {
     List<Claim> given = new ArrayList<>();
     lock.lock();
     try {
-      for (Claim first = waiting.peek(Claim::leavesRoom);
-          first != null && takeTurn(first.wanted);
-          first = waiting.peek(Claim::leavesRoom)) {
-        waiting.remove(first);
-        first.given = first.wanted;
-        turnBytesOfCallers.merge(first.caller, first.given, Long::sum);
-        holding.add(first);
-        given.add(first);
+      for (Claim next = takeNextTurn(); next != null; next = takeNextTurn()) {
+        waiting.remove(next);
+        next.given = next.wanted;
+        turnBytesOfCallers.merge(next.caller, next.given, Long::sum);
+        holding.add(next);
+        given.add(next);
       }
     } finally {
       lock.unlock();
     }
     given.forEach(claim -> claim.turn.complete(null));
+  }
+
+  /**
+   * Takes the memory of a turn, and returns its reply; null if there is none. Smaller replies pass
+   * a first one that does not fit, but together they leave it the room that it needs.
+   */
+  private @Nullable Claim takeNextTurn() {
+    Claim first = waiting.peek(Claim::leavesRoom);
+    if (first == null || takeTurn(first.wanted)) {
+      return first;
+    }
+    long taken = passers.stream().mapToLong(claim -> claim.given).sum() + first.wanted;
+    long spare = limits.turns().capacity() - Math.max(taken, limits.turns().bytes());
+    Claim smaller = waiting.peek(claim -> claim.wanted <= spare && claim.leavesRoom());
+    if (smaller == null || !takeTurn(smaller.wanted)) {
+      return null;
+    }
+    passers.add(smaller);
+    return smaller;
   }
 
   /** One reply always has room, so no reply waits for the holders of other pools. */
@@ -280,8 +300,9 @@ public final class LargeReplies implements AutoCloseable {
         }
         wanted = bytes;
         turn = new CompletableFuture<>();
-        if (holding.remove(this)) {
-          returnTurn();
+        boolean wasFirst = holding.remove(this) && !passers.contains(this);
+        returnTurn();
+        if (wasFirst) {
           waiting.addFirst(this);
         } else {
           caller = Objects.requireNonNullElse(reader.caller(), this);
@@ -298,6 +319,7 @@ public final class LargeReplies implements AutoCloseable {
       limits.turns().add(-given);
       turnBytesOfCallers.computeIfPresent(caller, (same, all) -> all == given ? null : all - given);
       given = 0;
+      passers.remove(this);
     }
 
     private long callerBytes() {

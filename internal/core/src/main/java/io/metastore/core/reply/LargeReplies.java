@@ -212,15 +212,19 @@ public final class LargeReplies implements AutoCloseable {
 
   /**
    * Takes the memory of a turn, and returns its reply; null if there is none. Smaller replies pass
-   * a first one that does not fit, but together they leave it the room that it needs.
+   * while the first one waits for earlier replies, but together they leave it the room it needs.
    */
   private @Nullable Claim takeNextTurn() {
     Claim first = waiting.peek(Claim::leavesRoom);
     if (first == null || takeTurn(first.wanted)) {
       return first;
     }
-    long taken = passers.stream().mapToLong(claim -> claim.given).sum() + first.wanted;
-    long spare = limits.turns().capacity() - Math.max(taken, limits.turns().bytes());
+    long passed = passers.stream().mapToLong(claim -> claim.given).sum();
+    MemoryPool turns = limits.turns();
+    long spare = turns.capacity() - Math.max(passed + first.wanted, turns.bytes());
+    if (spare < ReplyCollector.TURN_BYTES || turns.hasRoom(first.wanted - passed)) {
+      return null;
+    }
     Claim smaller = waiting.peek(claim -> claim.wanted <= spare && claim.leavesRoom());
     if (smaller == null || !takeTurn(smaller.wanted)) {
       return null;

@@ -12,7 +12,10 @@ public interface ReplyReader {
     return null;
   }
 
-  /** Returns true if the client has taken no byte since the last call, about a second ago. */
+  /**
+   * Returns true if the client has taken no byte since the last call, about a second ago. A wait
+   * that the member has caused counts only if it has lasted long.
+   */
   default boolean isStalled() {
     return true;
   }

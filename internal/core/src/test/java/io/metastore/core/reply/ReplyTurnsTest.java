@@ -12,7 +12,9 @@ import org.junit.jupiter.api.Test;
 
 /** The order in which replies of different sizes get their turns. */
 final class ReplyTurnsTest {
-  private final MemoryPool turns = MemoryPool.of(20);
+  private static final long MIB = 1 << 20;
+
+  private final MemoryPool turns = MemoryPool.of(20 * MIB);
   private final LargeReplies replies =
       new LargeReplies(
           Runnable::run, new LargeReplies.Limits(MemoryPool.of(1), turns, MemoryPool.of(1), 1, 1));
@@ -21,19 +23,19 @@ final class ReplyTurnsTest {
     return replies.new Claim(ReplyReader.LOCAL, () -> {}, () -> {});
   }
 
-  private LargeReplies.Claim holding(int bytes) {
+  private LargeReplies.Claim holding(int mib) {
     LargeReplies.Claim claim = claim();
-    assertTrue(claim.awaitTurn(bytes).isDone());
+    assertTrue(claim.awaitTurn(mib * MIB).isDone());
     return claim;
   }
 
   @Test
   void smallerRepliesPassWithTheRoomThatTheFirstDoesNotNeed() {
     var holder = holding(10);
-    var first = claim().awaitTurn(15);
+    var first = claim().awaitTurn(15 * MIB);
 
     var passing = holding(4);
-    var next = claim().awaitTurn(4);
+    var next = claim().awaitTurn(4 * MIB);
     assertFalse(next.isDone(), "it fits, but the first would have to wait for it");
     passing.close();
     assertTrue(next.isDone());
@@ -45,8 +47,8 @@ final class ReplyTurnsTest {
   @Test
   void aReplyThatHasPassedAndThenGrowsWaitsBehindTheFirst() {
     var holder = holding(15);
-    var first = claim().awaitTurn(15);
-    var grown = holding(4).awaitTurn(15);
+    var first = claim().awaitTurn(15 * MIB);
+    var grown = holding(4).awaitTurn(15 * MIB);
 
     holder.close();
 
@@ -55,17 +57,30 @@ final class ReplyTurnsTest {
   }
 
   @Test
-  void noLaterRepliesDelayTheFirst() {
+  void nobodyPassesWhenOnlyLaterRepliesAreInTheWay() {
+    holding(6);
+    var holder = holding(6);
+    var first = claim().awaitTurn(12 * MIB);
+    var passing = holding(4);
+    holder.close();
+
+    assertFalse(claim().awaitTurn(4 * MIB).isDone());
+    passing.close();
+    assertTrue(first.isDone());
+  }
+
+  @Test
+  void theFirstHasItsTurnWhenTheEarlierRepliesHaveEnded() {
     Random random = new Random(1);
     int passed = 0;
     for (int round = 0; round < 200; round++) {
       var holder = holding(11);
       var first = claim();
-      var turn = first.awaitTurn(random.nextInt(10, 25));
+      var turn = first.awaitTurn(random.nextInt(10, 25) * MIB);
       List<LargeReplies.Claim> later = new ArrayList<>();
       for (int i = 0; i < 10; i++) {
         later.add(claim());
-        passed += later.getLast().awaitTurn(random.nextInt(1, 12)).isDone() ? 1 : 0;
+        passed += later.getLast().awaitTurn(random.nextInt(4, 12) * MIB).isDone() ? 1 : 0;
         if (random.nextBoolean()) {
           later.remove(random.nextInt(later.size())).close();
         }

@@ -32,6 +32,9 @@ public final class AutoCluster {
   private @Nullable URI peerUrl;
   private @Nullable InetSocketAddress peerListen;
   private @Nullable String recoveryCode;
+  private boolean joinOnly;
+  private String zone = "";
+  private String node = "";
 
   private AutoCluster(String token, List<String> addresses) {
     this.token = token;
@@ -132,6 +135,34 @@ public final class AutoCluster {
     return edit(copy -> copy.recoveryCode = typed);
   }
 
+  /**
+   * Returns these settings with or without the rule that an instance with an empty directory never
+   * founds a cluster, but waits until it can join one. The default is false. Set it once the
+   * cluster exists, so that new instances cannot begin an empty store while the others are down.
+   */
+  public AutoCluster withJoinOnly(boolean only) {
+    return edit(copy -> copy.joinOnly = only);
+  }
+
+  /**
+   * Returns these settings with the zone in which this instance runs. The leader spreads the voters
+   * over the zones, and then over the nodes.
+   *
+   * @param name any text; blank for none
+   */
+  public AutoCluster withZone(String name) {
+    return edit(copy -> copy.zone = Arguments.present(name, "zone").strip());
+  }
+
+  /**
+   * Returns these settings with the machine on which this instance runs; see {@link #withZone}.
+   *
+   * @param name any text, such as the name of a node of Kubernetes; blank for none
+   */
+  public AutoCluster withNode(String name) {
+    return edit(copy -> copy.node = Arguments.present(name, "node").strip());
+  }
+
   private AutoCluster edit(Consumer<AutoCluster> change) {
     AutoCluster copy = new AutoCluster(token, addresses);
     copy.founders = founders;
@@ -141,6 +172,9 @@ public final class AutoCluster {
     copy.peerUrl = peerUrl;
     copy.peerListen = peerListen;
     copy.recoveryCode = recoveryCode;
+    copy.joinOnly = joinOnly;
+    copy.zone = zone;
+    copy.node = node;
     change.accept(copy);
     return copy;
   }
@@ -194,5 +228,20 @@ public final class AutoCluster {
   /** Returns the code that orders a recovery; empty for none. */
   public Optional<String> recoveryCode() {
     return Optional.ofNullable(recoveryCode);
+  }
+
+  /** Returns true if an instance with an empty directory never founds a cluster. */
+  public boolean joinOnly() {
+    return joinOnly;
+  }
+
+  /** Returns the zone in which this instance runs; empty for none. */
+  public Optional<String> zone() {
+    return zone.isEmpty() ? Optional.empty() : Optional.of(zone);
+  }
+
+  /** Returns the machine on which this instance runs; empty for none. */
+  public Optional<String> node() {
+    return node.isEmpty() ? Optional.empty() : Optional.of(node);
   }
 }

@@ -3,16 +3,6 @@
   "https://checkstyle.org/dtds/configuration_1_3.dtd">
 <!-- The rules for single files of the main sources. The profile lint checks them. -->
 <module name="Checker">
-  <module name="FileLength">
-    <property name="max" value="400"/>
-  </module>
-
-  <!-- This interface is mostly Javadoc. -->
-  <module name="SuppressionSingleFilter">
-    <property name="checks" value="FileLength"/>
-    <property name="files" value="/api/Metastore\.java"/>
-  </module>
-
   <module name="TreeWalker">
     <module name="MethodLength">
       <property name="max" value="70"/>

@@ -106,10 +106,10 @@ final class ClientServices {
 
   /** Forks the tasks. The log must be running. */
   void start(TaskScope scope) {
-    scope.fork("replies", Ticks.every(LargeReplies.TICK, readers.replies::tick));
+    scope.forkRetrying("replies", Ticks.every(LargeReplies.TICK, readers.replies::tick));
     watches.start(scope);
     // A platform thread: at the start of a leadership it reads all leases from the engine.
-    scope.forkPlatform("lease-expirer", leaseExpirer::run);
+    scope.forkPlatformRetrying("lease-expirer", leaseExpirer::run);
   }
 
   Readers readers() {

@@ -94,7 +94,7 @@ final class Lifecycle {
       scope.fork("commit", applyLoop::run);
       replication.startLog(applyLoop, upkeep.flusher(), listener);
       try {
-        scope.fork("proposal-sweeper", replication.proposer().sweeper());
+        scope.forkRetrying("proposal-sweeper", replication.proposer().sweeper());
         scope.fork("propose", replication.proposer()::run);
         forkTasks.run();
       } catch (IllegalStateException e) {

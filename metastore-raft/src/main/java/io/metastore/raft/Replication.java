@@ -200,17 +200,17 @@ final class Replication {
   /** Forks the tasks that are not on the way of a write. The log must be running. */
   void start(TaskScope scope) {
     scope.fork("log-mark", directory.logMark()::writeLoop);
-    scope.fork("deposed-leaders", log::abandonDeposedLoop);
-    scope.fork("catch-up-gate", catchUp::run);
-    scope.fork("startup", startup::run);
+    scope.forkRetrying("deposed-leaders", log::abandonDeposedLoop);
+    scope.forkRetrying("catch-up-gate", catchUp::run);
+    scope.forkRetrying("startup", startup::run);
     scope.fork("recovery", () -> localStore.recover(ratis));
-    scope.fork("cluster-clock", () -> clock.run(peers, this::timekeepers, log::status));
+    scope.forkRetrying("cluster-clock", () -> clock.run(peers, this::timekeepers, log::status));
     membership.start(scope);
     replicaLag.start(scope, options.member().name(), barrier);
     long self = directory.identity().memberId();
     var urls =
         new PeerUrlUpdate(self, options.member(), membership.facade(), ratis.peers().locator());
-    scope.fork("peer-urls", () -> urls.run(ready()));
+    scope.forkRetrying("peer-urls", () -> urls.run(ready()));
     new PeerHealthLog(
             options.member().name(),
             options.tuning().leaderMissedWithin(),

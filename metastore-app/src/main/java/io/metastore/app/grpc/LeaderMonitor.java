@@ -40,7 +40,7 @@ final class LeaderMonitor implements AutoCloseable {
   LeaderMonitor(BooleanSupplier leaderKnown, Duration electionTimeout) {
     this.leaderKnown = leaderKnown;
     this.intervalNanos = electionTimeout.toNanos();
-    scope.fork("check", this::loop);
+    scope.forkRetrying("check", this::loop);
   }
 
   /** Adds a stream. */

@@ -91,7 +91,7 @@ final class ConnectionSpreader {
       scope.forkEvery("reconnects", STEP, () -> step(settings.ageMax(), handOver));
     }
     if (settings.rebalances()) {
-      scope.fork("balance", this::compareAgainAndAgain);
+      scope.forkRetrying("balance", this::compareAgainAndAgain);
     }
   }
 

@@ -87,7 +87,7 @@ public final class ScheduledSnapshots implements AutoCloseable {
       AuditLog audit) {
     ScheduledSnapshots snapshots = new ScheduledSnapshots(member, options, store, clock, audit);
     // Not a virtual thread, because packing takes the processor for long.
-    snapshots.scope.forkPlatform("scheduled", snapshots::run);
+    snapshots.scope.forkPlatformRetrying("scheduled", snapshots::run);
     return snapshots;
   }
 

@@ -75,7 +75,7 @@ public final class ServiceNotifier implements AutoCloseable {
         ServiceNotifier notifier =
             new ServiceNotifier(NotifySocket.of(socket), watchdog(environment));
         // A platform thread, so that busy carriers do not make the watchdog end the process.
-        notifier.scope.forkPlatform("reports", notifier::run);
+        notifier.scope.forkPlatformRetrying("reports", notifier::run);
         return notifier;
       } catch (IOException e) {
         LOG.atWarn()

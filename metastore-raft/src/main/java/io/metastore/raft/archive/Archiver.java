@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -93,8 +92,8 @@ public final class Archiver {
   private final ArchiveAlarm alarm;
   private final ArchiveSnapshots snapshots;
   private final Semaphore wake = new Semaphore(0);
-  private final CountDownLatch ended = new CountDownLatch(1);
-  private volatile boolean started;
+  // The task that copies the log has the permit while it runs.
+  private final Semaphore running = new Semaphore(1);
   private volatile boolean closing;
   private volatile long archivedIndex;
   // Beginning of the present look, on the clock of System.nanoTime(); null between two looks.
@@ -133,11 +132,10 @@ public final class Archiver {
 
   /** Starts the threads. */
   public void start(TaskScope scope) {
-    started = true;
     // Platform threads, because calls of the file system may hang.
-    scope.forkPlatform("archive", this::run);
+    scope.forkPlatformRetrying("archive", this::run);
     // This thread has time to notice that the other one hangs.
-    scope.forkPlatform("archive-snapshots", () -> snapshots.run(this::alarmIfStuck));
+    scope.forkPlatformRetrying("archive-snapshots", () -> snapshots.run(this::alarmIfStuck));
   }
 
   /**
@@ -149,6 +147,7 @@ public final class Archiver {
   }
 
   private void run() throws InterruptedException {
+    running.acquire();
     try {
       boolean last;
       do {
@@ -160,7 +159,7 @@ public final class Archiver {
       } while (!last);
     } finally {
       giveUpPart();
-      ended.countDown();
+      running.release();
     }
   }
 
@@ -363,8 +362,6 @@ public final class Archiver {
   public void finish() throws InterruptedException {
     closing = true;
     wake.release();
-    if (started) {
-      boolean unused = ended.await(LAST_PART_MAX.toNanos(), TimeUnit.NANOSECONDS);
-    }
+    boolean unused = running.tryAcquire(LAST_PART_MAX.toNanos(), TimeUnit.NANOSECONDS);
   }
 }

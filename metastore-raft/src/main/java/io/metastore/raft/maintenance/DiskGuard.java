@@ -40,9 +40,11 @@ public final class DiskGuard {
 
   /** Starts the task in a scope. */
   public void start(TaskScope scope) {
-    parts.disks().all().forEach(disk -> scope.fork(disk.name() + "-disk-probe", disk::probeLoop));
+    for (WatchedDisk disk : parts.disks().all()) {
+      scope.forkRetrying(disk.name() + "-disk-probe", disk::probeLoop);
+    }
     // A platform thread: each wake-up of a virtual one wakes two or three threads of an idle JVM.
-    scope.forkPlatform("disk-guard", this::lookLoop);
+    scope.forkPlatformRetrying("disk-guard", this::lookLoop);
   }
 
   private void lookLoop() throws InterruptedException {

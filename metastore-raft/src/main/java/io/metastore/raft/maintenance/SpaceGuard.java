@@ -57,7 +57,7 @@ public final class SpaceGuard implements SpaceAlarm.Cluster {
   /** Starts the task in a scope. */
   public void start(TaskScope scope) {
     // A platform thread: a network's file system may take long to tell its free space.
-    scope.forkPlatform("space-guard", this::run);
+    scope.forkPlatformRetrying("space-guard", this::run);
   }
 
   private void run() throws InterruptedException {

@@ -87,7 +87,7 @@ public final class StoreGuard {
   /** Starts the task in a scope. */
   public void start(TaskScope scope) {
     // A platform thread: it reads tables from the engine.
-    scope.forkPlatform("store-guard", this::run);
+    scope.forkPlatformRetrying("store-guard", this::run);
   }
 
   private void run() throws InterruptedException {
@@ -162,7 +162,8 @@ public final class StoreGuard {
           .addKeyValue("wrong-store", mark.resolveSibling(StoreReplacement.WRONG_STORE))
           .log("store rebuilt from the leader's");
       return true;
-    } catch (IOException | StorageException e) {
+    } catch (IOException | RuntimeException | Error e) {
+      // The store is wrong, and a rebuild that is half done cannot begin again.
       failed.accept(e);
       return false;
     }

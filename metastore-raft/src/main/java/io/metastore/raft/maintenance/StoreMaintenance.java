@@ -80,14 +80,15 @@ public final class StoreMaintenance {
       TaskScope scope) {
     if (quota.bytes() > 0) {
       // A platform thread, because its scans are long native calls.
-      scope.forkPlatform("content-size", () -> contents.run(quota));
-      scope.fork("quota", () -> watchQuota(leadsReplicas));
+      scope.forkPlatformRetrying("content-size", () -> contents.run(quota));
+      scope.forkRetrying("quota", () -> watchQuota(leadsReplicas));
     }
     // A platform thread, because it searches the engine for old revisions.
     policy(options)
-        .ifPresent(policy -> scope.forkPlatform("auto-compaction", () -> compactLoop(policy)));
+        .ifPresent(
+            policy -> scope.forkPlatformRetrying("auto-compaction", () -> compactLoop(policy)));
     if (options.disarmNoSpace()) {
-      scope.fork("disarm", Ticks.every(ALARM_INTERVAL, this::disarmIfBelowQuota));
+      scope.forkRetrying("disarm", Ticks.every(ALARM_INTERVAL, this::disarmIfBelowQuota));
     }
   }
 

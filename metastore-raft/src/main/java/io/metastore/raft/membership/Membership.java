@@ -94,9 +94,9 @@ public final class Membership implements AutoCloseable {
   /** Starts the tasks in a scope. */
   public void start(TaskScope scope) {
     calls.start(scope);
-    scope.fork("reconfigurer", reconfigurer::run);
-    scope.fork("arrival", waiter::awaitAdded);
-    scope.fork("own-membership", this::runUntilRemoved);
+    scope.forkRetrying("reconfigurer", reconfigurer::run);
+    scope.forkRetrying("arrival", waiter::awaitAdded);
+    scope.forkRetrying("own-membership", this::runUntilRemoved);
   }
 
   private void runUntilRemoved() throws InterruptedException, RemovedException {
@@ -149,7 +149,7 @@ public final class Membership implements AutoCloseable {
             options, newMembers, needsCredential, upgrades::version, probe, scope);
     if (options.cluster().entry().foundsProvisionally() && identity.founders().size() > 1) {
       FounderCheck check = new FounderCheck(identity, probe);
-      scope.fork("founder-check", () -> check.run(options.member().dataDirectory()));
+      scope.forkRetrying("founder-check", () -> check.run(options.member().dataDirectory()));
     }
   }
 

@@ -61,7 +61,7 @@ public final class PeerHealthLog {
 
   /** Starts the task in a scope. */
   public void start(TaskScope scope, Supplier<Observation> observer) {
-    scope.fork(
+    scope.forkRetrying(
         "peer-health", Ticks.every(INTERVAL, () -> changes(observer.get()).forEach(LOG::info)));
   }
 

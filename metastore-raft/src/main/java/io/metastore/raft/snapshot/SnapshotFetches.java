@@ -135,7 +135,7 @@ final class SnapshotFetches {
   private void discard(SnapshotInstaller installer, SnapshotInstaller.Installed installed) {
     try {
       // A platform thread: closing an engine is a long native call.
-      scope.forkPlatform("snapshot-dropped", () -> installer.discard(installed));
+      scope.forkPlatformRetrying("snapshot-dropped", () -> installer.discard(installed));
     } catch (IllegalStateException stopping) {
       LOG.debug("dropped snapshot is left to the node's close", stopping);
     }

@@ -44,7 +44,8 @@ final class FramePort implements PeerPort {
     }
     FramePort opened = new FramePort(ports, own, callers, TaskScope.open(name));
     // A platform thread, so that a busy member still accepts the connections of an election.
-    ports.forEach(port -> opened.scope.forkPlatform("accept", () -> opened.acceptLoop(port)));
+    ports.forEach(
+        port -> opened.scope.forkPlatformRetrying("accept", () -> opened.acceptLoop(port)));
     return opened;
   }
 

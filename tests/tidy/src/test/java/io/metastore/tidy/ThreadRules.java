@@ -36,7 +36,7 @@ final class ThreadRules {
   /** Calls that create a platform thread, or a thread outside a scope. */
   private static final Pattern THREAD =
       Pattern.compile(
-          "\\b(forkPlatform|Thread.of(Platform|Virtual)|Executors.new\\w+"
+          "\\b(forkPlatform\\w*|Thread.of(Platform|Virtual)|Executors.new\\w+"
               + "|new (Thread|ThreadPool|ThreadPoolExecutor))$");
 
   /**

@@ -244,7 +244,8 @@ public final class LeaseExpirer implements LeaseListener {
       timesReplaced = false;
       replaced = true;
     }
-    if (tracked != null && (!isCurrent(status, tracked) || replaced)) {
+    // Without a current leadership, an earlier check has failed while it read the leases.
+    if (tracked != null && (!isCurrent(status, tracked) || replaced || currentLeadership == null)) {
       endLeadership(tracked);
       if (isCurrent(status, tracked)) {
         // Checkpoints of this term may be applied while the leases are read again.

@@ -87,8 +87,37 @@ public final class TaskScope implements AutoCloseable {
   }
 
   /**
+   * Starts a task that the owner can do without for a while. If the body fails, the failure is
+   * logged, and the body starts again after a pause.
+   *
+   * <p>Two things still fail the scope: a {@code StorageException}, also as a cause, and a checked
+   * exception by which the body decides to stop its owner. {@code IOException}, {@code
+   * ExecutionException} and {@code TimeoutException} are no such decisions.
+   *
+   * @throws IllegalStateException if the scope is cancelled or closed
+   */
+  public void forkRetrying(String task, Task body) {
+    fork(task, new RetriedTask(body, this::isCancelled));
+  }
+
+  /** Does the same as {@link #forkRetrying}, on a {@linkplain #forkPlatform platform thread}. */
+  public void forkPlatformRetrying(String task, Task body) {
+    // The caller has the reason for a platform thread.
+    forkPlatform(task, new RetriedTask(body, this::isCancelled));
+  }
+
+  private boolean isCancelled() {
+    lock.lock();
+    try {
+      return cancelled;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
    * Starts a task that runs its body again and again, with a pause before each run, until it is
-   * cancelled or the body fails.
+   * cancelled. Failures are handled as by {@link #forkRetrying}.
    *
    * @param interval pause between the end of a run and the next; positive
    * @throws IllegalStateException if the scope is cancelled or closed
@@ -97,7 +126,7 @@ public final class TaskScope implements AutoCloseable {
     if (!interval.isPositive()) {
       throw new IllegalArgumentException("interval of " + task + " is not positive: " + interval);
     }
-    fork(
+    forkRetrying(
         task,
         () -> {
           while (true) {

@@ -280,11 +280,11 @@ public final class PeerServer implements RaftServerRpc, Peers, Candidacy.Policy 
               server.getId() + "/peers", settings.listen(), settings.own(), requests::handle);
       listener = port;
       // A platform thread, because it waits for the monitor of Ratis' server.
-      tasks.forkPlatform("failover", () -> failover.run(port));
-      tasks.fork("connections", () -> connectLoop(port));
-      tasks.fork("search", () -> locator.run(others::isAnyMissed, lookInterval()));
+      tasks.forkPlatformRetrying("failover", () -> failover.run(port));
+      tasks.forkRetrying("connections", () -> connectLoop(port));
+      tasks.forkRetrying("search", () -> locator.run(others::isAnyMissed, lookInterval()));
       tasks.fork("history", admission::checkHistory);
-      tasks.fork("leader-contact", () -> connectivity.run(division()));
+      tasks.forkRetrying("leader-contact", () -> connectivity.run(division()));
     }
     // A platform thread, because it waits for the monitor of Ratis' server.
     tasks.forkPlatform("admission", admission::run);

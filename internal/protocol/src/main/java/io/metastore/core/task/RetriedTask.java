@@ -1,0 +1,58 @@
+package io.metastore.core.task;
+
+import io.metastore.api.storage.StorageException;
+import io.metastore.protocol.logging.LogLine;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Task that starts its body again after a failure. See {@link TaskScope#forkRetrying}.
+ *
+ * @param cancelled returns true if the scope is cancelled, also if the body has lost the interrupt
+ */
+record RetriedTask(TaskScope.Task body, BooleanSupplier cancelled) implements TaskScope.Task {
+  private static final Logger LOG = LoggerFactory.getLogger(RetriedTask.class);
+  private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
+
+  /** Causes can form a cycle. */
+  private static final int CAUSES_MAX = 16;
+
+  @Override
+  public void run() throws Exception {
+    long reportDueNanos = System.nanoTime();
+    for (long failures = 1; ; failures++) {
+      try {
+        body.run();
+        return;
+      } catch (RuntimeException | IOException | ExecutionException | TimeoutException | Error e) {
+        if (cancelled.getAsBoolean() || isOfStorage(e)) {
+          throw e;
+        }
+        // Before the report: a task also fails because its member closes, and is then cancelled.
+        TaskScope.pause(PAUSE.toNanos());
+        if (System.nanoTime() - reportDueNanos >= 0) {
+          reportDueNanos = System.nanoTime() + REPORT_INTERVAL.toNanos();
+          LogLine.error(LOG)
+              .addKeyValue("task", Thread.currentThread().getName())
+              .addKeyValue("failures", failures)
+              .setCause(e)
+              .log("background task failed, and starts again");
+        }
+      }
+    }
+  }
+
+  private static boolean isOfStorage(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .limit(CAUSES_MAX)
+        .anyMatch(StorageException.class::isInstance);
+  }
+}

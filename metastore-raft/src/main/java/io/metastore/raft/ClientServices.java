@@ -10,6 +10,7 @@ import io.metastore.core.apply.PublicationListener;
 import io.metastore.core.apply.PublishedStore;
 import io.metastore.core.auth.token.TokenTable;
 import io.metastore.core.consensus.Consensus;
+import io.metastore.core.lease.DecisionReview;
 import io.metastore.core.lease.LeaseExpirer;
 import io.metastore.core.lease.LeaseRenewer;
 import io.metastore.core.reply.LargeReplies;
@@ -65,6 +66,7 @@ final class ClientServices {
             tuning.leaseCheckpoints() ? LEASE_CHECKPOINT_INTERVAL : Duration.ZERO,
             System::nanoTime,
             options.metrics());
+    replication.proposer().reviewWith(new DecisionReview(leaseExpirer));
     tokens = new TokenTable(tuning.tokenTtl(), System::nanoTime, replication.catchUp()::lagNanos);
     var leases =
         new LeaseRenewer(consensus, leaseExpirer, replication.peers(), timer, options.metrics());

@@ -44,15 +44,7 @@ final class FailingTasksTest {
         plain
             .maintenance()
             .withArchive(new ArchiveOptions(archive, day, Duration.ofSeconds(1), day));
-    NodeOptions options =
-        new NodeOptions(
-            plain.member(),
-            plain.engine(),
-            plain.cluster(),
-            plain.tuning(),
-            archiving,
-            plain.serverVersion(),
-            failing);
+    NodeOptions options = Nodes.withMetrics(Nodes.withMaintenance(plain, archiving), failing);
     try (Node node = Nodes.startReady(options)) {
       TestCluster.until("each task has run again", () -> parts.get() > 1 && measurements.get() > 1);
       Nodes.put(node, "key", "value");

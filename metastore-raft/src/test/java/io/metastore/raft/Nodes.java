@@ -88,6 +88,18 @@ public final class Nodes {
     return with(options, options.member().withoutPeers(), options.maintenance());
   }
 
+  /** Returns the same options with other metrics. */
+  static NodeOptions withMetrics(NodeOptions options, NodeMetrics metrics) {
+    return new NodeOptions(
+        options.member(),
+        options.engine(),
+        options.cluster(),
+        options.tuning(),
+        options.maintenance(),
+        options.serverVersion(),
+        metrics);
+  }
+
   /** Returns the same options with other maintenance. */
   static NodeOptions withMaintenance(NodeOptions options, MaintenanceOptions maintenance) {
     return with(options, options.member(), maintenance);

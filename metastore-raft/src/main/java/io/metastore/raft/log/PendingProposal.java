@@ -41,6 +41,11 @@ record PendingProposal(
     return proposal.hasLeaseRevoke() || proposal.hasLeaseCheckpoint();
   }
 
+  /** Returns another command for the same caller. */
+  PendingProposal with(Proposal other) {
+    return new PendingProposal(other, turn, outcome, proposedNanos, deadlineNanos);
+  }
+
   boolean isExpired(long nowNanos) {
     return nowNanos - deadlineNanos >= 0;
   }

@@ -57,6 +57,7 @@ public final class ProposeStage {
   private final Wakeup wakeup = new Wakeup(this::isDue);
   private final StageQueue<PendingProposal> proposals;
   private final StageQueue<Entry> entries;
+  private final LeaseOrder leases = new LeaseOrder();
   // Held while an entry is made, so that the entries leave in the order of their numbers.
   private final ReentrantLock sending = new ReentrantLock();
   // One object each, because a burst recognises them.
@@ -131,6 +132,10 @@ public final class ProposeStage {
     return proposals;
   }
 
+  LeaseOrder leases() {
+    return leases;
+  }
+
   ScopeTimer timer() {
     return timer;
   }
@@ -174,6 +179,7 @@ public final class ProposeStage {
    */
   public CompletableFuture<Void> append(byte[] bytes) {
     Entry entry = new Entry(bytes);
+    leases.arrives(bytes, entry.outcome);
     if (entries.offer(entry) != Offer.ACCEPTED) {
       // After a pause, because its member sends it again at once.
       var unused =

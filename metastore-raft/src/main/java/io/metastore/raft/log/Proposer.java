@@ -10,6 +10,7 @@ import io.metastore.core.consensus.Backlog;
 import io.metastore.core.consensus.Consensus;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.consensus.Reply;
+import io.metastore.core.lease.DecisionReview;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
@@ -134,6 +135,11 @@ public final class Proposer implements Consensus.Log, LocalProposals {
     return pending.outcome();
   }
 
+  /** Sets the review of this member's decisions about leases. Call this before it makes any. */
+  public void reviewWith(DecisionReview review) {
+    stage.leases().reviewWith(review::safePart);
+  }
+
   /** Returns the number of proposals without an outcome, queued ones included. */
   public long pendingCount() {
     return queue.waiting().size()
@@ -157,6 +163,10 @@ public final class Proposer implements Consensus.Log, LocalProposals {
   }
 
   private void submit(Batch batch) {
+    stage.leases().submit(batch.proposals(), log, () -> submitReviewed(batch));
+  }
+
+  private void submitReviewed(Batch batch) {
     batch.proposals().removeIf(pending -> pending.outcome().isDone());
     if (batch.proposals().isEmpty()) {
       batch.answered().complete(null);
@@ -201,6 +211,8 @@ public final class Proposer implements Consensus.Log, LocalProposals {
   /** Submits an entry again after a pause, or as soon as there is another leader. */
   private void retry(
       EntryCodec.Header header, Batch batch, byte[] entry, CompletableFuture<Void> leaderChange) {
+    Runnable again = () -> trySubmit(header, batch, entry);
+    Runnable giveUp = () -> giveUp(header, batch, ErrorCode.TIMEOUT);
     // Later proposals wait, and then share an entry.
     queue.pauseUntil(CompletableFuture.anyOf(batch.answered(), leaderChange));
     var unused =
@@ -208,9 +220,9 @@ public final class Proposer implements Consensus.Log, LocalProposals {
             .whenComplete(
                 (paused, stopped) -> {
                   if (stopped == null && isWanted(header)) {
-                    trySubmit(header, batch, entry);
+                    stage.leases().resubmit(batch.proposals(), log, again, giveUp);
                   } else {
-                    giveUp(header, batch, ErrorCode.TIMEOUT);
+                    giveUp.run();
                   }
                 });
   }

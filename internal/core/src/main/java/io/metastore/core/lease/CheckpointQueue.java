@@ -65,8 +65,8 @@ final class CheckpointQueue {
   }
 
   /**
-   * Called when the log has recorded a checkpoint. Plans its removal if it is a stray: it was made
-   * for an earlier lease with this id, or it timed out and a renewal has overtaken it.
+   * Called when the log has recorded a checkpoint. Plans its removal if it is a stray, such as a
+   * checkpoint that was in flight when the leader read all leases again.
    */
   void recorded(TimedLease lease) {
     if (!lease.checkpointed || lease.checkpointSequence == 0) {
@@ -98,10 +98,7 @@ final class CheckpointQueue {
   }
 
   private void addCheckpoint(TimedLease lease, long now, List<LeaseCheckpoint> taken) {
-    // Without the extension, or the extensions of all leaders would add up.
-    long left = lease.deadline - now - (lease.fixedTerm ? lease.extensionNanos : 0);
-    // At least 1, because 0 removes a checkpoint.
-    long seconds = Math.max(1, Math.ceilDiv(left, SECOND_NANOS));
+    long seconds = lease.checkpointSeconds(now);
     boolean needed = lease.fixedTerm || (isLong(lease) && seconds < lease.ttlSeconds);
     if (needed && !lease.revoked) {
       // Now, because the moment at which the log holds the checkpoint is not known.

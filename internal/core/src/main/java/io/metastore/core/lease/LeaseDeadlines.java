@@ -9,12 +9,14 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * Deadlines of all leases during one leadership.
@@ -184,6 +186,16 @@ final class LeaseDeadlines {
       return lease == null
           ? OptionalLong.empty()
           : OptionalLong.of(TimeUnit.NANOSECONDS.toSeconds(lease.deadline - now));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Tests a lease under the lock; empty if there is no such lease. */
+  Optional<Boolean> test(long id, Predicate<TimedLease> condition) {
+    lock.lock();
+    try {
+      return Optional.ofNullable(leases.get(id)).map(condition::test);
     } finally {
       lock.unlock();
     }

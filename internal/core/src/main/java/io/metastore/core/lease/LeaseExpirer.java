@@ -358,8 +358,8 @@ public final class LeaseExpirer implements LeaseListener {
       case Reply.Done done -> metrics.leaseExpired();
       case Reply.Refused(ErrorCode code) when code == ErrorCode.LEASE_NOT_FOUND -> {}
       case null, default ->
-          // The queue is full, there is no leader, or the outcome is unknown. Revoking twice is
-          // harmless.
+          // The queue is full, there is no leader, or the outcome is unknown. The review keeps
+          // a second revoke from a later lease with this id.
           leadership.deadlines().retry(id, clock.now() + CHECK_INTERVAL.toNanos());
     }
   }

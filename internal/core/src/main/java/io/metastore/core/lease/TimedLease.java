@@ -1,6 +1,7 @@
 package io.metastore.core.lease;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** Lease as the leader keeps it. The lock of {@link LeaseDeadlines} guards all fields. */
 final class TimedLease {
@@ -30,5 +31,12 @@ final class TimedLease {
     this.id = id;
     this.ttlSeconds = ttlSeconds;
     this.deadline = deadline;
+  }
+
+  /** Returns the time left for a checkpoint; at least 1, because 0 removes a checkpoint. */
+  long checkpointSeconds(long now) {
+    // Without the extension, or the extensions of all leaders would add up.
+    long left = deadline - now - (fixedTerm ? extensionNanos : 0);
+    return Math.max(1, Math.ceilDiv(left, TimeUnit.SECONDS.toNanos(1)));
   }
 }

@@ -248,4 +248,8 @@ final class LeaseRig implements AutoCloseable {
     stateMachine.close();
     engine.close();
   }
+
+  DecisionReview review() {
+    return new DecisionReview(expirer);
+  }
 }

@@ -59,16 +59,19 @@ final class AutoClusterServerIT {
     return servers.getLast();
   }
 
+  private void listInDns(int count) throws Exception {
+    Files.write(temp.resolve("hosts"), IntStream.range(2, 2 + count).mapToObj(i -> "127.0.0." + i + " localhost").toList());
+  }
+
   @Test
   void aServerWithoutAVoteServesEverythingAndOutlivesTheFounders() throws Exception {
-    Files.write(
-        temp.resolve("hosts"),
-        IntStream.rangeClosed(2, 5).mapToObj(i -> "127.0.0." + i + " localhost").toList());
+    listInDns(3);
     TrialCertificates files = TrialCertificates.create(temp.resolve("tls"), "client");
     List<ServerProcess> founders = List.of(launch(files), launch(files), launch(files));
     for (ServerProcess founder : founders) {
       founder.awaitLine("ready to serve client requests");
     }
+    listInDns(4);
     ServerProcess fourth = launch(files);
     fourth.awaitLine("ready to serve client requests");
     String url = "http://127.0.0.1:" + fourth.clientPort();

@@ -3,6 +3,7 @@ package io.metastore.raft;
 import io.metastore.api.AutoCluster;
 import io.metastore.raft.autopilot.Entrance;
 import io.metastore.raft.autopilot.InstanceAddress;
+import io.metastore.raft.autopilot.WayBack;
 import io.metastore.raft.bootstrap.LocalPeers;
 import io.metastore.raft.bootstrap.StartingDirectory;
 import io.metastore.raft.directory.DataDirectory;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * What a member has before it opens its store.
  *
  * @param stranger its end of connections, without its ids
- * @param automatic settings of automatic membership; null for a fixed list of members
+ * @param automatic settings of automatic membership, or of the {@link WayBack} from it; otherwise
+ *     null
  * @param closing has a step for each part that is open
  */
 record NodeStart(
@@ -59,16 +61,18 @@ record NodeStart(
     }
   }
 
-  private static NodeStart prepare(NodeOptions given, @Nullable AutoCluster automatic)
+  private static NodeStart prepare(NodeOptions given, @Nullable AutoCluster wanted)
       throws StartException, InterruptedException {
     Map<String, AutoCloseable> reserved = new HashMap<>();
-    NodeOptions options =
-        automatic == null ? given : InstanceAddress.choose(given, automatic, reserved::put);
-    CloseSequence closing = new CloseSequence(options.member().name(), CLOSE_STEP_MAX);
+    NodeOptions chosen =
+        wanted == null ? given : InstanceAddress.choose(given, wanted, reserved::put);
+    CloseSequence closing = new CloseSequence(chosen.member().name(), CLOSE_STEP_MAX);
     BiConsumer<String, AutoCloseable> opened = (name, part) -> closing.add(name, part::close);
     reserved.forEach(opened);
     try {
-      NodeOptionsCheck.check(options);
+      NodeOptionsCheck.check(chosen);
+      AutoCluster automatic = wanted == null ? WayBack.settings(chosen).orElse(null) : wanted;
+      NodeOptions options = wanted == null && automatic != null ? WayBack.options(chosen) : chosen;
       LocalPeer stranger = LocalPeers.open(options, opened);
       DataDirectory.Identity identity =
           automatic == null

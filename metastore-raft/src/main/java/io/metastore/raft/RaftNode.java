@@ -70,7 +70,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
   private final ClientServices clients;
   private final StateMachine stateMachine;
   private final OwnReport report;
-  // Null with a fixed list of members.
+  // Null with a fixed list of members, unless the member has just returned to it.
   private final @Nullable Autopilot autopilot;
   final ProgramGate programGate;
 
@@ -224,7 +224,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
 
   @Override
   public boolean isInstance() {
-    return autopilot != null;
+    return autopilot != null && autopilot.isInstance();
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.metastore.api.Metastore;
 import io.metastore.api.Watch;
 import io.metastore.api.WatchOptions;
 import io.metastore.api.error.RefusedException;
+import io.metastore.raft.options.PeerUrls;
 import io.metastore.raft.ratis.file.SealedFile;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
@@ -75,7 +76,8 @@ final class AutoClusterIT {
     all.awaitMembers(1, 0);
     List<String> last = all.names();
     all.start("g");
-    assertEquals(2, all.voters().size(), "a new instance is ready only with its vote");
+    assertEquals(last, all.voters(), "a second voter must first prove itself");
+    all.awaitMembers(2, 0);
     all.stop(last);
     all.start("h", "i");
     all.awaitMembers(3, 0);
@@ -96,6 +98,31 @@ final class AutoClusterIT {
     all.stop(List.of("b"));
     all.awaitMembers(1, 0);
     all.start("a", "b");
+    assertAllHave("kept");
+  }
+
+  @Test
+  void aVoterWithAClosedPortIsReplacedBeforeItsSilenceCounts() throws Exception {
+    all.settings = all.settings.withReplaceAfter(Duration.ofSeconds(30));
+    all.start("a", "b", "c", "d");
+    long began = System.nanoTime();
+
+    all.crash(all.voters().subList(0, 1));
+
+    all.awaitMembers(3, 0);
+    assertTrue(System.nanoTime() - began < all.settings.replaceAfter().toNanos());
+  }
+
+  @Test
+  void aVoteMovesToAnotherZone() throws Exception {
+    all.settings = all.settings.withZone("east");
+    all.start("a", "b", "c");
+    all.store("a").put("kept", "v");
+
+    all.open("d", all.settings.withZone("west"));
+
+    Await.until("a vote in the west", () -> !all.node("d").consensus().learner());
+    all.awaitMembers(3, 1);
     assertAllHave("kept");
   }
 
@@ -168,6 +195,14 @@ final class AutoClusterIT {
   void noClusterIsFoundedByTooFewNorBesideAnythingThatMayBeOne() throws Exception {
     Duration brief = Duration.ofSeconds(1);
     assertRefused("1 of the 3 instances", all.settings.withStartTimeout(brief));
+    AutoCluster eager = all.settings.withFounders(1).withStartTimeout(brief);
+    assertRefused("join-only", eager.withJoinOnly(true));
+    assertRefused(
+        "may have data",
+        AutoCluster.of("test", List.of("localhost:" + FreePorts.next()))
+            .withPeerUrl(PeerUrls.url(eager.addresses().getFirst()))
+            .withFounders(1)
+            .withStartTimeout(brief));
     try (ServerSocket mute = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       List<String> addresses =
           List.of("127.0.0.1:" + FreePorts.next(), "127.0.0.1:" + mute.getLocalPort());

@@ -8,6 +8,7 @@ import io.metastore.api.OpenOptions;
 import io.metastore.raft.embedded.NodeProvider;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,10 +41,21 @@ final class Instances implements AutoCloseable {
   }
 
   Metastore open(String name, AutoCluster own) {
-    OpenOptions options =
-        OpenOptions.at(folder.resolve(name)).withMemory(32 << 20).withRequestTimeout(Nodes.TIMEOUT);
-    running.put(name, NodeProvider.openMemberWith(EmbeddedSetup.of(options).inCluster(own)));
+    running.put(name, NodeProvider.openMemberWith(EmbeddedSetup.of(options(name)).inCluster(own)));
     return store(name);
+  }
+
+  /** Opens a member with a fixed list. */
+  void openListed(String name, Map<String, URI> list) {
+    OpenOptions.Member member = OpenOptions.Member.of(name, list, settings.token());
+    running.put(
+        name, NodeProvider.openMemberWith(EmbeddedSetup.of(options(name).asMember(member))));
+  }
+
+  private OpenOptions options(String name) {
+    return OpenOptions.at(folder.resolve(name))
+        .withMemory(32 << 20)
+        .withRequestTimeout(Nodes.TIMEOUT);
   }
 
   void start(String... names) throws Exception {

@@ -4,19 +4,28 @@ import io.metastore.api.AutoCluster;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.consensus.ConsensusStatus;
-import io.metastore.core.member.MemberTable;
 import io.metastore.core.message.InstanceState;
+import io.metastore.core.message.LastEntry;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
+import io.metastore.raft.directory.ClusterNote;
+import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.options.MisplacedException;
 import io.metastore.raft.options.PeerUrls;
+import io.metastore.raft.options.StartException;
 import io.metastore.raft.transport.LocalPeer;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -38,11 +47,19 @@ public final class Autopilot {
   private final AutoCluster settings;
   private final PilotedMember own;
   private final Steering steering;
+  private final Departures departures;
   private final Lookout lookout;
+  private final Path directory;
+  private final long cluster;
+  private final String restored;
+  // End of the best log that was set aside, if the member may have nothing better.
+  private final LastEntry lastAside;
   private final CompletableFuture<Void> removed;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final long startNanos = System.nanoTime();
   private volatile boolean leaving;
+  // Written by the task that ticks.
+  private volatile long unfitNanos = startNanos;
   // These two belong to the task that reports.
   private long reportedTerm;
   private long reportedNanos;
@@ -52,11 +69,22 @@ public final class Autopilot {
    *
    * @param stranger the member's end of connections, without its ids
    */
-  public Autopilot(AutoCluster settings, PilotedMember own, LocalPeer stranger) {
+  public Autopilot(AutoCluster settings, PilotedMember own, LocalPeer stranger)
+      throws IOException, StartException {
     this.settings = settings;
     this.own = own;
-    steering = new Steering(settings, own);
-    lookout = new Lookout(settings, own, stranger, () -> state().setToken(settings.token()));
+    directory = own.options().member().dataDirectory();
+    cluster = DataDirectory.owner(directory).orElseThrow().clusterId();
+    restored = ClusterNote.RESTORED.read(directory).orElse("");
+    Optional<Copies.Copy> aside =
+        Copies.hasCaughtUp(directory)
+            ? Optional.empty()
+            : new Copies(own.options()).bestAside(cluster);
+    lastAside = aside.map(Copies.Copy::last).orElse(LastEntry.getDefaultInstance());
+    ClusterNote.INSTANCE.write(directory, cluster, "");
+    departures = new Departures(settings, own, stranger);
+    steering = new Steering(settings, own, departures);
+    lookout = new Lookout(settings, own, stranger, () -> state().build());
     removed = own.membership().automate(this::answer);
   }
 
@@ -66,16 +94,48 @@ public final class Autopilot {
    * @param restart receives the reason why the member must stop, and start again
    */
   public void start(TaskScope scope, Consumer<Throwable> restart) {
-    scope.forkEvery("steering", LOOK_INTERVAL, steering::look);
+    if (isInstance()) {
+      scope.forkEvery("steering", LOOK_INTERVAL, steering::look);
+      scope.forkEvery(
+          "departures", own.options().tuning().electionTimeout().dividedBy(2), departures::look);
+    }
     scope.forkEvery("report", LOOK_INTERVAL, this::reportIfDue);
-    scope.fork(
-        "lookout",
-        () -> {
-          String reason = lookout.awaitEnd(removed::isDone);
-          if (!leaving) {
-            restart.accept(new MisplacedException("instance " + own.name() + " " + reason));
-          }
-        });
+    scope.forkEvery("tick", LOOK_INTERVAL, this::tick);
+    scope.forkRetrying("tidying", this::tidyWhenReady);
+    scope.forkRetrying("lookout", () -> lookOut(restart));
+  }
+
+  /** Returns false for a member on its {@link WayBack} to a fixed list. */
+  public boolean isInstance() {
+    return !own.returnsToList();
+  }
+
+  private void tick() {
+    lookout.tick();
+    if (!own.fit().getAsBoolean()) {
+      unfitNanos = System.nanoTime();
+    }
+  }
+
+  private void lookOut(Consumer<Throwable> restart) throws InterruptedException, IOException {
+    while (!leaving) {
+      Optional<String> reason = lookout.look(removed.isDone());
+      if (reason.isPresent() && !leaving) {
+        restart.accept(new MisplacedException("instance " + own.name() + " " + reason.get()));
+        return;
+      }
+      TaskScope.pause(LOOK_INTERVAL.toNanos());
+    }
+  }
+
+  private void tidyWhenReady() throws InterruptedException, IOException {
+    while (ready.state() != Future.State.SUCCESS || !(isInstance() || WayBack.isComplete(own))) {
+      TaskScope.pause(LOOK_INTERVAL.toNanos());
+    }
+    if (!isInstance()) {
+      ClusterNote.INSTANCE.delete(directory);
+    }
+    new Copies(own.options()).deleteOlder(cluster);
   }
 
   /** Completes when this instance has caught up, and another one may stop. */
@@ -93,7 +153,13 @@ public final class Autopilot {
         .setHasLeader(own.hasLeader())
         .setFit(own.fit().getAsBoolean())
         .setLeaving(leaving)
-        .setLast(own.lastEntry().get())
+        .setFitMillis(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - unfitNanos))
+        .setZone(settings.zone().orElse(""))
+        .setNode(settings.node().orElse(""))
+        .setVoters(own.log().voters().size())
+        .setRestored(restored)
+        .setLast(
+            Collections.max(List.of(own.lastEntry().get(), lastAside), RecoveryOffer.LOG_ORDER))
         .setIssuedCode(lookout.issuedCode())
         .setOrderedCode(settings.recoveryCode().orElse(""));
   }
@@ -105,7 +171,7 @@ public final class Autopilot {
 
   private InstanceState.Builder verdict(InstanceState asker) {
     InstanceState.Builder answer = state();
-    lookout.ordered(asker.getOrderedCode());
+    lookout.asked(asker, answer.build());
     if (asker.getCluster() != answer.getCluster()) {
       // A recovery has recorded the id of the former cluster as that of a removed member.
       answer.setRemoved(asker.getCluster() != 0 && own.membership().isRemoved(asker.getCluster()));
@@ -136,18 +202,20 @@ public final class Autopilot {
     if (verdict.isPresent()) {
       reportedTerm = term;
       reportedNanos = now;
-      if (verdict.get().getSettled() && own.fit().getAsBoolean() && !awaitsFounders(now)) {
+      if (verdict.get().getSettled() && own.fit().getAsBoolean() && !awaitsVotes(now)) {
         ready.complete(null);
       }
     }
   }
 
-  /** Returns true while the other founders of a new cluster are on their way to their votes. */
-  private boolean awaitsFounders(long now) {
+  /** Returns true while this member lacks a vote that is due, or the other founders lack theirs. */
+  private boolean awaitsVotes(long now) {
+    if (!isInstance()) {
+      return own.status().get().learner();
+    }
     return own.membership().hasFounded()
-        && own.log().voters().size() < Math.min(settings.founders(), settings.voters())
-        && (now - startNanos < settings.replaceAfter().toNanos()
-            || own.membership().table().stream().anyMatch(MemberTable::awaitsPromotion));
+        && own.log().voters().size() < MemberPolicy.founders(settings)
+        && now - startNanos < settings.replaceAfter().toNanos();
   }
 
   /** Reports to the leader. Returns its verdict; empty if no leader answers. */
@@ -180,7 +248,7 @@ public final class Autopilot {
     leaving = true;
     ready.completeExceptionally(MetastoreException.of(ErrorCode.STOPPED));
     try {
-      if (!failed.getAsBoolean() && !awaitRelease(failed)) {
+      if (isInstance() && !failed.getAsBoolean() && !awaitRelease(failed)) {
         LogLine.warn(LOG)
             .addKeyValue("name", own.name())
             .log("no leader has released this instance, so it stops as a member: keep its disk");

@@ -7,7 +7,10 @@ import io.metastore.core.message.InstanceState;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.task.TaskScope;
+import io.metastore.raft.autopilot.StartPolicy.Action;
+import io.metastore.raft.autopilot.StartPolicy.Decision;
 import io.metastore.raft.bootstrap.StartingDirectory;
+import io.metastore.raft.directory.ClusterNote;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.directory.NodeStorage;
@@ -26,20 +29,19 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Way of a starting instance to its identity. A member keeps the stored one. Any other instance
- * answers surveys on its peer port until a cluster adds it, or it wins the {@link Founding}.
+ * Way of a starting instance to its identity. It takes surveys, and carries out the decisions of
+ * {@link StartPolicy}. Unless it resumes at once, it answers surveys on its peer port meanwhile.
  *
  * <p>Belongs to the thread that starts the member; the port's threads only answer.
  */
@@ -76,96 +78,113 @@ public final class Entrance {
     try {
       SetAside.resume(path);
       FormatMigration.run(options);
-      new QuorumRecovery(options).runIfOrdered();
+      QuorumRecovery recovery = new QuorumRecovery(options);
+      recovery.completeIfBegun();
       DataDirectory.Identity stored = MemberIdentity.stored(options).orElse(null);
       StartingDirectory.requireUsable(options, stored == null ? founder() : stored);
-      InstanceState.Builder self =
-          InstanceState.newBuilder()
-              .setName(options.member().name())
-              .setAddress(address())
-              .setOrderedCode(settings.recoveryCode().orElse(""));
-      if (stored == null) {
-        return awaitPlace(self.build());
+      InstanceState self = describe(stored);
+      Founding founding = new Founding(self, settings);
+      if (stored != null && Survey.hasData(self)) {
+        StartPolicy policy = founding.conclude(survey(founding), Duration.ZERO);
+        boolean resumes = decide(policy).action() == Action.RESUME;
+        recovery.runIfOrdered(resumes && !policy.found().any(InstanceState::getHasLeader));
+        if (resumes) {
+          return MemberIdentity.stored(options).orElseThrow();
+        }
       }
-      if (!isRemoved(self.setCluster(stored.clusterId()).setMember(stored.memberId()).build())) {
-        return stored;
+      DataDirectory.Identity place = awaitPlace(founding, stored == null ? founder() : stored);
+      if (stored != null && !place.equals(stored)) {
+        new Copies(options).passOn(stored, place);
+        if (StartPolicy.isRestored(self)) {
+          ClusterNote.RESTORED.write(path, place.clusterId(), self.getRestored());
+        }
       }
-      // Until a quorum has added it again, the instance keeps what may be the last copy.
-      DataDirectory.Identity added = awaitPlace(self.build());
-      SetAside.move(path, stored.memberId());
-      if (added.clusterId() == stored.clusterId()) {
-        SetAside.delete(path, stored.memberId());
-      }
-      return added;
+      return place;
     } catch (IOException e) {
       throw NodeStorage.refusal(path, e);
     }
   }
 
-  private boolean isRemoved(InstanceState self) throws StartException, InterruptedException {
-    Survey found = survey(self.toBuilder());
-    Optional<String> conflict = found.conflictWithCopy(self.getMember());
-    if (conflict.isPresent()) {
-      throw new StartException(conflict.get());
-    }
-    if (found.any(other -> other.getRemoved() && other.getHasLeader())) {
-      return true;
-    }
-    Optional<InstanceState> rival = found.rivalOf(self.getCluster());
-    if (rival.isPresent() && !found.any(other -> other.getCluster() == self.getCluster())) {
-      throw new StartException(Survey.rivalry(rival.get()));
-    }
-    return found.any(InstanceState::getRemoved);
+  /** Returns the hash of the backup in a restored directory on which no cluster has run yet. */
+  static Optional<String> unusedRestore(Path directory) throws StartException {
+    boolean unused =
+        DataDirectory.owner(directory).filter(owner -> owner.founders().size() == 1).isPresent()
+            && !DataDirectory.hasCommitted(directory);
+    return unused ? ClusterNote.RESTORED.read(directory) : Optional.empty();
   }
 
-  private Survey survey(InstanceState.Builder self) throws StartException, InterruptedException {
+  private InstanceState describe(DataDirectory.@Nullable Identity stored)
+      throws IOException, StartException {
+    Path path = options.member().dataDirectory();
+    InstanceState.Builder self =
+        InstanceState.newBuilder()
+            .setName(options.member().name())
+            .setAddress(address())
+            .setJoinOnly(settings.joinOnly())
+            .setRestored(unusedRestore(path).orElse(""))
+            .setKnowsCluster(stored != null || !SetAside.folders(path).isEmpty());
+    // A member brings its recovery code only when it runs, and can show the end of its log.
+    return stored == null || !self.getRestored().isEmpty()
+        ? self.setOrderedCode(settings.recoveryCode().orElse("")).build()
+        : self.setCluster(stored.clusterId()).setMember(stored.memberId()).build();
+  }
+
+  private Survey survey(Founding founding) throws InterruptedException {
     List<String> hints = List.copyOf(met);
-    Survey found = Survey.take(settings, stranger, hints, self.setToken(settings.token()).build());
+    Survey found = Survey.take(settings, stranger, hints, founding.state().build());
     hints.stream().filter(hint -> !found.answers().containsKey(hint)).forEach(met::remove);
     met.addAll(found.answers().keySet());
-    if (found.answers().isEmpty() && found.unclear().containsValue(Survey.OTHER_TOKEN)) {
-      throw new StartException(
-          "no instance at the cluster's addresses has the token of this one: " + found.unclear());
-    }
     return found;
   }
 
+  private static Decision decide(StartPolicy policy) throws StartException {
+    Decision next = policy.decide();
+    if (next.action() == Action.REFUSE) {
+      throw new StartException(next.reason());
+    }
+    return next;
+  }
+
+  /**
+   * Returns the identity with which the instance may run.
+   *
+   * @param own its identity unless it joins a cluster
+   */
   @SuppressWarnings("try") // The port is only kept open.
-  private DataDirectory.Identity awaitPlace(InstanceState self)
+  private DataDirectory.Identity awaitPlace(Founding founding, DataDirectory.Identity own)
       throws IOException, StartException, InterruptedException {
-    Founding founding = new Founding(self, settings.founders());
-    WaitLog log = new WaitLog(self.getName());
+    WaitLog log = new WaitLog(own.name());
     long began = System.nanoTime();
     try (PeerListener port =
         PeerListener.open(
-            self.getName() + "/joining",
+            own.name() + "/joining",
             options.member().peerSockets(),
             stranger.greeting(new Greeting(0, newId)),
             (from, kind, body) -> answer(founding, kind, body))) {
       while (true) {
-        Survey found = survey(founding.state());
-        Optional<String> noFounding = founding.conclude(found);
-        if (noFounding.isEmpty()) {
-          return founder();
+        Survey found = survey(founding);
+        StartPolicy policy = founding.conclude(found, Duration.ofNanos(System.nanoTime() - began));
+        Decision next = decide(policy);
+        if (next.action() == Action.RESUME || next.action() == Action.FOUND) {
+          return own;
         }
-        String obstacle = noFounding.get();
-        Optional<InstanceState> contact = contact(found, self);
-        if (contact.isPresent()) {
-          Optional<String> refusal =
-              found
-                  .rivalOf(contact.get().getCluster())
-                  .map(Survey::rivalry)
-                  .or(() -> enrol(contact.get()));
+        String obstacle = next.reason();
+        if (next.action() == Action.JOIN) {
+          // A random one, so that no bad member is in the way.
+          List<InstanceState> contacts = policy.contacts();
+          InstanceState contact =
+              contacts.get(ThreadLocalRandom.current().nextInt(contacts.size()));
+          Optional<String> refusal = enrol(contact);
           if (refusal.isEmpty()) {
-            return identityIn(contact.get().getCluster(), Map.of());
+            return identityIn(contact.getCluster(), Map.of());
           }
           obstacle = refusal.get();
         }
-        if (System.nanoTime() - began > settings.startTimeout().toNanos()) {
+        if (policy.waited().compareTo(settings.startTimeout()) > 0) {
           throw StartException.unavailable(
               "instance %s got into no cluster at %s within %d s: %s"
                   .formatted(
-                      self.getName(),
+                      own.name(),
                       settings.addresses(),
                       settings.startTimeout().toSeconds(),
                       obstacle));
@@ -174,19 +193,6 @@ public final class Entrance {
         TaskScope.pause(PAUSE.toNanos());
       }
     }
-  }
-
-  /**
-   * Returns a member to ask for a place. It is a random one, so that no bad member is in the way.
-   */
-  private static Optional<InstanceState> contact(Survey found, InstanceState self) {
-    List<InstanceState> members =
-        found
-            .states()
-            .filter(other -> other.getHasLeader() && (other.getRemoved() || !Survey.hasData(self)))
-            .collect(Collectors.toCollection(ArrayList::new));
-    Collections.shuffle(members);
-    return members.stream().findFirst();
   }
 
   private CompletableFuture<byte[]> answer(Founding founding, RequestKind kind, byte[] body)

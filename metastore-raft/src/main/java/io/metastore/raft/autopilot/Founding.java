@@ -1,12 +1,12 @@
 package io.metastore.raft.autopilot;
 
+import io.metastore.api.AutoCluster;
 import io.metastore.core.message.InstanceState;
+import io.metastore.raft.autopilot.StartPolicy.Action;
+import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Stream;
 
 /**
  * Agreement of new instances on the one that founds the cluster. The others then join it.
@@ -19,21 +19,22 @@ import java.util.stream.Stream;
  */
 final class Founding {
   private final InstanceState self;
-  private final int founders;
+  private final AutoCluster settings;
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, like the fields below. The latest state of each instance, by its name.
   private final Map<String, InstanceState> heard = new HashMap<>();
   private long round;
   private boolean claims;
+  private boolean superseded;
 
   /**
    * Creates the part of one instance.
    *
-   * @param self has its name, and its ids if it has the data of a removed member
+   * @param self has its name, and says what its directory holds
    */
-  Founding(InstanceState self, int founders) {
+  Founding(InstanceState self, AutoCluster settings) {
     this.self = self;
-    this.founders = founders;
+    this.settings = settings;
   }
 
   /** Records the state of an instance. Returns the state of this one afterwards. */
@@ -67,7 +68,9 @@ final class Founding {
           .filter(name -> !name.equals(self.getName()))
           .forEach(state::addClaimants);
       return state.setKnowsCluster(
-          Survey.hasData(self) || heard.values().stream().anyMatch(Survey::hasData));
+          self.getKnowsCluster()
+              || heard.values().stream()
+                  .anyMatch(one -> Survey.hasData(one) || StartPolicy.isRestored(one)));
     } finally {
       lock.unlock();
     }
@@ -76,42 +79,22 @@ final class Founding {
   /**
    * Ends a round, whose survey has asked with the present {@link #state}.
    *
-   * @return why this instance must wait; empty if it founds the cluster
+   * @param waited time since the instance's start
    */
-  Optional<String> conclude(Survey found) {
+  StartPolicy conclude(Survey found, Duration waited) {
     lock.lock();
     try {
       found.states().forEach(this::exchange);
-      Optional<String> obstacle = obstacle(found);
-      if (obstacle.isEmpty() && claims) {
-        return obstacle;
+      superseded |= found.supersedes(self.getCluster());
+      var policy = new StartPolicy(state().build(), superseded, waited, settings, found);
+      Action action = policy.decide().action();
+      if (action != Action.FOUND) {
+        claims = action == Action.CLAIM;
+        round++;
       }
-      claims = obstacle.isEmpty();
-      round++;
-      return obstacle.or(() -> Optional.of("it is about to found the cluster"));
+      return policy;
     } finally {
       lock.unlock();
     }
-  }
-
-  private Optional<String> obstacle(Survey found) {
-    List<InstanceState> all = Stream.concat(Stream.of(state().build()), found.states()).toList();
-    List<String> names = all.stream().map(InstanceState::getName).distinct().sorted().toList();
-    if (all.stream().anyMatch(InstanceState::getKnowsCluster)) {
-      return Optional.of(QuorumRecovery.advice(all));
-    }
-    if (!found.unclear().isEmpty()) {
-      return Optional.of("a cluster may run at " + found.unclear() + ", so none is founded");
-    }
-    if (names.size() < founders) {
-      return Optional.of(
-          "%d of the %d instances that found a cluster have met".formatted(names.size(), founders));
-    }
-    return Stream.concat(
-            all.stream().flatMap(instance -> instance.getClaimantsList().stream()),
-            Stream.of(names.getFirst()))
-        .filter(name -> !name.equals(self.getName()))
-        .findFirst()
-        .map(name -> "instance " + name + " is to found the cluster");
   }
 }

@@ -57,7 +57,11 @@ public final class InstanceAddress {
               .formatted(least.toMillis()));
     }
     MemberOptions given = base.member();
-    Optional<DataDirectory.Identity> stored = DataDirectory.owner(given.dataDirectory());
+    // Restores with the same settings give all directories the same name.
+    Optional<DataDirectory.Identity> stored =
+        Entrance.unusedRestore(given.dataDirectory()).isPresent()
+            ? Optional.empty()
+            : DataDirectory.owner(given.dataDirectory());
     String scheme = given.peerTls().isPresent() ? "https" : "http";
     URI url =
         settings.peerUrl().isPresent()

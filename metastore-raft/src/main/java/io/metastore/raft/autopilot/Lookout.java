@@ -3,123 +3,178 @@ package io.metastore.raft.autopilot;
 import io.metastore.api.AutoCluster;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.message.InstanceState;
-import io.metastore.core.task.TaskScope;
 import io.metastore.raft.transport.LocalPeer;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Task that surveys the other instances while this one has no leader, and now and then on the
- * leader. It finds members that have moved, and notices a removal or the order to recover.
+ * leader. It finds members that have moved, and notices a removal, a second cluster, or the order
+ * to recover.
  *
- * <p>Thread-safe; one task runs {@link #awaitEnd}.
+ * <p>Thread-safe; one task calls {@link #look}, and another one {@link #tick}.
  */
 final class Lookout {
-  private static final Logger LOG = LoggerFactory.getLogger(Lookout.class);
-
-  private static final Duration LOOK_INTERVAL = Duration.ofMillis(100);
+  /** A longer pause of this process, in election timeouts or seconds, may have hidden a leader. */
+  private static final int PAUSE_TIMEOUTS = 3;
 
   private final AutoCluster settings;
   private final PilotedMember own;
   private final LocalPeer stranger;
-  private final Supplier<InstanceState.Builder> question;
+  private final Supplier<InstanceState> question;
   private final QuorumRecovery recovery;
+  private final RecoveryOffer offer;
   private final WaitLog waitLog;
-  // These two are empty while there is no such code.
-  private volatile String issuedCode = "";
-  private volatile String orderedCode = "";
+  // Instances without a leader that have asked since the last survey, which may not find them.
+  private final Map<String, InstanceState> askers = new ConcurrentHashMap<>();
+  private final AtomicLong tickedNanos = new AtomicLong(System.nanoTime());
+  private final AtomicBoolean paused = new AtomicBoolean();
+  // True if an instance of another cluster has asked since the last survey.
+  private volatile boolean rivalAsked;
+  // These three belong to the task that looks.
+  private long surveyedNanos;
+  private long surveyedAsLeaderOf;
+  private boolean hadLeader;
 
   Lookout(
       AutoCluster settings,
       PilotedMember own,
       LocalPeer stranger,
-      Supplier<InstanceState.Builder> question) {
+      Supplier<InstanceState> question) {
     this.settings = settings;
     this.own = own;
     this.stranger = stranger;
     this.question = question;
     recovery = new QuorumRecovery(own.options());
+    offer = new RecoveryOffer(settings.replaceAfter(), new SecureRandom()::nextLong);
+    recovery.resume(offer);
     waitLog = new WaitLog(own.name());
+    surveyedNanos = System.nanoTime() - election().toNanos();
   }
 
   String issuedCode() {
-    return issuedCode;
+    return offer.code();
   }
 
-  /** Records the recovery code in the settings of an instance, if this one has issued it. */
-  void ordered(String code) {
-    if (code.equals(issuedCode)) {
-      orderedCode = code;
+  /** Records the question of another instance. */
+  void asked(InstanceState asker, InstanceState self) {
+    if (asker.getHasLeader() && Survey.areRivals(self, asker)) {
+      rivalAsked = true;
+    } else if (!offer.code().isEmpty()) {
+      askers.put(asker.getAddress(), asker);
     }
   }
 
-  /** Runs until the member must start again. Returns the reason, as the end of a sentence. */
-  String awaitEnd(BooleanSupplier removed) throws InterruptedException, IOException {
-    long election = own.options().tuning().electionTimeout().toNanos();
-    long patience = settings.replaceAfter().toNanos();
-    long ledNanos = System.nanoTime();
-    long surveyedNanos = ledNanos - election;
-    while (!removed.getAsBoolean()) {
-      ConsensusStatus status = own.status().get();
-      long now = System.nanoTime();
-      boolean led = own.hasLeader();
-      if (led) {
-        ledNanos = now;
-        withdrawCode();
-      }
-      if (led && !status.isLeader()) {
-        surveyedNanos = now;
-      } else if (now - surveyedNanos >= (status.isLeader() ? patience : election)) {
-        Survey found = Survey.take(settings, stranger, List.of(), question.get().build());
-        surveyedNanos = System.nanoTime();
-        if (found.any(InstanceState::getRemoved)) {
-          break;
-        }
-        reportRival(found, status);
-        if (found.any(InstanceState::getHasLeader)) {
-          ledNanos = surveyedNanos;
-          withdrawCode();
-        } else if (now - ledNanos > patience && offerRecovery(found)) {
-          recovery.order(status.memberId());
-          return "starts again to recover the cluster from its data";
-        }
-      }
-      TaskScope.pause(LOOK_INTERVAL.toNanos());
+  /** Notices a pause of this process since the last call. Does not block. */
+  void tick() {
+    long now = System.nanoTime();
+    long gap = now - tickedNanos.getAndSet(now);
+    if (gap > PAUSE_TIMEOUTS * Math.max(election().toNanos(), TimeUnit.SECONDS.toNanos(1))) {
+      paused.set(true);
     }
-    return "was removed from the cluster, and starts again to join it";
+  }
+
+  /**
+   * Takes a survey if one is due.
+   *
+   * @param removed true if this member knows that it was removed
+   * @return why the member must start again, as the end of a sentence; empty if it goes on
+   */
+  Optional<String> look(boolean removed) throws InterruptedException, IOException {
+    Optional<String> rejoin =
+        Optional.of("was removed from the cluster, and starts again to join it");
+    try {
+      // A member that was removed before its start waits for a leader, and offers its data.
+      return removed && hadLeader ? rejoin : surveyIfDue();
+    } catch (IllegalStateException e) {
+      // Ratis closes the log of a member that a leader has rejected.
+      if (removed) {
+        return rejoin;
+      }
+      throw e;
+    }
+  }
+
+  private Optional<String> surveyIfDue() throws InterruptedException, IOException {
+    ConsensusStatus status = own.status().get();
+    boolean led = own.hasLeader();
+    if (led) {
+      hadLeader = true;
+      withdrawCode();
+    }
+    if (led && !status.isLeader()) {
+      surveyedNanos = System.nanoTime();
+      return Optional.empty();
+    }
+    Duration interval = led && !rivalAsked ? settings.replaceAfter() : election();
+    boolean elected = led && surveyedAsLeaderOf != status.term();
+    if (!elected && System.nanoTime() - surveyedNanos < interval.toNanos()) {
+      return Optional.empty();
+    }
+    surveyedAsLeaderOf = led ? status.term() : 0;
+    rivalAsked = false;
+    return survey();
+  }
+
+  private Optional<String> survey() throws InterruptedException, IOException {
+    long began = System.nanoTime();
+    InstanceState self = question.get();
+    Survey found = Survey.take(settings, stranger, List.of(), self);
+    surveyedNanos = System.nanoTime();
+    Optional<String> end =
+        new StartPolicy(self, /* superseded= */ false, Duration.ZERO, settings, found).whyStop();
+    if (end.isPresent()) {
+      return Optional.of("starts again, because " + end.get());
+    }
+    found
+        .rivalOf(self.getCluster())
+        .map(Survey::rivalry)
+        .or(() -> found.conflictWithCopy(self.getMember()))
+        .ifPresent(conflict -> waitLog.report(conflict, found));
+    tick();
+    if (own.hasLeader() || found.any(InstanceState::getHasLeader)) {
+      withdrawCode();
+    } else if (paused.getAndSet(false)) {
+      recovery.resume(offer);
+    } else if (!own.returnsToList()) {
+      offer.extend(election().plusNanos(surveyedNanos - began), found);
+    }
+    return offer.code().isEmpty() ? Optional.empty() : offerRecovery(found);
   }
 
   private void withdrawCode() throws IOException {
-    issuedCode = "";
-    recovery.withdrawCode();
+    offer.withdraw();
+    askers.clear();
+    paused.set(false);
+    recovery.forgetCode();
   }
 
-  private void reportRival(Survey found, ConsensusStatus status) {
-    found
-        .rivalOf(status.clusterId())
-        .map(Survey::rivalry)
-        .or(() -> found.conflictWithCopy(status.memberId()))
-        .ifPresent(conflict -> waitLog.report(conflict, found));
-  }
-
-  /** Logs how to recover. Returns true if this instance has the order to do so. */
-  private boolean offerRecovery(Survey found) {
-    try {
-      issuedCode = recovery.issueCode();
-    } catch (IOException e) {
-      LOG.debug("no recovery code, because the disk cannot keep it", e);
-      return false;
+  private Optional<String> offerRecovery(Survey found) throws IOException {
+    recovery.keepCode(offer.code());
+    InstanceState self = question.get();
+    List<InstanceState> all = new ArrayList<>(List.of(self));
+    all.addAll(found.answers().values());
+    all.addAll(askers.values());
+    askers.clear();
+    if (RecoveryOffer.isOrdered(self, all) && !own.hasLeader()) {
+      recovery.order(self.getMember());
+      return Optional.of("starts again to recover the cluster from its data");
     }
-    InstanceState self = question.get().build();
-    List<InstanceState> all = Stream.concat(Stream.of(self), found.states()).toList();
-    all.forEach(instance -> ordered(instance.getOrderedCode()));
-    waitLog.report(QuorumRecovery.advice(all), found);
-    return issuedCode.equals(orderedCode) && !own.hasLeader();
+    waitLog.report(RecoveryOffer.advice(all), found);
+    return Optional.empty();
+  }
+
+  private Duration election() {
+    return own.options().tuning().electionTimeout();
   }
 }

@@ -1,22 +1,34 @@
 package io.metastore.raft.autopilot;
 
+import io.metastore.api.AutoCluster;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Pure function from the state of the members to their next change. Immutable.
  *
  * <p>A successor gets its vote before the voter that it replaces is removed. So silence alone never
- * leaves fewer voters than there were. A healthy member that stays is never removed.
+ * leaves fewer voters than there were. A healthy member that stays is removed only to spread the
+ * votes, because the log has no command that takes a vote back.
  *
  * @param seats all members except replicas
  * @param leader id of the leader, which is a healthy voter
- * @param target wanted number of voters
  * @param pending ids of promoted members whose votes do not count yet
+ * @param forming true while a cluster that has just started lacks its first voters
  */
-record MemberPolicy(List<Seat> seats, long leader, int target, List<Long> pending) {
+record MemberPolicy(
+    List<Seat> seats, long leader, AutoCluster settings, List<Long> pending, boolean forming) {
+  /** Well below the time for which a stopping voter waits for its successor. */
+  private static final Duration PROBATION_MAX = Duration.ofSeconds(5);
+
+  /** Two voters in one zone weigh more than all voters on one node. */
+  private static final int ZONE_WEIGHT = 10;
+
   /** Condition of a member as the leader sees it, from the best to the worst. */
   enum Fitness {
     HEALTHY,
@@ -31,10 +43,27 @@ record MemberPolicy(List<Seat> seats, long leader, int target, List<Long> pendin
    * State of one member.
    *
    * @param leaving true if it has said that it stops
+   * @param steady time for which it has been healthy without a break
+   * @param zone empty if it names none, like the node
    */
-  record Seat(long id, boolean voter, Fitness fitness, boolean leaving) {
-    boolean answers() {
-      return fitness == Fitness.HEALTHY || fitness == Fitness.BEHIND;
+  record Seat(
+      long id,
+      boolean voter,
+      Fitness fitness,
+      boolean leaving,
+      Duration steady,
+      String zone,
+      String node) {
+    boolean hasDomain() {
+      return !zone.isEmpty() || !node.isEmpty();
+    }
+
+    /** Returns the weight of the failure domains that two members share. */
+    int closenessTo(Seat other) {
+      return id == other.id
+          ? 0
+          : (!zone.isEmpty() && zone.equals(other.zone) ? ZONE_WEIGHT : 0)
+              + (!node.isEmpty() && node.equals(other.node) ? 1 : 0);
     }
 
     boolean isReliable() {
@@ -74,31 +103,108 @@ record MemberPolicy(List<Seat> seats, long leader, int target, List<Long> pendin
       return Optional.empty();
     }
     return first(Measure.REMOVE, seat -> !seat.voter() && seat.isOutgoing())
-        .or(() -> voters(seat -> true) > target ? release(this::isReplaced) : promote())
-        .or(() -> voters(Seat::isReliable) > 0 ? release(Seat::leaving) : Optional.empty());
+        .or(() -> voters(seat -> true) > settings.voters() ? release(this::isReplaced) : promote())
+        .or(() -> voters(Seat::isReliable) > 0 ? release(Seat::leaving) : Optional.empty())
+        .or(this::spread);
   }
 
   /** Returns true if nobody could take over. All then stay members, so that each disk counts. */
   boolean allStop() {
-    return seats.stream().noneMatch(seat -> seat.answers() && !seat.leaving());
+    return seats.stream().allMatch(Seat::isOutgoing);
   }
 
   /** Returns true if no change of the voters is due, and no voter's fate is open. */
   boolean isSettled() {
     return next().isEmpty()
-        && voters(seat -> !seat.isReliable() && seat.fitness() != Fitness.GONE) == 0;
+        && voters(seat -> !seat.isReliable() && seat.fitness() != Fitness.GONE) == 0
+        && !(forming && seats.stream().anyMatch(seat -> seat.fitness() == Fitness.BEHIND));
+  }
+
+  /** Returns true if a member votes or could take over a vote, so that another one may stop. */
+  boolean isReady(long member) {
+    return isSettled()
+        && Stream.concat(seats.stream().filter(Seat::voter), steadyFor(probation()))
+            .anyMatch(seat -> seat.id() == member && seat.isReliable());
+  }
+
+  /** Returns the number of voters with which a cluster begins. */
+  static int founders(AutoCluster settings) {
+    return Math.min(settings.founders(), settings.voters());
   }
 
   /** A successor may fail between its promotion and its vote. It then replaces nobody. */
   private boolean isReplaced(Seat voter) {
     return voter.isOutgoing()
-        && (pending.contains(voter.id()) || voters(seat -> !pending.contains(seat.id())) > target);
+        && (pending.contains(voter.id())
+            || voters(seat -> !pending.contains(seat.id())) > settings.voters());
   }
 
   private Optional<Move> promote() {
-    return voters(seat -> !seat.isOutgoing()) < target
-        ? first(Measure.PROMOTE, seat -> !seat.voter() && seat.isReliable())
-        : Optional.empty();
+    long staying = voters(seat -> !seat.isOutgoing());
+    return staying < settings.voters() ? best(candidates(staying)) : Optional.empty();
+  }
+
+  /**
+   * Returns the learners that have been steady for long enough. An only voter works alone, and any
+   * further vote makes it depend on others. So these must prove themselves after they are ready,
+   * when their programs have started. A lone second voter needs longest: it adds only a copy.
+   */
+  private Stream<Seat> candidates(long staying) {
+    if (forming && staying + steadyFor(Duration.ZERO).count() >= founders(settings)) {
+      return steadyFor(Duration.ZERO);
+    }
+    if (staying != 1) {
+      return steadyFor(probation());
+    }
+    Duration ofPair = voters(Seat::isOutgoing) > 0 ? probation() : settings.replaceAfter();
+    return steadyFor(steadyFor(ofPair).count() >= 2 ? ofPair : longProbation());
+  }
+
+  private Duration probation() {
+    return Collections.min(List.of(settings.replaceAfter().dividedBy(5), PROBATION_MAX));
+  }
+
+  private Duration longProbation() {
+    return settings.replaceAfter().multipliedBy(3);
+  }
+
+  private Stream<Seat> steadyFor(Duration period) {
+    return seats.stream()
+        .filter(seat -> !seat.voter() && seat.isReliable() && seat.steady().compareTo(period) >= 0);
+  }
+
+  private Optional<Move> best(Stream<Seat> learners) {
+    return learners
+        .min(
+            Comparator.comparingInt(this::crowding)
+                .thenComparing(Seat::steady, Comparator.reverseOrder()))
+        .map(seat -> new Move(Measure.PROMOTE, seat.id()));
+  }
+
+  /** Moves a vote to another failure domain: by one voter more, and then without the worst one. */
+  private Optional<Move> spread() {
+    List<Seat> voters = seats.stream().filter(Seat::voter).toList();
+    if (!voters.stream().allMatch(seat -> seat.isReliable() && seat.hasDomain())) {
+      return Optional.empty();
+    }
+    if (voters.size() > settings.voters()) {
+      int worst = voters.stream().mapToInt(this::crowding).max().orElseThrow();
+      return release(seat -> worst > 0 && crowding(seat) == worst);
+    }
+    Predicate<Seat> improves =
+        learner ->
+            voters.stream()
+                .anyMatch(
+                    voter -> crowding(learner) - learner.closenessTo(voter) < crowding(voter));
+    return best(steadyFor(longProbation()).filter(Seat::hasDomain).filter(improves));
+  }
+
+  /** Returns how close a member is to the voters that stay. */
+  private int crowding(Seat member) {
+    return seats.stream()
+        .filter(seat -> seat.voter() && !seat.isOutgoing())
+        .mapToInt(member::closenessTo)
+        .sum();
   }
 
   private Optional<Move> release(Predicate<Seat> due) {
@@ -107,10 +213,14 @@ record MemberPolicy(List<Seat> seats, long leader, int target, List<Long> pendin
 
   private Optional<Move> stepToRemove(Seat voter) {
     if (!isDispensable(voter)) {
-      // It stops in any case, and would leave the others waiting for a silent voter.
+      // It stops in any case, and would leave the others waiting for a lost voter.
       return first(
           Measure.REMOVE,
-          seat -> voter.leaving() && seat.voter() && !seat.answers() && isDispensable(seat));
+          seat ->
+              voter.leaving()
+                  && seat.voter()
+                  && seat.fitness() == Fitness.GONE
+                  && isDispensable(seat));
     }
     return voter.id() == leader
         ? first(Measure.MAKE_LEADER, seat -> seat.voter() && seat.isReliable())

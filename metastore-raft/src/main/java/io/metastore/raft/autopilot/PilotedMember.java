@@ -4,6 +4,7 @@ import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.message.LastEntry;
 import io.metastore.raft.membership.ClusterLog;
 import io.metastore.raft.membership.Membership;
+import io.metastore.raft.options.ClusterEntry;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.peer.PeerClient;
 import java.util.function.BooleanSupplier;
@@ -26,6 +27,11 @@ public record PilotedMember(
   /** Outside the log's configuration a member begins no election, so it never forgets a leader. */
   boolean hasLeader() {
     return status.get().hasLeader() && log.isMember() && !log.isBeingRemoved();
+  }
+
+  /** Returns true for a member with a fixed list; see {@link WayBack}. */
+  boolean returnsToList() {
+    return options.cluster().entry().may(ClusterEntry.Right.PROMOTE_ITSELF);
   }
 
   String name() {

@@ -1,7 +1,6 @@
 package io.metastore.raft.autopilot;
 
 import io.metastore.api.file.DurableFiles;
-import io.metastore.core.message.InstanceState;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.backup.StoppedMember;
@@ -16,19 +15,19 @@ import io.metastore.raft.ratis.file.SealedFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.util.Comparator;
-import java.util.HexFormat;
-import java.util.List;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Recovery of a cluster whose majority is lost, from the data of one instance.
  *
- * <p>An instance that finds no leader issues a random code, and withdraws it when there is a
- * leader. So a code that is forgotten in the settings cannot split the cluster at a later outage.
+ * <p>{@link RecoveryOffer} decides when. This class has the files, and makes the new cluster.
  *
  * <p>Belongs to one thread.
  */
@@ -40,12 +39,17 @@ final class QuorumRecovery {
    */
   static final long REVISION_BUMP = 1_000_000_000;
 
+  /** An order is for the restart that follows it at once. */
+  private static final Duration ORDER_AGE_MAX = Duration.ofMinutes(1);
+
   private final NodeOptions options;
   private final Path directory;
+  // Its time of modification says until when the instance has seen no leader.
   private final Path codeFile;
   // Has the id of the member whose data the next start recovers.
   private final Path orderFile;
-  private boolean mayHaveCode = true;
+  // The code in the file; null if that is not known.
+  private @Nullable String kept;
 
   QuorumRecovery(NodeOptions options) {
     this.options = options;
@@ -54,44 +58,38 @@ final class QuorumRecovery {
     orderFile = directory.resolve("recovery-order");
   }
 
-  /** Returns what an operator can do for instances that have no leader. */
-  static String advice(List<InstanceState> all) {
-    String wait = "the cluster has no leader, and waits for its voters to return with their disks";
-    return all.stream()
-        .filter(InstanceState::hasLast)
-        .max(
-            Comparator.comparingLong((InstanceState one) -> one.getLast().getTerm())
-                .thenComparingLong(one -> one.getLast().getIndex())
-                .thenComparing(InstanceState::getName))
-        .filter(latest -> !latest.getIssuedCode().isEmpty())
-        .map(
-            latest ->
-                "%s. If most of them are lost for good, start any instance with the recovery code %s. The cluster then goes on with the data of instance %s, which %s"
-                    .formatted(
-                        wait,
-                        latest.getIssuedCode(),
-                        latest.getName(),
-                        latest.getLast().getTerm() == 0
-                            ? "has received no data at all"
-                            : "may lack the latest writes"))
-        .orElse(wait);
-  }
-
-  /** Returns the code of the present outage, which outlasts a restart. */
-  String issueCode() throws IOException {
-    mayHaveCode = true;
-    if (Files.notExists(codeFile)) {
-      SealedFile.writeText(
-          codeFile, "r" + HexFormat.of().toHexDigits(new SecureRandom().nextLong()));
+  /** Tells an offer the code that the instance had before a stop or a pause. */
+  void resume(RecoveryOffer offer) {
+    try {
+      offer.resume(SealedFile.readText(codeFile), age(codeFile));
+    } catch (IOException e) {
+      LOG.debug("no earlier recovery code", e);
+      offer.withdraw();
     }
-    return SealedFile.readText(codeFile);
   }
 
-  void withdrawCode() throws IOException {
-    if (mayHaveCode && Files.deleteIfExists(codeFile)) {
+  /** Records that a code is valid now. */
+  void keepCode(String code) {
+    try {
+      if (!code.equals(kept)) {
+        SealedFile.writeText(codeFile, code);
+        kept = code;
+      }
+      Files.setLastModifiedTime(codeFile, FileTime.from(Instant.now()));
+    } catch (IOException e) {
+      LOG.debug("the recovery code will not outlast a restart", e);
+    }
+  }
+
+  void forgetCode() throws IOException {
+    if (!"".equals(kept) && Files.deleteIfExists(codeFile)) {
       DurableFiles.syncDirectory(directory);
     }
-    mayHaveCode = false;
+    kept = "";
+  }
+
+  private static Duration age(Path file) throws IOException {
+    return Duration.between(Files.getLastModifiedTime(file).toInstant(), Instant.now());
   }
 
   /** Makes the next start recover. */
@@ -100,34 +98,58 @@ final class QuorumRecovery {
   }
 
   /**
-   * Sets the member's data aside, and makes the founder of a new cluster from them. The next start
-   * completes a run that was interrupted.
+   * Sets the member's data aside, and makes the founder of a new cluster from them.
+   *
+   * @param needed false to drop the order, because there is a cluster again
    */
-  void runIfOrdered() throws IOException, StartException {
+  void runIfOrdered(boolean needed) throws IOException, StartException {
+    if (Files.exists(orderFile) && needed && age(orderFile).compareTo(ORDER_AGE_MAX) < 0) {
+      SetAside.move(directory, orderedMember());
+      completeIfBegun();
+    }
+    Files.deleteIfExists(orderFile);
+  }
+
+  /** Completes a recovery that has set the member's data aside, also after a crash. */
+  void completeIfBegun() throws IOException, StartException {
     if (!Files.exists(orderFile)) {
       return;
     }
-    long former = Long.parseUnsignedLong(SealedFile.readText(orderFile), 16);
-    if (DataDirectory.owner(directory).filter(owner -> owner.memberId() == former).isPresent()) {
-      SetAside.move(directory, former);
+    Optional<DataDirectory.Identity> owner = DataDirectory.owner(directory);
+    if (owner.isEmpty()) {
+      Path former = SetAside.folder(directory, orderedMember());
+      long cluster =
+          DataDirectory.owner(former)
+              .orElseThrow(() -> StartException.damaged(former + " has no data"))
+              .clusterId();
+      restore(
+          Copies.hasCaughtUp(former)
+              ? former
+              : new Copies(options).bestAside(cluster).map(Copies.Copy::folder).orElse(former),
+          cluster);
+    } else if (owner.get().memberId() == orderedMember()) {
+      return;
     }
-    if (!DataDirectory.holdsMember(directory)) {
-      restore(SetAside.folder(directory, former));
-    }
-    withdrawCode();
+    forgetCode();
     Files.delete(orderFile);
   }
 
-  private void restore(Path former) throws IOException, StartException {
+  private long orderedMember() throws IOException {
+    return Long.parseUnsignedLong(SealedFile.readText(orderFile), 16);
+  }
+
+  private void restore(Path former, long lostCluster) throws IOException, StartException {
     MemberOptions member = options.member();
     // A random token gives the member and the cluster new ids.
     var cluster =
         ClusterOptions.ofNew(options.cluster().initialCluster(), UUID.randomUUID().toString());
     try (StoppedMember source = StoppedMember.openWithWholeLog(former, options.engine())) {
+      // Data from before the last recovery lack the jump of that one.
+      int jumps = source.contents().header().getClusterId() == lostCluster ? 1 : 2;
       MemberRestore.Restored restored =
           new MemberRestore(
                   member.name(), directory, options.engine(), cluster, member.log().directory())
-              .runAsSuccessor(source.contents(), REVISION_BUMP);
+              .runAsSuccessor(source.contents(), jumps * REVISION_BUMP, lostCluster);
       LogLine.warn(LOG)
           .addKeyValue("name", member.name())
           .addKeyValue("revision", restored.revision())

@@ -8,14 +8,13 @@ import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberCommand;
 import io.metastore.core.message.MoveLeaderRequest;
 import io.metastore.protocol.logging.LogLine;
-import io.metastore.raft.autopilot.MemberPolicy.Fitness;
+import io.metastore.raft.autopilot.Assessment.Contact;
+import io.metastore.raft.autopilot.Assessment.Sighting;
 import io.metastore.raft.autopilot.MemberPolicy.Move;
-import io.metastore.raft.autopilot.MemberPolicy.Seat;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.log.Followers;
 import io.metastore.raft.membership.Membership;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,20 +40,20 @@ final class Steering {
 
   private record Observed(long term, MemberPolicy policy) {}
 
-  private final AutoCluster settings;
+  private final Departures departures;
   private final PilotedMember own;
   // The latest report of each member to this leader.
   private final Map<Long, InstanceState> reports = new ConcurrentHashMap<>();
   // Null while this member does not lead.
   private volatile @Nullable Observed observed;
   // These two belong to the task.
-  private final Outages outages;
+  private final Assessment assessment;
   private long lookedNanos = System.nanoTime();
 
-  Steering(AutoCluster settings, PilotedMember own) {
-    this.settings = settings;
+  Steering(AutoCluster settings, PilotedMember own, Departures departures) {
+    this.departures = departures;
     this.own = own;
-    outages = new Outages(silenceMin(), settings.replaceAfter());
+    assessment = new Assessment(settings, silenceMin());
   }
 
   /** Records the report of a member, and adds the leader's verdict to the answer. */
@@ -63,14 +62,16 @@ final class Steering {
     if (!status.isLeader()) {
       return;
     }
+    if (own.returnsToList()) {
+      // This leader makes no changes, so there is none to wait for.
+      answer.setAllStop(true).setSettled(true);
+      return;
+    }
     reports.put(report.getMember(), report);
     Observed last = observed;
     if (last != null && last.term() == status.term()) {
       MemberPolicy policy = last.policy();
-      boolean counted =
-          policy.seats().stream()
-              .anyMatch(seat -> seat.id() == report.getMember() && seat.isReliable());
-      answer.setAllStop(policy.allStop()).setSettled(counted && policy.isSettled());
+      answer.setAllStop(policy.allStop()).setSettled(policy.isReady(report.getMember()));
     }
   }
 
@@ -117,48 +118,37 @@ final class Steering {
     lookedNanos = now;
     if (!status.isLeader()) {
       reports.clear();
-      outages.retain(List.of());
+      assessment.reset(status.hasLeader());
     }
     List<Member> table = own.log().isLeaderReady() ? own.membership().table() : List.of();
     if (table.isEmpty() || !own.log().configuration().agreesWith(table)) {
       observed = null;
       return Optional.empty();
     }
-    List<Long> listed = table.stream().map(Member::getID).toList();
-    reports.keySet().retainAll(listed);
-    outages.retain(listed);
+    reports.keySet().retainAll(table.stream().map(Member::getID).toList());
     Followers followers = own.log().followers();
-    List<Seat> seats = new ArrayList<>();
-    for (Member member : table) {
-      long id = member.getID();
-      if (!member.getMetastoreReplica()) {
-        InstanceState report = reports.get(id);
-        Fitness fitness =
-            id == status.memberId() ? Fitness.HEALTHY : judge(member, followers, passed);
-        seats.add(
-            new Seat(id, !member.getIsLearner(), fitness, report != null && report.getLeaving()));
-      }
-    }
-    List<Long> pending =
-        table.stream().filter(own.log().configuration()::lacksVoteOf).map(Member::getID).toList();
-    MemberPolicy policy = new MemberPolicy(seats, status.memberId(), settings.voters(), pending);
-    observed = new Observed(status.term(), policy);
-    return policy.next();
+    List<Sighting> all =
+        table.stream()
+            .filter(member -> !member.getMetastoreReplica())
+            .map(member -> sight(member, followers))
+            .toList();
+    Optional<MemberPolicy> policy = assessment.add(all, status.memberId(), passed);
+    observed = policy.map(latest -> new Observed(status.term(), latest)).orElse(null);
+    return policy.flatMap(MemberPolicy::next);
   }
 
-  private Fitness judge(Member member, Followers followers, Duration passed) {
+  private Sighting sight(Member member, Followers followers) {
     long id = member.getID();
-    boolean answers = followers.isActive(id, silenceMin());
-    InstanceState report = reports.get(id);
-    // A member with a fixed list of members sends no reports. It keeps its vote, but gets none.
-    boolean fit = report == null ? !member.getIsLearner() : report.getFit();
-    boolean healthy = answers && fit && !own.log().configuration().lacksVoteOf(member);
-    if (healthy || (answers && member.getIsLearner())) {
-      outages.end(id);
-      return healthy ? Fitness.HEALTHY : Fitness.BEHIND;
+    Contact contact;
+    if (followers.isActive(id, silenceMin())) {
+      contact = Contact.ANSWERS;
+    } else if (!followers.silentMillis().containsKey(id)) {
+      contact = Contact.UNCALLED;
+    } else {
+      contact = departures.hasEnded(id) ? Contact.ENDED : Contact.SILENT;
     }
-    Fitness fitness = outages.extend(id, passed, followers.silentMillis().containsKey(id));
-    return answers && fitness == Fitness.SILENT ? Fitness.BEHIND : fitness;
+    boolean pending = own.log().configuration().lacksVoteOf(member);
+    return new Sighting(id, !member.getIsLearner(), pending, contact, reports.get(id));
   }
 
   private Duration silenceMin() {

@@ -6,39 +6,35 @@ import io.metastore.api.net.Resolver;
 import io.metastore.core.message.InstanceState;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
-import io.metastore.core.task.TaskScope;
 import io.metastore.raft.join.ClusterProbe;
 import io.metastore.raft.transport.LocalPeer;
+import io.metastore.raft.transport.PeerAnswers;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ExecutionException;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Answers of all instances that can be found: at the addresses in the settings, and at those that
- * the answers name. An address that refuses connections has no instance, and is left out.
+ * the answers name.
  *
  * @param answers by address; an instance with two addresses is there twice
- * @param unclear addresses that may hide a cluster, each with the reason
+ * @param unclear addresses that neither answer nor refuse connections, each with the reason
+ * @param missing addresses from the settings that give no answer, for any reason
  */
-record Survey(Map<String, InstanceState> answers, Map<String, String> unclear) {
-  private static final Logger LOG = LoggerFactory.getLogger(Survey.class);
-
+record Survey(
+    Map<String, InstanceState> answers, Map<String, String> unclear, List<String> missing) {
   static final String OTHER_TOKEN = "it has another cluster token";
 
   /**
@@ -49,56 +45,66 @@ record Survey(Map<String, InstanceState> answers, Map<String, String> unclear) {
   static Survey take(
       AutoCluster settings, LocalPeer stranger, Collection<String> hints, InstanceState own)
       throws InterruptedException {
-    Survey found = new Survey(new ConcurrentSkipListMap<>(), new ConcurrentSkipListMap<>());
-    List<HostPort> listed = InstanceAddress.resolve(settings, Resolver.SYSTEM);
+    List<String> listed = listed(settings);
+    ClusterProbe probe = new ClusterProbe(stranger);
+    InstanceState question = own.toBuilder().setToken(settings.token()).build();
+    PeerAnswers<PeerResponse> asked =
+        PeerAnswers.gather(
+            own.getName() + "/survey",
+            Stream.concat(listed.stream(), hints.stream()).toList(),
+            address -> ask(probe, address, question),
+            answer -> answer.getInstance().getOthersList());
+    Survey found = new Survey(new TreeMap<>(), new TreeMap<>(), new ArrayList<>(listed));
     if (listed.isEmpty()) {
       settings.addresses().forEach(name -> found.unclear.put(name, "DNS has no such name"));
+      found.missing.addAll(settings.addresses());
     }
-    try (TaskScope scope = TaskScope.open(own.getName() + "/survey")) {
-      var poll =
-          new Poll(found, scope, new ClusterProbe(stranger), own, ConcurrentHashMap.newKeySet());
-      listed.forEach(address -> poll.begin(address.toString()));
-      hints.forEach(poll::begin);
-      scope.join();
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("the other instances were not asked", e.getCause());
-    }
+    asked.answers().forEach((address, answer) -> found.add(address, answer, own));
+    asked.failures().entrySet().stream()
+        .filter(failed -> !isRefusal(failed.getValue()))
+        .forEach(
+            failed ->
+                found.unclear.put(failed.getKey(), String.valueOf(failed.getValue().getMessage())));
     stranger
         .routes()
         .setFound(found.states().filter(Survey::hasData).map(InstanceState::getAddress).toList());
     return found;
   }
 
-  private record Poll(
-      Survey found, TaskScope scope, ClusterProbe probe, InstanceState own, Set<String> asked) {
-    void begin(String address) {
-      if (!address.equals(own.getAddress()) && asked.add(address)) {
-        scope.fork(address, () -> ask(address));
-      }
-    }
+  /** Returns the addresses that the settings stand for now. Blocks on DNS. */
+  static List<String> listed(AutoCluster settings) {
+    return InstanceAddress.resolve(settings, Resolver.SYSTEM).stream()
+        .map(HostPort::toString)
+        .distinct()
+        .toList();
+  }
 
-    private void ask(String address) {
-      try {
-        PeerResponse answer =
-            probe.send(address, PeerRequest.newBuilder().setInstance(own), ClusterProbe.STEP_MAX);
-        if (!answer.hasInstance()) {
-          found.unclear.put(address, answer.getRefusal());
-        } else if (!answer.getInstance().getName().equals(own.getName())
-            || !answer.getInstance().getAddress().equals(own.getAddress())) {
-          found.answers.put(address, answer.getInstance());
-          answer.getInstance().getOthersList().forEach(this::begin);
-        }
-      } catch (IOException | RuntimeException e) {
-        if (isRefusal(e)) {
-          LOG.debug("no instance at {}", address, e);
-        } else {
-          found.unclear.put(address, String.valueOf(e.getMessage()));
-        }
-      }
+  private static PeerResponse ask(ClusterProbe probe, String address, InstanceState own)
+      throws IOException {
+    try {
+      return address.equals(own.getAddress())
+          ? PeerResponse.newBuilder().setInstance(own).build()
+          : probe.send(address, PeerRequest.newBuilder().setInstance(own), ClusterProbe.STEP_MAX);
+    } catch (RuntimeException e) {
+      // Anything may listen at the address, such as a member with a fixed list.
+      throw new IOException(e.getMessage(), e);
     }
   }
 
-  private static boolean isRefusal(@Nullable Throwable failure) {
+  private void add(String address, PeerResponse answer, InstanceState own) {
+    if (!answer.hasInstance()) {
+      unclear.put(address, answer.getRefusal());
+      return;
+    }
+    missing.remove(address);
+    InstanceState other = answer.getInstance();
+    if (!other.getName().equals(own.getName()) || !other.getAddress().equals(own.getAddress())) {
+      answers.put(address, other);
+    }
+  }
+
+  /** Returns true if a failure shows that nothing listens at an address. */
+  static boolean isRefusal(@Nullable Throwable failure) {
     return failure instanceof ConnectException
         || (failure != null
             && !(failure instanceof InterruptedIOException)
@@ -124,6 +130,17 @@ record Survey(Map<String, InstanceState> answers, Map<String, String> unclear) {
 
   boolean any(Predicate<InstanceState> which) {
     return states().anyMatch(which);
+  }
+
+  /** Returns true if an instance is in a cluster that a recovery has made of the given one. */
+  boolean supersedes(long cluster) {
+    return any(other -> other.getRemoved() && other.getCluster() != cluster);
+  }
+
+  /** Returns true for members of two clusters, and for two copies of one member. */
+  static boolean areRivals(InstanceState one, InstanceState other) {
+    return one.getCluster() != other.getCluster()
+        || (one.getMember() == other.getMember() && !one.getAddress().equals(other.getAddress()));
   }
 
   /** Returns an instance that has a leader in another cluster than the given one. */

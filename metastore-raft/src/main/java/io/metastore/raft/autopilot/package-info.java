@@ -5,14 +5,19 @@
  *
  * <pre>
  *   InstanceAddress   chooses the instance's name and peer URL
- *   Entrance          gets it an identity: the stored one, a place in a cluster, or by Founding
  *   Survey            asks all instances that can be found
+ *   Entrance          gets it an identity, as StartPolicy and Founding decide
+ *   Copies            keeps its data when its identity changes
  *   Autopilot         a running instance: reports to the leader, answers surveys, and leaves
- *   Steering          the leader's task, which makes the changes that MemberPolicy chooses
- *   Lookout           notices a removal or a lost majority; QuorumRecovery ends the latter
+ *   Steering          the leader's task: changes the members, as Assessment and MemberPolicy decide
+ *   Departures        finds evidence that a silent member has ended
+ *   Lookout           notices a removal, a second cluster or a lost majority
+ *   QuorumRecovery    makes a new cluster of one instance's data, when RecoveryOffer decides so
+ *   WayBack           returns an instance to a fixed list of members
  * </pre>
  *
- * <p>Only the top package uses this one.
+ * <p>The classes that decide use no clock, file or socket, so a simulation can run them. Only the
+ * top package uses this one.
  */
 @NullMarked
 package io.metastore.raft.autopilot;

@@ -13,6 +13,7 @@ import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.Member;
 import io.metastore.core.mvcc.StoreState;
+import io.metastore.raft.directory.ClusterNote;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.directory.RestoredDirectory;
@@ -91,13 +92,16 @@ public record MemberRestore(
   /**
    * Restores a backup for the cluster that replaces the backup's. The old cluster's id counts as
    * that of a removed member, by which its instances learn that they must join the new one.
+   *
+   * @param lostCluster id of the backup's cluster, or of a later one that is replaced too
    */
-  public Restored runAsSuccessor(BackupSource backup, long bump)
+  public Restored runAsSuccessor(BackupSource backup, long bump, long lostCluster)
       throws StartException, BackupException {
     BackupHeader header =
         header(backup.header(), bump).toBuilder()
             .addAllRemovedMembers(backup.header().getRemovedMembersList())
             .addRemovedMembers(backup.header().getClusterId())
+            .addRemovedMembers(lostCluster)
             .build();
     return run(directory -> fill(directory, backup, header));
   }
@@ -169,6 +173,11 @@ public record MemberRestore(
         directory.createLog(new RaftLogOptions(logDirectory, true, true), identity.memberId()),
         identity,
         state);
+    // Instances that restore one backup each must agree on a founder. A recovery has only one.
+    if (identity.founders().size() == 1 && header.getRemovedMembersCount() == 0) {
+      ClusterNote.RESTORED.write(
+          dataDirectory, identity.clusterId(), Long.toHexString(hash.value()));
+    }
     return new Filled(identity, state);
   }
 

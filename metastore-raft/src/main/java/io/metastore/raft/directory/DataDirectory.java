@@ -153,6 +153,11 @@ public final class DataDirectory implements AutoCloseable {
     return Files.exists(path.resolve(IDENTITY_FILE));
   }
 
+  /** Returns true if the member of a directory has run, and has committed an entry. */
+  public static boolean hasCommitted(Path path) {
+    return Files.exists(path.resolve(LOG_MARK));
+  }
+
   /**
    * Returns the identity of a directory's owner; empty if there is none. A member keeps its ids for
    * life, even if its options change.
@@ -282,8 +287,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Gives the directory to the same member in another cluster, durably. The log of that cluster
-   * must exist. Until the directory is opened again, {@link #identity} returns the old identity.
+   * Gives the directory to another member or cluster, durably. The log of that cluster must exist.
+   * Until the directory is opened again, {@link #identity} returns the old identity.
    */
   public void moveTo(Identity moved) throws IOException {
     rewrite(old -> new IdentityFile(moved, old.format(), old.release()));

@@ -3,13 +3,16 @@ package io.metastore.raft.directory;
 import io.metastore.api.file.DurableFiles;
 import io.metastore.api.file.FileTrees;
 import io.metastore.api.file.LockFile;
+import io.metastore.core.message.LastEntry;
 import io.metastore.raft.options.StartException;
+import io.metastore.raft.ratis.file.LogFiles;
 import io.metastore.raft.ratis.file.SealedFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 
 /**
  * Data of a former member, in the folder {@code set-aside/<member id>} of a data directory that
@@ -32,8 +35,13 @@ public final class SetAside {
   @SuppressWarnings("try") // The lock is only held.
   public static void move(Path directory, long member) throws IOException, StartException {
     try (LockFile lock = MemberFiles.lock(directory)) {
-      Path target = Files.createDirectories(folder(directory, member));
+      Path target = folder(directory, member);
       Path mark = target.resolveSibling(MOVING);
+      if (DataDirectory.holdsMember(target) && DataDirectory.holdsMember(directory)) {
+        // Two restores with the same settings give the same id.
+        DurableFiles.rename(target, target.resolveSibling(UUID.randomUUID().toString()));
+      }
+      Files.createDirectories(target);
       DurableFiles.syncDirectory(directory);
       SealedFile.writeText(mark, MemberIds.hex(member));
       List<Path> entries = MemberFiles.data(directory);
@@ -59,9 +67,22 @@ public final class SetAside {
     }
   }
 
-  /** Deletes the data of a former member, also a log in another directory. */
-  public static void delete(Path directory, long member) throws IOException {
-    MemberFiles.removeData(folder(directory, member));
-    FileTrees.delete(folder(directory, member));
+  /** Returns the folders of all former members. */
+  public static List<Path> folders(Path directory) throws IOException {
+    Path parent = directory.resolve(FOLDER);
+    return Files.isDirectory(parent)
+        ? StoreFolders.entries(parent).stream().filter(DataDirectory::holdsMember).toList()
+        : List.of();
+  }
+
+  /** Reads the log in the folder of a former member, and returns its end. */
+  public static LastEntry lastEntry(Path folder, long cluster) throws IOException, StartException {
+    return LogFiles.read(LogFiles.folder(folder.resolve(DataDirectory.LOG), cluster)).lastEntry();
+  }
+
+  /** Deletes the folder of a former member, and its log in another directory. */
+  public static void delete(Path folder) throws IOException {
+    MemberFiles.removeData(folder);
+    FileTrees.delete(folder);
   }
 }

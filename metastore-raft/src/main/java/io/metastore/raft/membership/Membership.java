@@ -125,6 +125,8 @@ public final class Membership implements AutoCloseable {
   public PeerResponse.Builder answer(InstanceState asker) {
     Function<InstanceState, PeerResponse.Builder> answers = instances;
     if (answers == null) {
+      // An instance has no list of members, so this is the only announcement that it makes.
+      reconfigurer.joins(asker.getMember());
       throw MetastoreException.of(ErrorCode.NOT_CAPABLE);
     }
     return answers.apply(asker);

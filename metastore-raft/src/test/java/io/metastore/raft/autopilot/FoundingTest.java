@@ -2,8 +2,11 @@ package io.metastore.raft.autopilot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.metastore.api.AutoCluster;
 import io.metastore.core.message.InstanceState;
+import io.metastore.raft.autopilot.StartPolicy.Action;
 import io.metastore.testkit.storage.Seed;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -26,7 +29,10 @@ final class FoundingTest {
     boolean founded;
 
     Waiter(String name) {
-      founding = new Founding(InstanceState.newBuilder().setName(name).build(), 2);
+      founding =
+          new Founding(
+              InstanceState.newBuilder().setName(name).build(),
+              AutoCluster.of("test", List.of("peers:1")).withFounders(2));
     }
   }
 
@@ -50,7 +56,12 @@ final class FoundingTest {
   private void step(Waiter one, List<Waiter> started) {
     Waiter other = one.unasked.poll();
     if (other == null) {
-      one.founded = one.founding.conclude(new Survey(one.answers, Map.of())).isEmpty();
+      one.founded =
+          one.founding
+                  .conclude(new Survey(one.answers, Map.of(), List.of()), Duration.ZERO)
+                  .decide()
+                  .action()
+              == Action.FOUND;
       one.answers.clear();
       one.questions.add(one.founding.state().build());
       started.stream().filter(each -> !each.equals(one)).forEach(one.unasked::add);

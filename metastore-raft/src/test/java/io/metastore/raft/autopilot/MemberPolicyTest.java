@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.AutoCluster;
 import io.metastore.raft.autopilot.MemberPolicy.Fitness;
 import io.metastore.raft.autopilot.MemberPolicy.Measure;
 import io.metastore.raft.autopilot.MemberPolicy.Move;
 import io.metastore.raft.autopilot.MemberPolicy.Seat;
 import io.metastore.testkit.storage.Seed;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -26,14 +28,54 @@ final class MemberPolicyTest {
   @Test
   void eachStepIsSafeAndTheEndIsTheWantedOne() {
     for (int i = 0; i < 5000; i++) {
-      MemberPolicy first = randomState();
-      MemberPolicy now = first;
-      for (int steps = 0; now.next().isPresent(); steps++) {
-        assertTrue(steps <= 2 * first.seats().size(), first::toString);
-        now = checkedStep(now, now.next().get());
-      }
-      checkEnd(first, now);
+      follow(randomState());
     }
+  }
+
+  private static void follow(MemberPolicy first) {
+    MemberPolicy now = first;
+    for (int steps = 0; now.next().isPresent(); steps++) {
+      assertTrue(steps <= 2 * first.seats().size(), first::toString);
+      now = checkedStep(now, now.next().get());
+    }
+    checkEnd(first, now);
+  }
+
+  private static MemberPolicy afterSilence(MemberPolicy state, Fitness fate) {
+    List<Seat> seats = new ArrayList<>(state.seats());
+    seats.replaceAll(
+        s -> s.fitness() == Fitness.SILENT ? seat(s.id(), s.voter(), fate, s.leaving()) : s);
+    return policy(seats, state.leader(), state.settings().voters(), List.of());
+  }
+
+  private static Seat seat(long id, boolean voter, Fitness fitness, boolean leaving) {
+    return new Seat(id, voter, fitness, leaving, Duration.ofHours(1), "", "");
+  }
+
+  private static MemberPolicy policy(
+      List<Seat> seats, long leader, int voters, List<Long> pending) {
+    AutoCluster settings = AutoCluster.of("test", List.of("peers:1")).withVoters(voters);
+    return new MemberPolicy(seats, leader, settings, pending, /* forming= */ false);
+  }
+
+  @Test
+  void withinOneZoneAVoteMovesToAnotherNode() {
+    List<Seat> seats = new ArrayList<>();
+    for (String node : List.of("a", "a", "b", "b", "c")) {
+      seats.add(
+          new Seat(
+              seats.size(),
+              seats.size() < 3,
+              Fitness.HEALTHY,
+              false,
+              Duration.ofHours(1),
+              "z",
+              node));
+    }
+    assertEquals(Optional.empty(), policy(seats.subList(0, 4), 0, 3, List.of()).next());
+    assertEquals(Optional.of(new Move(Measure.PROMOTE, 4)), policy(seats, 0, 3, List.of()).next());
+    seats.set(4, new Seat(4, true, Fitness.HEALTHY, false, Duration.ZERO, "z", "c"));
+    assertEquals(Optional.of(new Move(Measure.REMOVE, 1)), policy(seats, 0, 3, List.of()).next());
   }
 
   @Test
@@ -46,11 +88,11 @@ final class MemberPolicyTest {
   private static MemberPolicy withPendingSuccessor(Fitness fitness) {
     List<Seat> seats =
         List.of(
-            new Seat(0, true, Fitness.HEALTHY, false),
-            new Seat(1, true, Fitness.HEALTHY, false),
-            new Seat(2, true, Fitness.GONE, false),
-            new Seat(3, true, fitness, false));
-    return new MemberPolicy(seats, 0, 3, List.of(3L));
+            seat(0, true, Fitness.HEALTHY, false),
+            seat(1, true, Fitness.HEALTHY, false),
+            seat(2, true, Fitness.GONE, false),
+            seat(3, true, fitness, false));
+    return policy(seats, 0, 3, List.of(3L));
   }
 
   private MemberPolicy randomState() {
@@ -63,10 +105,10 @@ final class MemberPolicyTest {
       boolean healthy = 2 * id <= voters || random.nextBoolean();
       Fitness fitness =
           healthy ? Fitness.HEALTHY : List.of(Fitness.values()).get(random.nextInt(4));
-      seats.add(new Seat(id, id < voters, fitness, random.nextDouble() < leaving));
+      seats.add(seat(id, id < voters, fitness, random.nextDouble() < leaving));
     }
     Collections.shuffle(seats, random);
-    return new MemberPolicy(seats, 0, target, List.of());
+    return policy(seats, 0, target, List.of());
   }
 
   private static MemberPolicy checkedStep(MemberPolicy before, Move move) {
@@ -75,18 +117,20 @@ final class MemberPolicyTest {
     Seat moved = seats.stream().filter(seat -> seat.id() == move.member()).findFirst().get();
     seats.remove(moved);
     if (move.measure() == Measure.REMOVE) {
-      assertTrue(moved.id() != before.leader() && (moved.leaving() || !moved.answers()), where);
+      assertTrue(
+          moved.id() != before.leader() && (moved.leaving() || moved.fitness() == Fitness.GONE),
+          where);
     } else {
       assertTrue(moved.isReliable() && moved.voter() != (move.measure() == Measure.PROMOTE), where);
-      seats.add(new Seat(moved.id(), true, moved.fitness(), false));
+      seats.add(seat(moved.id(), true, moved.fitness(), false));
     }
     long leader = move.measure() == Measure.MAKE_LEADER ? moved.id() : before.leader();
-    MemberPolicy after = new MemberPolicy(seats, leader, before.target(), List.of());
+    MemberPolicy after = policy(seats, leader, before.settings().voters(), List.of());
     long voters = count(after, Seat::voter);
-    assertTrue(voters <= after.target() + 1, where);
+    assertTrue(voters <= after.settings().voters() + 1, where);
     assertTrue(2 * count(after, s -> s.voter() && s.fitness() == Fitness.HEALTHY) > voters, where);
     if (count(before, seat -> seat.voter() && seat.leaving()) == 0) {
-      assertTrue(voters >= Math.min(before.target(), count(before, Seat::voter)), where);
+      assertTrue(voters >= Math.min(before.settings().voters(), count(before, Seat::voter)), where);
       assertFalse(moved.fitness() == Fitness.SILENT && !moved.leaving(), where);
     }
     return after;
@@ -97,10 +141,16 @@ final class MemberPolicyTest {
     if (first.allStop()) {
       assertEquals(first, end);
     } else if (count(end, seat -> seat.fitness() == Fitness.BEHIND) == 0) {
+      if (count(end, Seat::leaving) > 0 && count(end, s -> s.fitness() == Fitness.SILENT) > 0) {
+        // A stopping voter waits until it is known whether a silent member returns.
+        follow(afterSilence(end, Fitness.HEALTHY));
+        follow(afterSilence(end, Fitness.GONE));
+        return;
+      }
       assertEquals(0, count(end, s -> s.leaving() || (!s.voter() && s.isOutgoing())), where);
       if (count(end, seat -> !seat.voter() && seat.isReliable()) > 0) {
         assertEquals(0, count(end, Seat::isOutgoing), where);
-        assertTrue(count(end, Seat::voter) >= end.target(), where);
+        assertTrue(count(end, Seat::voter) >= end.settings().voters(), where);
       }
       assertEquals(
           count(end, s -> s.voter() && s.fitness() == Fitness.SILENT) == 0, end.isSettled(), where);

@@ -1,6 +1,7 @@
 package io.metastore.raft.ratis.file;
 
 import io.metastore.api.file.DurableFiles;
+import io.metastore.core.message.LastEntry;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.options.StartException;
 import java.io.ByteArrayInputStream;
@@ -217,6 +218,19 @@ public final class LogFiles {
   /** Returns the index after the last entry. */
   public long next() {
     return next;
+  }
+
+  /** Returns the last entry. If a snapshot has replaced all, that of its configuration counts. */
+  public LastEntry lastEntry() throws IOException {
+    LastEntry.Builder end = LastEntry.newBuilder();
+    Visitor found = entry -> end.setTerm(entry.getTerm()).setIndex(entry.getIndex());
+    Path configuration = folder.resolve(CONFIGURATION);
+    if (!isEmpty()) {
+      forEach(next - 1, next - 1, found);
+    } else if (Files.exists(configuration)) {
+      found.entry(LogEntryProto.parseFrom(SealedFile.read(configuration).orElseThrow()));
+    }
+    return end.build();
   }
 
   /** Returns the member's term, which is at least that of the last entry. */

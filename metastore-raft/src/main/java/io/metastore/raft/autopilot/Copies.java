@@ -1,0 +1,89 @@
+package io.metastore.raft.autopilot;
+
+import io.metastore.core.message.LastEntry;
+import io.metastore.protocol.logging.LogLine;
+import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.directory.SetAside;
+import io.metastore.raft.lifecycle.Startup;
+import io.metastore.raft.options.NodeOptions;
+import io.metastore.raft.options.StartException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The copies of the data in an instance's directory. None is given up before a better one is there.
+ *
+ * <p>An instance that joins its cluster again keeps its log and its store under the new id. To Raft
+ * it is a new member that has received a part of the log. Other data are {@link SetAside set
+ * aside}: those of another cluster, and those with which the last member never caught up, because
+ * they may be damaged.
+ */
+record Copies(NodeOptions options) {
+  private static final Logger LOG = LoggerFactory.getLogger(Copies.class);
+
+  /** Data directory that was set aside, and the end of its log. */
+  record Copy(Path folder, LastEntry last) {}
+
+  /** Gives the directory to a new member, or empties it for that member. */
+  void passOn(DataDirectory.Identity former, DataDirectory.Identity next)
+      throws IOException, StartException {
+    if (former.clusterId() == next.clusterId() && hasCaughtUp(directory())) {
+      try (DataDirectory open = DataDirectory.open(directory(), options.member().log(), former)) {
+        open.moveTo(next);
+        Files.delete(directory().resolve(Startup.JOINED));
+      }
+    } else {
+      SetAside.move(directory(), former.memberId());
+      LogLine.warn(LOG)
+          .addKeyValue("name", next.name())
+          .addKeyValue("former-data", SetAside.folder(directory(), former.memberId()))
+          .log("this instance has set its data aside, and copies those of the cluster");
+    }
+  }
+
+  /** Deletes the older copies of a cluster's data. The member must have caught up. */
+  void deleteOlder(long cluster) throws IOException {
+    for (Path folder : SetAside.folders(directory())) {
+      try {
+        if (DataDirectory.owner(folder).orElseThrow().clusterId() == cluster) {
+          SetAside.delete(folder);
+        }
+      } catch (StartException e) {
+        LOG.debug("former data of an unknown cluster stay", e);
+      }
+    }
+  }
+
+  static boolean hasCaughtUp(Path directory) {
+    return Files.exists(directory.resolve(Startup.JOINED));
+  }
+
+  /** Returns the best readable copy that was set aside. Any copy of the given cluster is better. */
+  Optional<Copy> bestAside(long cluster) throws IOException {
+    List<Copy> all = new ArrayList<>();
+    for (Path folder : SetAside.folders(directory())) {
+      try {
+        long owner = DataDirectory.owner(folder).orElseThrow().clusterId();
+        LastEntry last = SetAside.lastEntry(folder, owner);
+        all.add(new Copy(folder, owner == cluster ? last : last.toBuilder().setTerm(0).build()));
+      } catch (IOException | StartException e) {
+        LogLine.warn(LOG)
+            .addKeyValue("folder", folder)
+            .addKeyValue("because", e.getMessage())
+            .log("a recovery could not use these former data");
+      }
+    }
+    return all.stream().max(Comparator.comparing(Copy::last, RecoveryOffer.LOG_ORDER));
+  }
+
+  private Path directory() {
+    return options.member().dataDirectory();
+  }
+}

@@ -3,7 +3,6 @@ package io.metastore.app;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
@@ -37,7 +36,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Order(0)
 final class RollingUpgradeIT {
-  private static final Path RELEASES = Path.of("../target/releases").toAbsolutePath();
   private static final Path SCRIPT = Path.of("../examples/upgrade/upgrade.sh").toAbsolutePath();
   private static final String LOGIN =
       "--user=" + FailoverClient.USER + ":" + FailoverClient.PASSWORD;
@@ -56,23 +54,18 @@ final class RollingUpgradeIT {
   @Test
   @Tag("operations")
   void clusterRollsForwardAndBackUntilItIsFinalized() throws Exception {
-    upgradeFrom("0.3.0", 5);
+    upgradeFrom(Releases.PREVIOUS, 5);
   }
 
   @ParameterizedTest
-  @CsvSource({"0.2.0, 4", "0.1.0, 3", "0.0.2, 2"})
+  @CsvSource({"0.3.0, 5", "0.2.0, 4", "0.1.0, 3", "0.0.2, 2"})
   @Tag("old-releases")
   void clusterOfAnOlderReleaseRollsToo(String release, int version) throws Exception {
     upgradeFrom(release, version);
   }
 
   private void upgradeFrom(String release, int version) throws Exception {
-    Path previous = RELEASES.resolve(release);
-    assumeTrue(
-        Files.isExecutable(previous.resolve("bin/metastore")),
-        () ->
-            previous.normalize()
-                + " is missing; .ci/previous-release builds it if the repository has its history");
+    Path previous = Releases.require(release);
     Installed.require(Path.of("/usr/bin/curl"), "curl");
     try (MixedCluster cluster = new MixedCluster(temp)) {
       try {

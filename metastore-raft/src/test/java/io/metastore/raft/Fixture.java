@@ -33,12 +33,12 @@ import java.util.zip.ZipFile;
 record Fixture(String name, String engine) {
   static final Path FOLDER = Path.of("src/test/fixtures");
 
-  /** Returns all fixtures, each with both engines. */
+  /** Returns the fixtures of all cluster versions, each with both engines. */
   static List<Fixture> all() throws IOException {
     List<Fixture> all = new ArrayList<>();
     try (Stream<Path> files = Files.list(FOLDER)) {
       for (String file : files.map(path -> path.getFileName().toString()).sorted().toList()) {
-        if (file.endsWith(".zip")) {
+        if (file.startsWith("format-")) {
           String name = file.substring(0, file.length() - ".zip".length());
           all.add(new Fixture(name, "memory"));
           all.add(new Fixture(name, "rocksdb"));

@@ -87,6 +87,15 @@ record RecordedAnswers(Path folder) {
     assertEquals(recorded.getHeader().getClusterId(), Nodes.all(node).getHeader().getClusterId());
   }
 
+  /** Checks the ids of the members and of their cluster, which stay when addresses change. */
+  void assertIds(Node node) throws Exception {
+    MemberListResponse recorded = MemberListResponse.parseFrom(bytes("members"));
+    assertEquals(
+        recorded.getMembersList().stream().map(Member::getID).toList(),
+        Nodes.members(node).stream().map(Member::getID).toList());
+    assertEquals(recorded.getHeader().getClusterId(), Nodes.all(node).getHeader().getClusterId());
+  }
+
   /** Returns the revision of the last acknowledged write. */
   long revision() throws IOException {
     return RangeResponse.parseFrom(bytes("range-" + COMPACTED)).getHeader().getRevision();

@@ -3,6 +3,7 @@ package io.metastore.app.cluster;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.metastore.app.Releases;
 import io.metastore.app.Sizes;
 import io.metastore.testkit.rotation.Rotation;
 import io.metastore.testkit.storage.Seed;
@@ -54,6 +55,9 @@ abstract class ClusterFaults {
 
   @TestFactory
   Stream<DynamicTest> noFaultLosesDoublesOrReordersAWrite() throws Exception {
+    if (hasRecipes()) {
+      Releases.require(Releases.PREVIOUS);
+    }
     Random random = Seed.random(getClass().getSimpleName());
     String[] flags = {
       "--storage=" + engine,

@@ -35,8 +35,8 @@ import java.util.function.BooleanSupplier;
  * Clients of the typed API that use a lock, a read-write lock, a semaphore, a barrier, a counter
  * and caches during one fault. Two further clients have troubles of their own. One misses changes
  * that are compacted, and comes back when the fault begins. The other is cut off for good while it
- * has the lock, a side of the read-write lock and a permit. A client of release 0.3.0 competes for
- * the lock and the counter. Not thread-safe.
+ * has the lock, a side of the read-write lock and a permit. A client of the previous release
+ * competes for the lock and the counter. Not thread-safe.
  */
 final class RecipeLoad implements AutoCloseable {
   private static final int CLIENTS = 3;
@@ -64,7 +64,7 @@ final class RecipeLoad implements AutoCloseable {
   private final List<Event> compacted = new ArrayList<>();
   private final PacedThreads threads;
   private final CountHistory counts;
-  // Empty if the release is not built.
+  // Empty until the load is prepared.
   private final List<ReleasedClient> released = new ArrayList<>();
   private final CountDownLatch losses = new CountDownLatch(3);
   private final CountDownLatch stop = new CountDownLatch(1);
@@ -93,7 +93,7 @@ final class RecipeLoad implements AutoCloseable {
       connect(direct);
     }
     connect(own);
-    ReleasedClient.connect(urls(direct), TIMEOUT).ifPresent(released::add);
+    released.add(ReleasedClient.connect(urls(direct), TIMEOUT));
     Metastore writer = stores.getFirst();
     // AppliedWrites writes this key. A late copy of a write would be missing from its events.
     Compare early = Compare.missing(prefix + "cache-end");
@@ -315,7 +315,7 @@ final class RecipeLoad implements AutoCloseable {
     int wholeRounds = rounds.wholeRounds();
     cluster.await("the client that is cut off is told", () -> losses.getCount() == 0);
     for (ReleasedClient client : released) {
-      cluster.await("the client of 0.3.0 gets the lock and a number", client::wasServed);
+      cluster.await("the released client gets the lock and a number", client::wasServed);
     }
     cluster.await(
         "others get the lock, a permit and a number",
@@ -351,7 +351,7 @@ final class RecipeLoad implements AutoCloseable {
     all.addAll(events);
     views.forEach(view -> view.check(all));
     return ("%d locks, %d joins with a release, %d read locks, %d write locks, %d rounds,"
-            + " %d permits, %s, of which by 0.3.0 %s, %d states of caches, %d relists")
+            + " %d permits, %s, of which by the released client %s, %d states of caches, %d relists")
         .formatted(
             locks.size(),
             locks.sharedWrites(events),

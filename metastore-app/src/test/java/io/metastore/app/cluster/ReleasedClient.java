@@ -2,6 +2,7 @@ package io.metastore.app.cluster;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.app.Releases;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
@@ -14,20 +15,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Client of release 0.3.0, from that release's jars. It runs in this JVM, so that its holds can be
- * compared with those of other clients by one clock. Thread-safe.
+ * Client of the previous release, from that release's jars. It runs in this JVM, so that its holds
+ * can be compared with those of other clients by one clock. Thread-safe.
  */
 final class ReleasedClient implements AutoCloseable {
-  /** {@code .ci/previous-release} builds this folder if the repository has its history. */
-  private static final Path JARS = Path.of("../target/releases/0.3.0/lib");
-
   // One for all clients, so that the classes are loaded once.
-  private static final @Nullable ClassLoader LOADER = Files.isDirectory(JARS) ? loader() : null;
+  private static final ClassLoader LOADER = loader();
 
   /** Acquired lock. */
   record Held(Object held) implements AutoCloseable {
@@ -53,17 +50,13 @@ final class ReleasedClient implements AutoCloseable {
     this.store = store;
   }
 
-  /** Returns empty if the release is not built. */
-  static Optional<ReleasedClient> connect(String[] urls, Duration timeout) {
-    if (LOADER == null) {
-      return Optional.empty();
-    }
+  static ReleasedClient connect(String[] urls, Duration timeout) {
     ClassLoader former = Thread.currentThread().getContextClassLoader();
     Thread.currentThread().setContextClassLoader(LOADER);
     try {
       Object options = call("ConnectOptions", null, "to", (Object) urls);
       options = call("ConnectOptions", options, "withRequestTimeout", timeout);
-      return Optional.of(new ReleasedClient(call("Metastore", null, "connect", options)));
+      return new ReleasedClient(call("Metastore", null, "connect", options));
     } finally {
       Thread.currentThread().setContextClassLoader(former);
     }
@@ -71,7 +64,8 @@ final class ReleasedClient implements AutoCloseable {
 
   private static ClassLoader loader() {
     List<URL> urls = new ArrayList<>();
-    try (DirectoryStream<Path> jars = Files.newDirectoryStream(JARS, "*.jar")) {
+    Path lib = Releases.require(Releases.PREVIOUS).resolve("lib");
+    try (DirectoryStream<Path> jars = Files.newDirectoryStream(lib, "*.jar")) {
       for (Path jar : jars) {
         if (!jar.getFileName().toString().startsWith("logback")) {
           urls.add(jar.toUri().toURL());

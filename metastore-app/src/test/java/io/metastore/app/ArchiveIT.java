@@ -2,6 +2,7 @@ package io.metastore.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.metastore.app.cluster.SmallDisk;
 import io.metastore.backup.archive.ArchiveSeries;
@@ -59,9 +60,10 @@ final class ArchiveIT {
   void whatWasWrittenBeforeAMistakeIsRestored() throws Exception {
     Path archive = temp.resolve("archive");
     Optional<SmallDisk> mounted = SmallDisk.mount(archive, DISK_MEGABYTES);
-    try {
-      List<String> wrapper = mounted.map(SmallDisk::wrapper).orElse(List.of());
-      Path files = mounted.map(SmallDisk::directory).orElse(archive);
+    assumeTrue(mounted.isPresent(), "a file system of its own needs root, and unshare and nsenter");
+    try (SmallDisk disk = mounted.orElseThrow()) {
+      List<String> wrapper = disk.wrapper();
+      Path files = disk.directory();
       int port = FreePorts.next();
       try (ServerProcess server = launch(wrapper, archive, port)) {
         put(server, "before the crash");
@@ -71,9 +73,7 @@ final class ArchiveIT {
       }
       Instant right;
       try (ServerProcess server = launch(wrapper, archive, port)) {
-        if (mounted.isPresent()) {
-          writeWhileFull(mounted.get(), server);
-        }
+        writeWhileFull(disk, server);
         put(server, "right");
         right = archived(files, Instant.now());
         put(server, "wrong");
@@ -84,8 +84,6 @@ final class ArchiveIT {
       assertEquals(0, verify.exitCode(), verify::toString);
       assertTrue(verify.output().contains(" to revision "), verify::toString);
       assertRestored(files, right);
-    } finally {
-      mounted.ifPresent(SmallDisk::close);
     }
   }
 

@@ -22,7 +22,7 @@ final class GatewayClientsIT {
       """
       import concurrent.futures, os, sys, unittest
 
-      port, excluded, *modules = sys.argv[1:]
+      port, *modules = sys.argv[1:]
       os.environ["TOOZ_TEST_ETCD_PORT"] = port
       os.environ["TOOZ_TEST_HTTP_URL"] = "http://127.0.0.1:" + port
       # Locks last longer than a process takes to start on a busy machine.
@@ -42,16 +42,11 @@ final class GatewayClientsIT {
           return [name + ": " + text for _, text in result.errors + result.failures]
 
       every = list(names(unittest.defaultTestLoader.loadTestsFromNames(modules)))
-      every = [name for name in every if not name.endswith(excluded)]
       # What the tests print goes to the standard error.
       with concurrent.futures.ProcessPoolExecutor(12, initializer=os.dup2, initargs=(2, 1)) as pool:
           failures = sum(pool.map(run, every), [])
       print("more than 10 tests" if len(every) > 10 else every, *failures)
       """;
-
-  /** Test of tooz that waits for half a minute, until a lease ends. */
-  private static final String LONG =
-      Boolean.getBoolean("metastore.it.long") ? "(none)" : "test_watch_join_group_disappear";
 
   @TempDir private static Path folder;
 
@@ -71,7 +66,6 @@ final class GatewayClientsIT {
   private static String run(String module, String... tests) throws Exception {
     List<String> arguments = new ArrayList<>();
     arguments.add(String.valueOf(server.port()));
-    arguments.add(LONG);
     arguments.addAll(List.of(tests));
     return Python.run(folder, module, module, RUNNER, arguments.toArray(String[]::new));
   }

@@ -1,5 +1,7 @@
 package io.metastore.app.extremes;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.metastore.app.SharedLibrary;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,10 +64,7 @@ final class Preemption {
 
   /** Makes the library in a folder, and returns the environment of a process that uses it. */
   static Map<String, String> environment(Path folder) throws IOException, InterruptedException {
-    if (!SharedLibrary.canCompile()) {
-      System.out.println("  races are rare without a C compiler (apt install gcc libc6-dev)");
-      return Map.of();
-    }
+    assumeTrue(SharedLibrary.canCompile(), "needs a C compiler (apt install gcc libc6-dev)");
     return Map.of("LD_PRELOAD", SharedLibrary.compile(folder, "preemption", SOURCE).toString());
   }
 

@@ -180,11 +180,10 @@ final class ExamplesIT {
   void embeddingProgramRunsOnADirectoryAndFindsWhatItLeft() throws Exception {
     assertEquals(JOBS, withoutLog(EMBEDDING.run(jobs.folder(), "example.Jobs data")));
     assertTrue(EMBEDDING.run(jobs.folder(), "example.Jobs data").contains("/jobs/1 exists"));
-    if (Runtime.version().feature() >= 25) {
-      EMBEDDING.run(jobs.folder(), "-XX:AOTCacheOutput=");
-      assertTrue(Files.exists(jobs.folder().resolve("jobs.aot")));
-      assertTrue(EMBEDDING.run(jobs.folder(), "-XX:AOTCache=").contains("/jobs/1 exists"));
-    }
+    assumeTrue(Runtime.version().feature() >= 25, "older runtimes have no start cache");
+    EMBEDDING.run(jobs.folder(), "-XX:AOTCacheOutput=");
+    assertTrue(Files.exists(jobs.folder().resolve("jobs.aot")));
+    assertTrue(EMBEDDING.run(jobs.folder(), "-XX:AOTCache=").contains("/jobs/1 exists"));
   }
 
   @Test

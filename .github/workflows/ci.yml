@@ -15,12 +15,28 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
+  groups:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - id: list
+        shell: bash
+        run: |
+          names=$(bash .ci/run --list | jq --raw-input --null-input --compact-output '[inputs]')
+          echo "names=$names" >>"$GITHUB_OUTPUT"
+
   ci:
-    name: tier ${{ matrix.tier }}
+    name: ${{ matrix.group }}
+    needs: groups
     strategy:
       fail-fast: false
       matrix:
-        tier: [1, 2]
+        group: ${{ fromJSON(needs.groups.outputs.names) }}
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     # The tests compare with Debian's etcd. They also mount disks and start containers, for which they need root.
@@ -53,14 +69,17 @@ jobs:
           path: |
             ~/.m2/repository
             ~/.cache/metastore
-          key: build-${{ matrix.tier }}-${{ hashFiles('pom.xml', 'tests/compatibility/releases.txt') }}
-          restore-keys: build-${{ matrix.tier }}-
-      # Each night all groups run, also those whose inputs have not changed, and the random tests get a new seed.
-      - run: bash .ci/run --tier=${{ matrix.tier }} ${{ github.event_name == 'schedule' && '--nightly' || '' }}
+          # One cache for all groups, because a cache for each would exceed GitHub's quota.
+          key: build-${{ hashFiles('pom.xml', 'tests/compatibility/releases.txt') }}
+          restore-keys: build-
+      # The job of the group essential is the plain run. Each night the random tests get a new seed.
+      - run: >-
+          bash .ci/run ${{ matrix.group != 'essential' && matrix.group || '' }}
+          ${{ github.event_name == 'schedule' && '--nightly' || '' }}
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
-          name: test-reports-${{ matrix.tier }}
+          name: test-reports-${{ matrix.group }}
           path: |
             target/ci
             target/verify.log

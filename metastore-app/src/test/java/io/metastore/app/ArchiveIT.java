@@ -17,12 +17,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Restore to a point in time by the script of the manual, after a crash and with a full archive.
  */
+@Tag("essential")
 final class ArchiveIT {
   private static final int DISK_MEGABYTES = 16;
 

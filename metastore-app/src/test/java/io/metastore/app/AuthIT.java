@@ -20,10 +20,12 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests of a cluster with users, which etcdctl creates. The clients are etcdctl and jetcd. */
+@Tag("essential")
 final class AuthIT {
   private static final long DEADLINE_SECONDS = 300;
 

@@ -21,12 +21,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests of three members in three processes with etcdctl. */
+@Tag("essential")
 final class ClusterIT {
   private static final Path ETCDCTL = Path.of("/usr/bin/etcdctl");
   private static final long DEADLINE_SECONDS = ServerProcess.DEADLINE_SECONDS;

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests of keys, watches and leases with etcdctl, beyond single commands. The expected output is
  * that of etcd 3.4.23. All tests share a server, so each uses keys of its own.
  */
+@Tag("essential")
 final class EtcdctlIT {
   private static final long DEADLINE_SECONDS = 300;
 

@@ -52,7 +52,7 @@ final class RollingUpgradeIT {
   @TempDir private Path temp;
 
   @Test
-  @Tag("operations")
+  @Tag("essential")
   void clusterRollsForwardAndBackUntilItIsFinalized() throws Exception {
     upgradeFrom(Releases.PREVIOUS, 5);
   }

@@ -37,6 +37,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
  * odd seeds RocksDB.
  */
 @Order(0)
+@Tag("essential")
 final class DifferentialIT {
   private static final int PROGRAMS = Sizes.of("metastore.differential.programs", 30, 150);
   private static final int STEPS = 200;

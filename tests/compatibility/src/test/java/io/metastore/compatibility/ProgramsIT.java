@@ -63,7 +63,6 @@ final class ProgramsIT {
     assertEnginePasses(Release.newest());
   }
 
-  /** Only the API and the contract kit take part, and both are inputs of the group. */
   @ParameterizedTest
   @MethodSource(OLDER)
   @Tag("examples")

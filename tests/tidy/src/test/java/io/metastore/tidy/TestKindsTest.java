@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +36,7 @@ class TestKindsTest {
 
   private static SourceTree tree;
 
-  /** The lines of {@code .ci/groups.txt}, each as the name of a group and its inputs. */
+  /** The lines of {@code .ci/groups.txt}, each as the name of a group and perhaps a module. */
   private static List<List<String>> groups;
 
   @BeforeAll
@@ -102,18 +101,26 @@ class TestKindsTest {
   }
 
   @Test
-  void everyInputOfTheSecondTierExists() {
-    List<String> missing =
-        groups.stream()
-            .flatMap(line -> line.stream().skip(1))
-            .filter(
-                input -> {
-                  String glob = "glob:" + input + "{,/**}";
-                  return tree.matching(FileSystems.getDefault().getPathMatcher(glob)::matches)
-                      .isEmpty();
-                })
+  void everyModuleWithTestsHasOneGroup() {
+    List<String> withTests =
+        tree.matching(file -> !file.startsWith("examples")).stream()
+            .map(Path::toString)
+            .filter(file -> file.matches(".*/src/test/java/.*(Test|IT)\\.java"))
+            .map(file -> file.replaceFirst("/src/test/java/.*", ""))
+            .distinct()
+            .sorted()
             .toList();
-    assertEquals(List.of(), missing, ".ci/groups.txt names files that do not exist");
+    List<String> listed =
+        groups.stream().filter(line -> line.size() == 2).map(List::getLast).sorted().toList();
+    assertEquals(withTests, listed, "each module with tests needs one line in .ci/groups.txt");
+  }
+
+  @Test
+  void noTestHasTwoGroups() {
+    assertEquals(
+        List.of(),
+        matching(integrationTests, finds("(?ms)^@Tag\\(.*^ *@Tag\\(")),
+        "a class with a tag has no further tag");
   }
 
   private static String pomOf(Path test) throws IOException {

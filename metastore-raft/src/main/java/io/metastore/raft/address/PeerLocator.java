@@ -1,5 +1,7 @@
 package io.metastore.raft.address;
 
+import static java.util.Objects.requireNonNull;
+
 import io.metastore.api.net.Urls;
 import io.metastore.core.message.AddressQuestion;
 import io.metastore.core.message.MemberAddress;
@@ -12,17 +14,19 @@ import io.metastore.raft.transport.Greeting;
 import io.metastore.raft.transport.Handshake;
 import io.metastore.raft.transport.LocalPeer;
 import io.metastore.raft.transport.PeerAddress;
+import io.metastore.raft.transport.PeerAnswers;
 import io.metastore.raft.transport.RequestKind;
 import io.metastore.raft.transport.SerialConnection;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -174,7 +178,8 @@ public final class PeerLocator {
 
   /** Asks the others for their addresses of this member, and announces none. Blocks. */
   public List<String> ownAddressesAtOthers() throws InterruptedException {
-    return askAt(knownAddresses(), question(""), START_TIMEOUT).stream()
+    return survey(question("").build(), START_TIMEOUT, /* further= */ false).stream()
+        .flatMap(PeerLocator::named)
         .filter(known -> known.getMember() == own.greeting().member())
         .map(MemberAddress::getAddress)
         .toList();
@@ -190,22 +195,13 @@ public final class PeerLocator {
     while (true) {
       TaskScope.pause(pause.toNanos());
       if (missed.getAsBoolean()) {
-        search();
+        PeerRequest question = question("").addAllPeerUrls(ownUrls()).build();
+        var unused = survey(question, timeout, /* further= */ true);
         pause = Collections.min(List.of(pause.plus(interval), PAUSE_MAX));
       } else {
         pause = interval;
       }
     }
-  }
-
-  private void search() throws InterruptedException {
-    PeerRequest.Builder question = question("").addAllPeerUrls(ownUrls());
-    List<String> known = knownAddresses().toList();
-    Stream<String> further =
-        askAt(known.stream(), question, timeout).stream()
-            .map(MemberAddress::getAddress)
-            .filter(address -> !known.contains(address));
-    var unused = askAt(further, question, timeout);
   }
 
   /**
@@ -221,12 +217,13 @@ public final class PeerLocator {
       return greets(own.greeting().member(), address);
     }
     // Each attempt of a witness waits for the connection, and then for the greeting.
-    List<PeerResponse> answers =
-        askAll(
-            witnesses,
-            question(address).build(),
-            timeout,
-            timeout.multipliedBy(2 * PROBE_ATTEMPTS + 1));
+    Duration answerMax = timeout.multipliedBy(2 * PROBE_ATTEMPTS + 1);
+    // Two witnesses may be listed at one address.
+    Map<String, PeerAddress> targets = new HashMap<>();
+    witnesses.forEach(to -> targets.put(MemberIds.hex(to.member()) + "@" + to, to));
+    PeerAnswers.Question<PeerResponse> probe =
+        to -> ask(requireNonNull(targets.get(to)), question(address).build(), timeout, answerMax);
+    var answers = PeerAnswers.gather(taskName(), targets.keySet(), probe).answers().values();
     if (answers.isEmpty()) {
       throw new IOException("no voter has tried the address " + address);
     }
@@ -250,59 +247,49 @@ public final class PeerLocator {
     return PeerRequest.newBuilder().setAddresses(AddressQuestion.newBuilder().setProbe(probe));
   }
 
-  /** Asks whichever members are at some addresses. Returns the addresses in their answers. */
-  private List<MemberAddress> askAt(
-      Stream<String> addresses, PeerRequest.Builder question, Duration max)
+  /** Asks whichever members are at the known addresses, and perhaps at those in their answers. */
+  private Collection<PeerResponse> survey(PeerRequest question, Duration max, boolean further)
       throws InterruptedException {
+    return PeerAnswers.gather(
+            taskName(),
+            elsewhere(knownAddresses()),
+            address -> ask(PeerAddress.anyMemberAt(address), question, max, max),
+            answer -> further ? elsewhere(named(answer).map(MemberAddress::getAddress)) : List.of())
+        .answers()
+        .values();
+  }
+
+  private String taskName() {
+    return MemberIds.hex(own.greeting().member()) + "/search";
+  }
+
+  private List<String> elsewhere(Stream<String> addresses) {
     List<String> here = own.routes().advertised().stream().map(PeerUrls::address).toList();
-    List<PeerAddress> targets =
-        addresses
-            .distinct()
-            .filter(at -> !here.contains(at))
-            .map(PeerAddress::anyMemberAt)
-            .toList();
-    return askAll(targets, question.build(), max, max).stream()
-        .flatMap(answer -> answer.getAddressesList().stream())
-        .filter(known -> isAddress(known.getAddress()))
-        .toList();
+    return addresses.filter(address -> !here.contains(address)).toList();
   }
 
-  private List<PeerResponse> askAll(
-      List<PeerAddress> targets, PeerRequest question, Duration connectMax, Duration answerMax)
-      throws InterruptedException {
-    List<PeerResponse> answers = new CopyOnWriteArrayList<>();
-    try (TaskScope scope = TaskScope.open(MemberIds.hex(own.greeting().member()) + "/search")) {
-      for (PeerAddress to : targets) {
-        scope.fork(
-            to.address(), () -> ask(to, question, connectMax, answerMax).ifPresent(answers::add));
-      }
-      scope.join();
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("the other members were not asked", e.getCause());
-    }
-    return answers;
+  private static Stream<MemberAddress> named(PeerResponse answer) {
+    return answer.getAddressesList().stream().filter(known -> isAddress(known.getAddress()));
   }
 
-  private Optional<PeerResponse> ask(
-      PeerAddress to, PeerRequest question, Duration connectMax, Duration answerMax) {
+  private PeerResponse ask(
+      PeerAddress to, PeerRequest question, Duration connectMax, Duration answerMax)
+      throws IOException {
     try (SerialConnection connection = new SerialConnection(to, own, connectMax, answerMax)) {
       // TLS is slow in a JVM that has just started.
       Greeting peer = connection.peer(own.tls().isPresent() ? timeout : Duration.ZERO);
       if (peer.equals(own.greeting())) {
         // This member by another name, or a second process with its id.
-        return Optional.of(
-            PeerResponse.newBuilder()
-                .addAddresses(
-                    MemberAddress.newBuilder().setMember(peer.member()).setAddress(to.address()))
-                .build());
+        var itself = MemberAddress.newBuilder().setMember(peer.member()).setAddress(to.address());
+        return PeerResponse.newBuilder().addAddresses(itself).build();
       }
       PeerResponse answer =
           PeerResponse.parseFrom(connection.ask(RequestKind.QUESTION, question.toByteArray()));
       heard(peer.member(), answer.getPeerUrlsList(), /* atOwnPort= */ false);
-      return answer.getError().isEmpty() ? Optional.of(answer) : Optional.empty();
-    } catch (IOException e) {
-      LOG.debug("no addresses from {}", to, e);
-      return Optional.empty();
+      if (!answer.getError().isEmpty()) {
+        throw new IOException(answer.getError());
+      }
+      return answer;
     }
   }
 }

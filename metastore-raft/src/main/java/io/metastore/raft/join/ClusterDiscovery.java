@@ -67,27 +67,11 @@ public final class ClusterDiscovery {
    */
   public DataDirectory.Identity identity() throws StartException, InterruptedException {
     return switch (options.cluster().entry().idSource()) {
-      case DERIVED -> RestoredCluster.identity(founder, probe);
-      case VERIFIED -> verifyFounder();
+      case DERIVED -> new FounderCheck(founder, probe).identity(/* strict= */ false);
+      case VERIFIED -> new FounderCheck(founder, probe).identity(/* strict= */ true);
       case LOOKED_UP -> MemberIdentity.lookUp(options, probe::ask);
       case REQUESTED -> requestJoin();
     };
-  }
-
-  private DataDirectory.Identity verifyFounder() throws StartException, InterruptedException {
-    List<String> foreign = new FounderCheck(founder, probe).foreign();
-    if (foreign.isEmpty()) {
-      return founder;
-    }
-    DataDirectory.Identity restored = RestoredCluster.identity(founder, probe);
-    if (restored.equals(founder)) {
-      throw new StartException(
-          ("member %s cannot found a cluster, because the members at %s are in a cluster"
-                  + " that was founded with other members or another token: to join it, use"
-                  + " Member.joining or Bootstrap.FoundOrJoin")
-              .formatted(founder.name(), foreign));
-    }
-    return restored;
   }
 
   private DataDirectory.Identity requestJoin() throws StartException, InterruptedException {
@@ -208,9 +192,8 @@ public final class ClusterDiscovery {
   /** Looks for the node's entry in the list of a member that knows no join requests. */
   private PeerResponse askEarlierRelease(String address) throws IOException {
     RunningCluster cluster = probe.ask(address, ClusterProbe.STEP_MAX);
-    for (Member member : cluster.members()) {
-      if (PeerUrls.address(member).equals(ownAddress())
-          && (member.getName().isEmpty() || member.getName().equals(founder.name()))) {
+    for (Member member : cluster.at(ownAddress())) {
+      if (member.getName().isEmpty() || member.getName().equals(founder.name())) {
         return PeerResponse.newBuilder().addMembers(member).build();
       }
     }
@@ -227,13 +210,6 @@ public final class ClusterDiscovery {
   private DataDirectory.Identity identityOf(long cluster, Member entry) {
     return mayFound && cluster == founder.clusterId() && entry.getID() == founder.memberId()
         ? founder
-        : new DataDirectory.Identity(
-            cluster,
-            entry.getID(),
-            founder.name(),
-            founder.storage(),
-            Map.of(),
-            entry.getIsLearner(),
-            entry.getMetastoreReplica());
+        : MemberIdentity.identity(cluster, entry, options);
   }
 }

@@ -56,16 +56,9 @@ public final class ClusterProbe {
    * @throws IOException if the member does not answer
    */
   public RunningCluster ask(String address, Duration timeout) throws IOException {
-    byte[] question =
-        PeerRequest.newBuilder()
-            .setMembers(PeerNothing.getDefaultInstance())
-            .setSupport(ClusterVersion.support(VersionRecord.getDefaultInstance()))
-            .setTimeoutMillis(timeout.toMillis())
-            .build()
-            .toByteArray();
-    try (SerialConnection connection =
-        new SerialConnection(PeerAddress.anyMemberAt(address), own, timeout, timeout)) {
-      PeerResponse answer = PeerClient.decode(connection.ask(RequestKind.QUESTION, question));
+    var question = PeerRequest.newBuilder().setMembers(PeerNothing.getDefaultInstance());
+    try (SerialConnection connection = connection(address, timeout)) {
+      PeerResponse answer = exchange(connection, question.setTimeoutMillis(timeout.toMillis()));
       return new RunningCluster(
           connection.peer().cluster(), answer.getMembersList(), answer.getPartial());
     } catch (MetastoreException e) {
@@ -82,15 +75,19 @@ public final class ClusterProbe {
   /** Sends a question on a connection of its own. Blocks. */
   public PeerResponse send(String address, PeerRequest.Builder question, Duration timeout)
       throws IOException {
-    byte[] request =
-        question
-            .setSupport(ClusterVersion.support(VersionRecord.getDefaultInstance()))
-            .build()
-            .toByteArray();
-    try (SerialConnection connection =
-        new SerialConnection(PeerAddress.anyMemberAt(address), own, timeout, timeout)) {
-      return PeerClient.decode(connection.ask(RequestKind.QUESTION, request));
+    try (SerialConnection connection = connection(address, timeout)) {
+      return exchange(connection, question);
     }
+  }
+
+  private SerialConnection connection(String address, Duration timeout) {
+    return new SerialConnection(PeerAddress.anyMemberAt(address), own, timeout, timeout);
+  }
+
+  private static PeerResponse exchange(SerialConnection to, PeerRequest.Builder question)
+      throws IOException {
+    question.setSupport(ClusterVersion.support(VersionRecord.getDefaultInstance()));
+    return PeerClient.decode(to.ask(RequestKind.QUESTION, question.build().toByteArray()));
   }
 
   /**

@@ -19,17 +19,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiPredicate;
 
 /** Reads, derives or looks up the identity of a starting member. Stateless. */
 public final class MemberIdentity {
   /** Client that asks a member of a running cluster; see {@code ClusterProbe}. */
   @FunctionalInterface
-  public interface Probe {
-    RunningCluster ask(String address, Duration timeout)
-        throws IOException, ExecutionException, TimeoutException, InterruptedException;
+  public interface Probe<T> {
+    T ask(String address, Duration timeout) throws IOException;
   }
 
   private MemberIdentity() {}
@@ -108,7 +105,7 @@ public final class MemberIdentity {
    *
    * @throws StartException if the cluster does not know this member
    */
-  public static DataDirectory.Identity lookUp(NodeOptions options, Probe probe)
+  public static DataDirectory.Identity lookUp(NodeOptions options, Probe<RunningCluster> probe)
       throws StartException, InterruptedException {
     Map<String, PeerPoll.Question<Optional<DataDirectory.Identity>>> others = new HashMap<>();
     options
@@ -140,11 +137,16 @@ public final class MemberIdentity {
 
   /** Asks a member for this node's identity; empty if its cluster does not have this node. */
   private static Optional<DataDirectory.Identity> knownTo(
-      List<URI> member, NodeOptions options, Probe probe, Duration patience)
-      throws IOException, ExecutionException, TimeoutException, InterruptedException {
+      List<URI> member, NodeOptions options, Probe<RunningCluster> probe, Duration patience)
+      throws IOException {
     RunningCluster cluster = probe.ask(PeerUrls.address(member), patience);
     if (cluster.partial()) {
-      return Optional.of(identity(cluster.id(), needed(cluster, options), options));
+      // A partial list may have only the address of a member.
+      List<Member> own = cluster.at(PeerUrls.address(options.member().advertisePeerUrls()));
+      if (own.isEmpty()) {
+        throw new IOException("it has no leader");
+      }
+      return Optional.of(identity(cluster.id(), own.getFirst(), options));
     }
     return among(cluster.members(), options).map(known -> identity(cluster.id(), known, options));
   }
@@ -171,17 +173,7 @@ public final class MemberIdentity {
     return members.stream().filter(member -> Urls.match(urls, PeerUrls.of(member), same)).toList();
   }
 
-  /** Finds this node in a partial list, which may have only the address of a member. */
-  private static Member needed(RunningCluster cluster, NodeOptions options) throws IOException {
-    String own = PeerUrls.address(options.member().advertisePeerUrls());
-    return cluster.members().stream()
-        .filter(member -> own.equals(PeerUrls.address(member)))
-        .findFirst()
-        .orElseThrow(() -> new IOException("it has no leader"));
-  }
-
-  private static DataDirectory.Identity identity(
-      long clusterId, Member known, NodeOptions options) {
+  static DataDirectory.Identity identity(long clusterId, Member known, NodeOptions options) {
     return new DataDirectory.Identity(
         clusterId,
         known.getID(),

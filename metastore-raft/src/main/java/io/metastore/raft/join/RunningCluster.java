@@ -1,6 +1,7 @@
 package io.metastore.raft.join;
 
 import io.metastore.core.message.Member;
+import io.metastore.raft.options.PeerUrls;
 import java.util.List;
 
 /**
@@ -12,5 +13,13 @@ import java.util.List;
 public record RunningCluster(long id, List<Member> members, boolean partial) {
   public RunningCluster {
     members = List.copyOf(members);
+  }
+
+  boolean has(long id) {
+    return members.stream().anyMatch(member -> member.getID() == id);
+  }
+
+  List<Member> at(String address) {
+    return members.stream().filter(member -> PeerUrls.address(member).equals(address)).toList();
   }
 }

@@ -72,7 +72,8 @@ final class MemberIdentityTest {
     Map<String, List<URI>> cluster =
         Map.of("first", List.of(URI.create("http://127.0.0.1:1")), "new", List.of(listed));
     NodeOptions options = options("new", advertised, ClusterOptions.ofRunning(cluster, "token"));
-    MemberIdentity.Probe probe = (address, timeout) -> new RunningCluster(7, MEMBERS, false);
+    MemberIdentity.Probe<RunningCluster> probe =
+        (address, timeout) -> new RunningCluster(7, MEMBERS, false);
     if (id == 0) {
       assertThrows(StartException.class, () -> MemberIdentity.lookUp(options, probe));
     } else {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Founder 1 has lost its directory. The address of each founder is its id. */
 @Timeout(60)
-class RestoredClusterTest {
+class FounderCheckTest {
   private static final long DERIVED = 10;
   private static final long RESTORED = 20;
   private static final DataDirectory.Identity OWN =
@@ -24,8 +24,8 @@ class RestoredClusterTest {
   @Test
   void founderThatWasDownAtTheStartIsAskedWhenItReturns() throws Exception {
     AtomicInteger calls = new AtomicInteger();
-    RestoredCluster search =
-        new RestoredCluster(
+    FounderCheck search =
+        new FounderCheck(
             OWN,
             (address, timeout) -> {
               if (address.equals("2") && calls.incrementAndGet() < 3) {
@@ -40,27 +40,27 @@ class RestoredClusterTest {
               return restored(true, 1);
             });
 
-    assertEquals(RESTORED, search.search().clusterId());
+    assertEquals(RESTORED, search.identity(false).clusterId());
   }
 
   @Test
   void partialListWithoutThisMemberDecidesNothing() throws Exception {
     AtomicInteger calls = new AtomicInteger();
-    RestoredCluster search =
-        new RestoredCluster(
+    FounderCheck search =
+        new FounderCheck(
             OWN,
             (address, timeout) -> greeting(RESTORED, address),
             (address, timeout) ->
                 calls.incrementAndGet() <= 4 ? restored(true, 3) : restored(false, 1, 2, 3));
 
-    assertEquals(RESTORED, search.search().clusterId());
+    assertEquals(RESTORED, search.identity(false).clusterId());
   }
 
   @Test
   void founderThatHasNoDataEitherIsNotAsked() throws Exception {
     AtomicInteger calls = new AtomicInteger();
-    RestoredCluster search =
-        new RestoredCluster(
+    FounderCheck search =
+        new FounderCheck(
             OWN,
             (address, timeout) -> greeting(address.equals("2") ? DERIVED : RESTORED, address),
             (address, timeout) -> {
@@ -73,18 +73,18 @@ class RestoredClusterTest {
               return restored(false, 1, 2, 3);
             });
 
-    assertEquals(RESTORED, search.search().clusterId());
+    assertEquals(RESTORED, search.identity(false).clusterId());
   }
 
   @Test
   void clusterWithoutThisMemberIsNotJoined() throws Exception {
-    RestoredCluster search =
-        new RestoredCluster(
+    FounderCheck search =
+        new FounderCheck(
             OWN,
             (address, timeout) -> greeting(RESTORED, address),
             (address, timeout) -> restored(false, 2, 3));
 
-    assertEquals(OWN, search.search());
+    assertEquals(OWN, search.identity(false));
   }
 
   private static Greeting greeting(long cluster, String address) {

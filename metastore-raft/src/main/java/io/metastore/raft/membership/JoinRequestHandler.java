@@ -9,7 +9,6 @@ import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.member.MemberTable;
 import io.metastore.core.message.Enrolment;
 import io.metastore.core.message.Member;
-import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.message.MemberCommand;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
@@ -35,7 +34,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,6 +51,8 @@ import org.slf4j.LoggerFactory;
  * <p>A replica differs (ADR 73). It replaces each stopped replica that has only its name or only
  * its URL. It also takes the place of a learner that was added with its URL and has not started.
  *
+ * <p>An instance of automatic membership brings its own id, and is always a new member (ADR 80).
+ *
  * <p>Thread-safe. Each answer is made by a task of its own, so {@link #answer} does not block.
  */
 final class JoinRequestHandler {
@@ -68,7 +68,6 @@ final class JoinRequestHandler {
   private static final String ADD_FIRST = "add this member first, by addLearner or `member add`";
 
   private final NodeOptions options;
-  private final MemberFacade facade;
   private final NewMemberHandler newMembers;
   private final BooleanSupplier authenticates;
   private final IntSupplier version;
@@ -91,7 +90,6 @@ final class JoinRequestHandler {
       ClusterProbe probe,
       TaskScope scope) {
     this.options = options;
-    this.facade = newMembers.facade();
     this.newMembers = newMembers;
     this.authenticates = authenticates;
     this.version = version;
@@ -152,28 +150,74 @@ final class JoinRequestHandler {
         return e instanceof InterruptedIOException ? retryLater(reason) : refusal(reason);
       }
     }
-    PeerResponse.Builder list;
     try {
-      list = await(newMembers.members(request, STEP_MAX));
+      PeerResponse.Builder list = await(newMembers.members(request, STEP_MAX));
+      return place(node, address, list.getMembersList(), list.getPartial());
     } catch (ExecutionException | TimeoutException e) {
       return unknown("it has no leader");
     }
+  }
+
+  /** Finds the node's entry among the members, or the changes that make one. */
+  private PeerResponse.Builder place(
+      Enrolment node, String address, List<Member> members, boolean partial)
+      throws InterruptedException {
+    Member.Builder entry = Member.newBuilder().setIsLearner(true);
     if (node.getInstance() && node.getListener() != 0) {
-      return placeInstance(node, list.getMembersList());
+      long id = node.getListener();
+      String url = node.getPeerUrls(0);
+      // A stopped member may have the URL; see PeerUrlUpdate.
+      boolean taken = members.stream().anyMatch(member -> member.getPeerURLsList().contains(url));
+      entry.setID(id).setName(node.getName());
+      entry.addPeerURLs(taken ? url + "#" + MemberIds.hex(id) : url);
+      // If it was added and removed meanwhile, it learns that after its start, and takes a new id.
+      boolean listed = members.stream().anyMatch(member -> member.getID() == id);
+      return listed || newMembers.list().isRemovedFromTable(id)
+          ? accepted(entry.build())
+          : enrol(node, entry.build(), /* invited= */ false, List.of());
     }
-    if (node.getReplica()) {
-      return list.getPartial()
-          ? unknown("it has no leader")
-          : placeReplica(node, address, list.getMembersList());
+    boolean replica = node.getReplica();
+    for (Member member : members) {
+      boolean sameReplica = member.getMetastoreReplica() && member.getName().equals(node.getName());
+      if (PeerUrls.address(member).equals(address) && (!replica || (sameReplica && !partial))) {
+        return existing(node, member);
+      }
     }
-    Optional<Member> entry =
-        list.getMembersList().stream()
-            .filter(member -> PeerUrls.address(member).equals(address))
-            .findFirst();
-    if (entry.isPresent()) {
-      return existing(node, entry.get());
+    if (partial) {
+      return unknown("it has no leader");
     }
-    return list.getPartial() ? unknown("it has no leader") : add(node, list.getMembersList());
+    if (replica && version.getAsInt() < ClusterVersion.V5.number()) {
+      return refusal(
+          "its cluster version has no replicas; upgrade all members, and run `metastore upgrade finalize`");
+    }
+    List<String> urls = node.getPeerUrlsList();
+    long seconds = System.currentTimeMillis() / 1000;
+    entry.setID(MemberIds.addedMemberId(MemberChecks.urls(urls), seconds)).addAllPeerURLs(urls);
+    // Another learner has no name until it has started.
+    entry.setMetastoreReplica(replica).setName(replica ? node.getName() : "");
+    boolean invited = false;
+    List<Member> replaced = new ArrayList<>();
+    for (Member member : members) {
+      boolean sameUrl = PeerUrls.address(member).equals(address);
+      if (!sameUrl && !member.getName().equals(node.getName())) {
+        continue;
+      }
+      if (!replica) {
+        return refusal(
+            "the name %s belongs to the member at %s; remove that one, or choose another name"
+                .formatted(node.getName(), member.getPeerURLsList()));
+      } else if (member.getMetastoreReplica()) {
+        replaced.add(member);
+      } else if (sameUrl && member.getIsLearner() && member.getName().isEmpty()) {
+        entry.setID(member.getID());
+        invited = true;
+      } else {
+        return refusal(
+            "the %s belongs to member %s, which is no replica; remove that member, or choose another one"
+                .formatted(sameUrl ? "peer URL" : "name", MemberIds.hex(member.getID())));
+      }
+    }
+    return enrol(node, entry.build(), invited, replaced);
   }
 
   private PeerResponse.Builder existing(Enrolment node, Member entry) {
@@ -200,85 +244,16 @@ final class JoinRequestHandler {
     }
   }
 
-  private PeerResponse.Builder add(Enrolment node, List<Member> members)
+  /**
+   * Removes the replicas that a node replaces, and lists the node.
+   *
+   * @param invited true if an operator has added a learner with the entry's id
+   */
+  private PeerResponse.Builder enrol(
+      Enrolment node, Member entry, boolean invited, List<Member> replaced)
       throws InterruptedException {
-    for (Member member : members) {
-      if (member.getName().equals(node.getName())) {
-        return refusal(
-            "the name %s belongs to the member at %s; remove that one, or choose another name"
-                .formatted(node.getName(), member.getPeerURLsList()));
-      }
-    }
     Optional<PeerResponse.Builder> forbidden = whyNoChange();
-    if (forbidden.isPresent()) {
-      return forbidden.get();
-    }
-    if (node.getListener() == 0) {
-      return listen();
-    }
-    MemberAddRequest add =
-        MemberAddRequest.newBuilder()
-            .addAllPeerURLs(node.getPeerUrlsList())
-            .setIsLearner(true)
-            .build();
-    try {
-      return accepted(await(facade.memberAdd(add, STEP_MAX)).getMember());
-    } catch (ExecutionException e) {
-      return retryLater(reason(e.getCause() instanceof MetastoreException why ? why : e, members));
-    } catch (TimeoutException e) {
-      return retryLater("the change of the members has timed out");
-    }
-  }
-
-  /** Adds an instance as a learner. A stopped member may have its URL; see PeerUrlUpdate. */
-  private PeerResponse.Builder placeInstance(Enrolment node, List<Member> members)
-      throws InterruptedException {
-    String url = node.getPeerUrls(0);
-    boolean taken = members.stream().anyMatch(member -> member.getPeerURLsList().contains(url));
-    Member learner =
-        Member.newBuilder()
-            .setID(node.getListener())
-            .setName(node.getName())
-            .addPeerURLs(taken ? url + "#" + MemberIds.hex(node.getListener()) : url)
-            .setIsLearner(true)
-            .build();
-    // If it was added and removed meanwhile, it learns that after its start, and takes a new id.
-    if (members.stream().anyMatch(member -> member.getID() == learner.getID())
-        || newMembers.list().isRemovedFromTable(learner.getID())) {
-      return accepted(learner);
-    }
-    Optional<PeerResponse.Builder> forbidden = whyNoChange();
-    return forbidden.isPresent()
-        ? forbidden.get()
-        : replace(List.of(), learner, /* listed= */ false);
-  }
-
-  private PeerResponse.Builder placeReplica(Enrolment node, String address, List<Member> members)
-      throws InterruptedException {
-    if (version.getAsInt() < ClusterVersion.V5.number()) {
-      return refusal(
-          "its cluster version has no replicas; upgrade all members, and run `metastore upgrade finalize`");
-    }
-    Member invited = null;
-    List<Member> replaced = new ArrayList<>();
-    for (Member member : members) {
-      boolean sameUrl = PeerUrls.address(member).equals(address);
-      boolean sameName = member.getName().equals(node.getName());
-      if (member.getMetastoreReplica() && sameUrl && sameName) {
-        return existing(node, member);
-      }
-      if (member.getMetastoreReplica() && (sameUrl || sameName)) {
-        replaced.add(member);
-      } else if (sameUrl && member.getIsLearner() && member.getName().isEmpty()) {
-        invited = member;
-      } else if (sameUrl || sameName) {
-        return refusal(
-            "the %s belongs to member %s, which is no replica; remove that member, or choose another one"
-                .formatted(sameUrl ? "peer URL" : "name", MemberIds.hex(member.getID())));
-      }
-    }
-    Optional<PeerResponse.Builder> forbidden = whyNoChange();
-    if (forbidden.isPresent() && (invited == null || !replaced.isEmpty())) {
+    if (forbidden.isPresent() && (!invited || !replaced.isEmpty())) {
       return forbidden.get();
     }
     if (node.getListener() == 0) {
@@ -290,49 +265,20 @@ final class JoinRequestHandler {
             "replica " + earlier.getName() + " still runs at " + earlier.getPeerURLs(0));
       }
     }
-    return addReplica(node, invited, replaced);
-  }
-
-  /**
-   * Removes the replicas that a node replaces, and makes the node a replica.
-   *
-   * @param invited learner that was added for the node; null for none
-   */
-  private PeerResponse.Builder addReplica(
-      Enrolment node, @Nullable Member invited, List<Member> replaced) throws InterruptedException {
-    long newId =
-        MemberIds.addedMemberId(
-            MemberChecks.urls(node.getPeerUrlsList()), System.currentTimeMillis() / 1000);
-    Member replica =
-        Member.newBuilder()
-            .setID(invited == null ? newId : invited.getID())
-            .setName(node.getName())
-            .addAllPeerURLs(node.getPeerUrlsList())
-            .setIsLearner(true)
-            .setMetastoreReplica(true)
-            .build();
-    return replace(replaced, replica, invited != null);
-  }
-
-  private PeerResponse.Builder replace(List<Member> replaced, Member entry, boolean listed)
-      throws InterruptedException {
     try {
       for (Member earlier : replaced) {
-        var unused =
-            await(facade.change(MemberCommand.newBuilder().setRemove(earlier.getID()), STEP_MAX));
+        var removal = MemberCommand.newBuilder().setRemove(earlier.getID());
+        var unused = await(newMembers.facade().change(removal, STEP_MAX));
       }
-      MemberCommand.Builder command =
-          listed
-              ? MemberCommand.newBuilder().setPublish(entry)
-              : MemberCommand.newBuilder().setAdd(entry);
-      return await(facade.change(command, STEP_MAX)).stream()
+      MemberCommand.Builder command = MemberCommand.newBuilder();
+      command = invited ? command.setPublish(entry) : command.setAdd(entry);
+      return await(newMembers.facade().change(command, STEP_MAX)).stream()
           .filter(member -> member.getID() == entry.getID())
           .findFirst()
           .map(JoinRequestHandler::accepted)
           .orElseThrow();
     } catch (ExecutionException e) {
-      return retryLater(
-          reason(e.getCause() instanceof MetastoreException why ? why : e, List.of()));
+      return retryLater(reason(e.getCause() instanceof MetastoreException why ? why : e));
     } catch (TimeoutException e) {
       return retryLater("the change of the members has timed out");
     }
@@ -357,12 +303,12 @@ final class JoinRequestHandler {
     return Optional.empty();
   }
 
-  private static String reason(Exception failure, List<Member> members) {
+  private String reason(Exception failure) {
     ErrorCode code = failure instanceof MetastoreException known ? known.code() : ErrorCode.OTHER;
     return switch (code) {
       case TOO_MANY_LEARNERS ->
           "another learner must be promoted or removed first: "
-              + members.stream()
+              + newMembers.list().table().stream()
                   .filter(MemberTable::awaitsPromotion)
                   .map(learner -> MemberIds.hex(learner.getID()) + " at " + learner.getPeerURLs(0))
                   .toList();

@@ -18,15 +18,18 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
+import java.net.SocketAddress;
 import java.net.URI;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,7 +81,7 @@ public final class InstanceAddress {
         new MemberOptions(
             name,
             given.dataDirectory(),
-            List.of(settings.peerListen().orElseGet(() -> socket(at))),
+            sockets(settings.peerListen().orElseGet(() -> socket(at)), settings, Resolver.SYSTEM),
             List.of(url),
             given.advertiseClientUrls(),
             given.peerTls(),
@@ -102,6 +105,63 @@ public final class InstanceAddress {
         base.metrics());
   }
 
+  /**
+   * Returns the addresses to listen on. Debian maps a machine's own name to 127.0.1.1, while other
+   * machines know that name by an address in the network. So an instance with such a name also
+   * listens on the addresses from which it reaches the other listed machines.
+   */
+  static List<SocketAddress> sockets(
+      InetSocketAddress listen, AutoCluster settings, Resolver resolver) {
+    if (listen.isUnresolved() || !listen.getAddress().isLoopbackAddress()) {
+      return List.of(listen);
+    }
+    Set<SocketAddress> sockets = new LinkedHashSet<>(List.of(listen));
+    String host = listen.getHostString();
+    for (String text : isMachineName(host) ? settings.addresses() : List.<String>of()) {
+      HostPort other = HostPort.of(PeerUrls.url(text));
+      for (InetAddress ip : other.addresses(resolver)) {
+        if (!ip.isLoopbackAddress()) {
+          try {
+            InetAddress source = source(new InetSocketAddress(ip, other.port()));
+            var outer = new InetSocketAddress(source, listen.getPort());
+            PortCheck.requireFree(outer);
+            sockets.add(outer);
+          } catch (IOException e) {
+            LOG.debug("no free address leads to {}", ip, e);
+          }
+        }
+      }
+    }
+    if (sockets.size() > 1) {
+      LogLine.info(LOG)
+          .addKeyValue("addresses", sockets)
+          .log(
+              "the host name is a loopback address here, so this instance also listens in the network");
+    } else if (isMachineName(host)
+        || sharedName(settings).filter(InstanceAddress::isMachineName).isPresent()) {
+      LogLine.warn(LOG)
+          .addKeyValue("address", listen)
+          .log(
+              "this instance listens only on a loopback address, which other machines cannot reach:"
+                  + " give its host name the machine's IP address in /etc/hosts, or set the peer URL"
+                  + " and the address to listen on");
+    }
+    return List.copyOf(sockets);
+  }
+
+  private static boolean isMachineName(String host) {
+    return !new HostPort(host, 0).isIpAddress()
+        && !host.matches("(?i)(.*[.-])?localhost[46]?(\\..*)?");
+  }
+
+  /** Returns the address from which this machine reaches another one. Sends nothing. */
+  private static InetAddress source(InetSocketAddress target) throws IOException {
+    try (DatagramSocket route = new DatagramSocket()) {
+      route.connect(target);
+      return route.getLocalAddress();
+    }
+  }
+
   private static String newName(HostPort at) {
     String host = Objects.requireNonNullElse(System.getenv("HOSTNAME"), at.host());
     return host + "-" + HexFormat.of().toHexDigits(new SecureRandom().nextInt());
@@ -119,10 +179,7 @@ public final class InstanceAddress {
         }
       }
       if (local.isEmpty()) {
-        try (DatagramSocket route = new DatagramSocket()) {
-          route.connect(socket(all.getFirst())); // sends nothing
-          return new HostPort(route.getLocalAddress().getHostAddress(), all.getFirst().port());
-        }
+        return new HostPort(source(socket(all.getFirst())).getHostAddress(), all.getFirst().port());
       }
       return reserve(local, closing);
     } catch (IOException e) {
@@ -186,7 +243,11 @@ public final class InstanceAddress {
     List<HostPort> all = new ArrayList<>();
     for (String text : settings.addresses()) {
       HostPort listed = HostPort.of(PeerUrls.url(text));
-      List<InetAddress> found = listed.addresses(resolver);
+      List<InetAddress> found = new ArrayList<>(listed.addresses(resolver));
+      // A hosts file may add a loopback address to the real address of the machine's own name.
+      if (found.stream().anyMatch(ip -> !ip.isLoopbackAddress() && !ip.isLinkLocalAddress())) {
+        found.removeIf(InetAddress::isLoopbackAddress);
+      }
       // With IPv4 and IPv6, each instance is there twice.
       List<InetAddress> ips =
           found.stream()

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -50,7 +51,10 @@ final class ClusterSettings {
               "replace-after-seconds",
               "peer-url",
               "listen-address",
-              "recovery-code")
+              "recovery-code",
+              "join-only",
+              "zone",
+              "node")
           .map(AUTO::concat)
           .toList();
   private static final List<String> EMBEDDED = List.of("directory", "storage");
@@ -78,16 +82,29 @@ final class ClusterSettings {
         }
       }
     }
+    boolean namesAddresses = values.containsKey(AUTO + "addresses");
     values.values().removeIf(String::isEmpty);
-    String enabled = values.getOrDefault(AUTO + "enabled", "true").strip();
-    if (enabled.equalsIgnoreCase("false")) {
+    if (!bool(AUTO + "enabled", true)) {
       AUTOMATIC.forEach(values::remove);
       if (!hasAny(REMOTE) && !hasAny(MEMBER)) {
         // A store that runs alone has no port.
         TLS.forEach(values::remove);
       }
-    } else if (!enabled.equalsIgnoreCase("true")) {
-      throw wrong(AUTO + "enabled", "must be true or false: " + enabled);
+    } else if (!namesAddresses && !hasAny(REMOTE) && !hasAny(MEMBER)) {
+      Stream.of(sources).forEach(source -> source.forEach(ClusterSettings::refuseStrayAddresses));
+      System.getenv().forEach(ClusterSettings::refuseStrayAddresses);
+    }
+  }
+
+  /** Refuses addresses with a wrong prefix, with which each instance would run alone. */
+  private static void refuseStrayAddresses(Object name, Object value) {
+    String letters = name.toString().toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "");
+    if (letters.matches(".*(metastoreautocluster|autoclusteraddresses)")
+        && value.toString().matches("(?s).*:\\d.*")) {
+      throw wrong(
+          AUTO + "addresses",
+          "is not set, but %s is. Correct the name, or set %senabled=false"
+              .formatted(name, PREFIX + AUTO));
     }
   }
 
@@ -170,7 +187,7 @@ final class ClusterSettings {
     return EmbeddedSetup.of(hasAny(MEMBER) || hasAny(TLS) ? options.asMember(member()) : options);
   }
 
-  private AutoCluster automatic() {
+  AutoCluster automatic() {
     String token = required(AUTO + "token");
     if (token.isBlank()) {
       throw wrong(AUTO + "token", "is blank");
@@ -182,7 +199,10 @@ final class ClusterSettings {
     made = with(made, "recovery-code", AutoCluster::withRecoveryCode);
     made = with(made, "peer-url", (old, text) -> old.withPeerUrl(URI.create(text)));
     made = with(made, "listen-address", (old, text) -> old.withPeerListen(address(text)));
+    made = with(made, "zone", AutoCluster::withZone);
+    made = with(made, "node", AutoCluster::withNode);
     return made.withStartTimeout(joinTimeout())
+        .withJoinOnly(bool(AUTO + "join-only", false))
         .withReplaceAfter(seconds(AUTO + "replace-after-seconds", made.replaceAfter()));
   }
 
@@ -255,6 +275,14 @@ final class ClusterSettings {
       throw wrong(name, "needs URLs such as http://host:2379: " + text);
     }
     return URI.create(text.strip());
+  }
+
+  private boolean bool(String name, boolean otherwise) {
+    String text = values.getOrDefault(name, String.valueOf(otherwise)).strip();
+    if (!text.matches("(?i)true|false")) {
+      throw wrong(name, "must be true or false: " + text);
+    }
+    return Boolean.parseBoolean(text);
   }
 
   private Duration seconds(String name, Duration otherwise) {

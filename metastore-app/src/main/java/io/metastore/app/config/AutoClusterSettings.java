@@ -58,8 +58,33 @@ final class AutoClusterSettings {
           Parsers.text(),
           "Code from the log that recovers a cluster whose majority is lost for good.");
 
+  static final Setting<Boolean> JOIN_ONLY =
+      new Setting<>(
+          "auto-cluster-join-only",
+          CLUSTER,
+          Setting.BOOLEAN,
+          "false",
+          Parsers.bool(),
+          "Never found a cluster: with an empty data directory, wait for a cluster to join.");
+  private static final Setting<String> ZONE =
+      new Setting<>(
+          "auto-cluster-zone",
+          CLUSTER,
+          "name",
+          "",
+          String::strip,
+          "Zone in which this instance runs. The voters are spread over the zones.");
+  private static final Setting<String> NODE =
+      new Setting<>(
+          "auto-cluster-node",
+          CLUSTER,
+          "name",
+          "",
+          String::strip,
+          "Machine on which this instance runs. The voters are spread over the zones, and then over the machines.");
+
   static final List<Setting<?>> ALL =
-      List.of(ADDRESSES, FOUNDERS, VOTERS, REPLACE_AFTER, RECOVERY_CODE);
+      List.of(ADDRESSES, FOUNDERS, VOTERS, REPLACE_AFTER, RECOVERY_CODE, JOIN_ONLY, ZONE, NODE);
 
   private AutoClusterSettings() {}
 
@@ -90,6 +115,9 @@ final class AutoClusterSettings {
     AutoCluster cluster =
         checked(found, ADDRESSES, text -> AutoCluster.of(token, List.of(text.split(",", -1))))
             .withFounders(found.get(FOUNDERS))
+            .withJoinOnly(found.get(JOIN_ONLY))
+            .withZone(found.get(ZONE))
+            .withNode(found.get(NODE))
             .withReplaceAfter(found.get(REPLACE_AFTER));
     cluster = checked(found, VOTERS, cluster::withVoters);
     if (found.present(RECOVERY_CODE)) {

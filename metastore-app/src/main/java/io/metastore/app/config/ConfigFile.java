@@ -39,9 +39,15 @@ final class ConfigFile {
 
   private static final BigInteger NANOS_PER_MILLI = BigInteger.valueOf(1_000_000);
 
+  /**
+   * Enough for the items of {@code metastore.auto-cluster.addresses}. An alias can make a cycle.
+   */
+  private static final int DEPTH_MAX = 3;
+
   private final String file;
   private final YamlDocument document;
   private final Map<String, Value> values = new HashMap<>();
+  private final Map<String, String> typed = new HashMap<>();
   private final Map<String, Entry> unknown = new LinkedHashMap<>();
   private final List<String> warnings = new ArrayList<>();
 
@@ -92,7 +98,26 @@ final class ConfigFile {
     return List.copyOf(warnings);
   }
 
+  /** Returns the text of each key, also of unknown and empty ones. Dots join nested keys. */
+  Map<String, String> typed() {
+    return Map.copyOf(typed);
+  }
+
+  private void addTyped(String key, Node value, int depth) {
+    typed.merge(key, value instanceof ScalarNode scalar ? scalar.getValue() : "", String::concat);
+    if (depth < DEPTH_MAX && value instanceof SequenceNode list) {
+      list.getValue().forEach(item -> addTyped(key, item, depth + 1));
+    } else if (depth < DEPTH_MAX && value instanceof MappingNode mapping) {
+      for (NodeTuple pair : mapping.getValue()) {
+        if (pair.getKeyNode() instanceof ScalarNode inner) {
+          addTyped(key + "." + inner.getValue(), pair.getValueNode(), depth + 1);
+        }
+      }
+    }
+  }
+
   private void add(String flag, Entry entry) throws ConfigException {
+    addTyped(entry.key(), entry.value(), 0);
     Optional<Setting<?>> setting = Settings.named(flag);
     Optional<String> name = setting.<String>map(Setting::name).or(() -> EtcdFlags.canonical(flag));
     if (name.isEmpty()) {

@@ -44,6 +44,7 @@ final class FileKeys {
           Settings.DATA_DIR,
           Settings.INITIAL_CLUSTER,
           Settings.INITIAL_CLUSTER_STATE,
+          AutoClusterSettings.JOIN_ONLY,
           DiscoverySettings.DISCOVERY_SRV,
           HttpSettings.HOST_WHITELIST,
           HttpSettings.CORS);

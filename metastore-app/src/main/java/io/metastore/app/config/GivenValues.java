@@ -26,7 +26,12 @@ final class GivenValues {
    * Settings whose default may be another member, or another cluster, than the one that is meant.
    */
   private static final List<Setting<?>> NOT_EMPTY_AS_A_RULE =
-      List.of(Settings.NAME, Settings.DATA_DIR, Settings.INITIAL_CLUSTER, Settings.CONFIG_FILE);
+      List.of(
+          Settings.NAME,
+          Settings.DATA_DIR,
+          Settings.INITIAL_CLUSTER,
+          AutoClusterSettings.ADDRESSES,
+          Settings.CONFIG_FILE);
 
   /** Labels of the settings that are whole numbers. */
   private static final Set<String> NUMBERS =

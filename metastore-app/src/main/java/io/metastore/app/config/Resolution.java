@@ -32,9 +32,11 @@ final class Resolution {
   record IgnoredFlags(List<String> ignored, List<String> warnings) {}
 
   private final Map<String, Value> values;
+  private final Map<String, String> typed;
   private final List<String> warnings;
 
-  private Resolution(Map<String, Value> values, List<String> warnings) {
+  private Resolution(Map<String, Value> values, Map<String, String> typed, List<String> warnings) {
+    this.typed = Map.copyOf(typed);
     this.values = values;
     this.warnings = List.copyOf(warnings);
   }
@@ -57,10 +59,14 @@ final class Resolution {
     Map<String, Value> given = given(flags, environment);
     Map<String, Value> inFile = new TreeMap<>();
     List<String> warnings = new ArrayList<>();
+    Map<String, String> typed = new HashMap<>(environment);
+    typed.keySet().removeIf(name -> !name.matches("(?i)(metastore|etcd).*") || isOfService(name));
+    flags.forEach((name, texts) -> texts.forEach(text -> typed.put("--" + name, text)));
     Value path = given.get(Settings.CONFIG_FILE.name());
     if (path != null && !path.text().isEmpty()) {
       ConfigFile file = ConfigFile.read(path, parse(Settings.CONFIG_FILE, path));
       inFile.putAll(file.values());
+      typed.putAll(file.typed());
       warnings.addAll(file.warnings());
       if (dialect == Dialect.ETCD) {
         Map<String, Value> kept = given(Map.of(), ownVariables(environment));
@@ -92,7 +98,7 @@ final class Resolution {
         });
     inFile.forEach((name, value) -> values.put(name, meanings.interpret(name, value, true)));
     warnings.addAll(meanings.warnings());
-    return new Resolution(values, warnings);
+    return new Resolution(values, typed, warnings);
   }
 
   private static Map<String, String> ownVariables(Map<String, String> environment) {
@@ -130,7 +136,7 @@ final class Resolution {
 
   /** Returns the default of each setting. */
   static Resolution ofDefaults() {
-    return new Resolution(defaults(Dialect.METASTORE), List.of());
+    return new Resolution(defaults(Dialect.METASTORE), Map.of(), List.of());
   }
 
   private static Map<String, Value> defaults(Dialect dialect) {
@@ -228,14 +234,22 @@ final class Resolution {
       // Without the prefix, which would make all variables similar.
       String name = variable.substring(prefix.length());
       boolean launcher = variable.matches("METASTORE_(JAVA|CONTEXT).*|.*_HOME");
-      boolean service = variable.contains("_SERVICE_") || variable.contains("_PORT");
-      if (!prefix.isEmpty() && !launcher && !service && !known.contains(name)) {
+      if (!prefix.isEmpty() && !launcher && !isOfService(variable) && !known.contains(name)) {
         String hint =
             Nearest.to(name, known).map(n -> ", did you mean " + prefix + n + "?").orElse("");
         unknown.add(variable + hint);
       }
     }
     return unknown;
+  }
+
+  private static boolean isOfService(String variable) {
+    return variable.contains("_SERVICE_") || variable.contains("_PORT");
+  }
+
+  /** Returns all flags, variables and keys with their texts, also those that have no effect. */
+  Map<String, String> typed() {
+    return typed;
   }
 
   /** Returns each setting with its value as the operator wrote them, by the setting's name. */

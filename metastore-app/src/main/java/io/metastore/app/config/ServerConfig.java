@@ -132,14 +132,16 @@ public record ServerConfig(
   private static final String DEFAULT = " (default)";
   private static final int HEARTBEATS_PER_ELECTION_MIN = 5;
 
-  /** Finds and checks every setting in MetaStore's own dialect. */
+  /**
+   * Finds and checks every setting in MetaStore's own dialect, for a command that does not serve.
+   */
   public static ServerConfig of(Map<String, List<String>> flags, Map<String, String> environment)
       throws ConfigException {
-    return of(flags, environment, Dialect.METASTORE);
+    return of(Resolution.of(flags, environment), environment, Dialect.METASTORE, true);
   }
 
   /**
-   * Finds and checks every setting.
+   * Finds and checks every setting of a server.
    *
    * @param flags values of each flag, by the name of the setting
    * @param environment environment variables of the process
@@ -148,7 +150,10 @@ public record ServerConfig(
   public static ServerConfig of(
       Map<String, List<String>> flags, Map<String, String> environment, Dialect dialect)
       throws ConfigException {
-    return of(Resolution.of(flags, environment, dialect), environment, dialect, true);
+    Resolution found = Resolution.of(flags, environment, dialect);
+    ServerConfig config = of(found, environment, dialect, true);
+    MissingAutoCluster.check(found, config.member().dataDirectory());
+    return config;
   }
 
   /** Resolves the settings of a member that is restored, and does not start. */

@@ -6,24 +6,33 @@ import io.metastore.api.OpenOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.PropertySource;
 
 /** Translation of {@code metastore.auto-cluster.*} into the setup of a store. */
 record AutoClusterBinding(AutoClusterProperties shared, AutoInstanceProperties own) {
   static final String GROUP = "metastore.auto-cluster";
 
+  /** Letters of a name for the addresses, in which some may be missing, doubled or swapped. */
+  private static final Pattern SIMILAR =
+      Pattern.compile(
+          "(spring)?[metasor]{8,10}(embedded)?a[uto]{2,4}[cluster]{6,8}(?!.*port).*|autoclusteraddresses");
+
   private static final AutoClusterBinding UNSET =
       new AutoClusterBinding(
-          new AutoClusterProperties(null, List.of(), null, null, null, null),
-          new AutoInstanceProperties(null, null, null, null, null));
+          new AutoClusterProperties(null, List.of(), null, null, null, null, null),
+          new AutoInstanceProperties(null, null, null, null, null, null, null));
 
   /**
    * Reads the settings; empty if there are none, or if they are turned off.
@@ -36,13 +45,16 @@ record AutoClusterBinding(AutoClusterProperties shared, AutoInstanceProperties o
         new AutoClusterBinding(
             StrictBinding.bind(environment, AutoClusterProperties.class),
             StrictBinding.bind(environment, AutoInstanceProperties.class));
+    MetastoreProperties.Embedded embedded = others.embedded();
     if (read.equals(UNSET)) {
+      if (embedded != null && embedded.cluster() == null && !isMeantToRunAlone(environment)) {
+        environment.getPropertySources().forEach(AutoClusterBinding::refuseStrayAddresses);
+      }
       return Optional.empty();
     }
     if (others.remote() != null) {
       throw EmbeddedSettings.both(GROUP + ".*", "metastore.remote.*");
     }
-    MetastoreProperties.Embedded embedded = others.embedded();
     if (embedded != null && embedded.cluster() != null) {
       throw EmbeddedSettings.both(GROUP + ".*", "metastore.embedded.cluster.*");
     }
@@ -50,6 +62,31 @@ record AutoClusterBinding(AutoClusterProperties shared, AutoInstanceProperties o
       throw StoreOpener.missing("metastore.embedded.directory", GROUP + ".*");
     }
     return Optional.of(read);
+  }
+
+  /** A profile can unset the addresses with an empty value. */
+  private static boolean isMeantToRunAlone(ConfigurableEnvironment environment) {
+    return isTurnedOff(environment)
+        || TestEnvironment.isMarked(environment)
+        || Binder.get(environment).bind(GROUP + ".addresses", String.class).isBound();
+  }
+
+  /** {@link StrictBinding} passes over variables, system properties and other prefixes. */
+  private static void refuseStrayAddresses(PropertySource<?> source) {
+    if (source instanceof EnumerablePropertySource<?> names) {
+      for (String name : names.getPropertyNames()) {
+        if (SIMILAR.matcher(name.toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "")).matches()
+            && !name.contains("_SERVICE_")
+            && String.valueOf(source.getProperty(name)).matches("(?s).*:\\d.*")) {
+          throw new SetupException(
+              name
+                  + " is set, but "
+                  + GROUP
+                  + ".addresses is not. Each instance would have a store of its own.",
+              "Correct the name, or set " + GROUP + ".enabled=false.");
+        }
+      }
+    }
   }
 
   static boolean isTurnedOff(ConfigurableEnvironment environment) {
@@ -92,7 +129,7 @@ record AutoClusterBinding(AutoClusterProperties shared, AutoInstanceProperties o
     return EmbeddedSetup.of(options.asMember(member)).inCluster(cluster());
   }
 
-  private AutoCluster cluster() {
+  AutoCluster cluster() {
     String token = shared.token();
     if (token == null || shared.addresses().isEmpty()) {
       throw StoreOpener.missing(GROUP + (token == null ? ".token" : ".addresses"), GROUP + ".*");
@@ -101,6 +138,9 @@ record AutoClusterBinding(AutoClusterProperties shared, AutoInstanceProperties o
     made = with(made, "founders", shared.founders(), made::withFounders);
     made = with(made, "voters", shared.voters(), made::withVoters);
     made = with(made, "recovery-code", own.recoveryCode(), made::withRecoveryCode);
+    made = with(made, "join-only", shared.joinOnly(), made::withJoinOnly);
+    made = with(made, "zone", own.zone(), made::withZone);
+    made = with(made, "node", own.node(), made::withNode);
     made = withTime(made, "replace-after", shared.replaceAfter(), made::withReplaceAfter);
     made = withTime(made, "start-timeout", own.startTimeout(), made::withStartTimeout);
     if (own.peerUrl() != null) {

@@ -16,6 +16,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param voters Number of instances with a vote, 3 or 5. By default 3.
  * @param replaceAfter Time after which a silent instance loses its place. By default 15s.
  * @param electionTimeout Time without a leader after which an election starts. By default 1s.
+ * @param joinOnly Whether an instance with an empty directory never founds a cluster. By default
+ *     false.
  */
 @ConfigurationProperties(AutoClusterBinding.GROUP)
 record AutoClusterProperties(
@@ -24,4 +26,5 @@ record AutoClusterProperties(
     @Nullable Integer founders,
     @Nullable Integer voters,
     @Nullable Duration replaceAfter,
-    @Nullable Duration electionTimeout) {}
+    @Nullable Duration electionTimeout,
+    @Nullable Boolean joinOnly) {}

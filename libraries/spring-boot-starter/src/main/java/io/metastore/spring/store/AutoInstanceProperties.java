@@ -13,6 +13,9 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
  * @param peerUrl URL at which the others reach this instance. By default the instance chooses it.
  * @param listenAddress Host and port to listen on for the others. By default those of the peer URL.
  * @param recoveryCode Code from the log that recovers a cluster whose majority is lost for good.
+ * @param zone Zone in which this instance runs. The voters are spread over the zones.
+ * @param node Machine on which this instance runs. The voters are spread over the zones, and then
+ *     over the machines.
  */
 @ConfigurationProperties(AutoClusterBinding.GROUP)
 record AutoInstanceProperties(
@@ -20,4 +23,6 @@ record AutoInstanceProperties(
     @Nullable Duration startTimeout,
     @Nullable String peerUrl,
     @Nullable String listenAddress,
-    @Nullable String recoveryCode) {}
+    @Nullable String recoveryCode,
+    @Nullable String zone,
+    @Nullable String node) {}

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.AutoCluster;
 import io.metastore.api.Bootstrap;
 import io.metastore.api.OpenOptions;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,6 +126,44 @@ final class BadPropertiesTest {
     assertTrue(message.contains(expected), message);
     assertFalse(message.contains("SECRET"), message);
     assertNull(failure.getCause());
+  }
+
+  private static Optional<AutoCluster> automatic(String properties, String variable, String value) {
+    StandardEnvironment environment = new StandardEnvironment();
+    String name = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
+    environment
+        .getPropertySources()
+        .replace(name, new SystemEnvironmentPropertySource(name, Map.of(variable, value)));
+    environment.getPropertySources().addFirst(source(properties));
+    return AutoClusterBinding.of(environment, MetastoreProperties.of(environment))
+        .map(AutoClusterBinding::cluster);
+  }
+
+  @Test
+  void instanceNamesItsPlaceAndOnlyJoins() {
+    String zone = "METASTORE_AUTOCLUSTER_ZONE";
+    AutoCluster cluster = automatic("AUTO;A.join-only=true;A.node=n", zone, "z").orElseThrow();
+    assertTrue(cluster.joinOnly());
+    assertEquals(Optional.of("z"), cluster.zone());
+    assertEquals(Optional.of("n"), cluster.node());
+    assertEquals(Optional.empty(), automatic("AUTO", zone, "").orElseThrow().zone());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "METASTORE_AUTO_CLUSTER",
+    "METASTORE_AUTOCLUSTER_ADRESSES",
+    "METASTORE_AUTOCLSUTER_ADDRESSES",
+    "spring.metastore.auto-cluster.addresses",
+    "auto-cluster.addresses"
+  })
+  void addressesUnderAnotherNameAreRefusedUnlessTheClusterIsOff(String name) {
+    var refusal = assertThrows(SetupException.class, () -> automatic("E.directory=d", name, "a:1"));
+    assertTrue(refusal.toString().contains(name + " is set"), refusal::toString);
+    assertEquals(Optional.empty(), automatic("E.directory=d;A.enabled=false", name, "a:1"));
+    assertEquals(Optional.empty(), automatic("E.directory=d;A.addresses=", name, "a:1"));
+    assertEquals(
+        Optional.empty(), automatic("E.directory=d", "METASTORE_AUTO_CLUSTER_PORT", "tcp://a:1"));
   }
 
   @Test

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * <p>If the new stream is from another cluster, or the store's revision has gone back, the watch
  * ends as after a compaction: the reader must read the keys again.
  *
- * <p>If events find no room in the receiver, the watch pauses, and later reads them from the
- * store's history. Thread-safe; all work is done on the event loop.
+ * <p>If events find no room in the receiver or its backlog, the watch pauses, and later reads them
+ * from the store's history. Thread-safe; all work is done on the event loop.
  */
 final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
   private static final Duration RETRY_FIRST = Duration.ofMillis(20);
@@ -40,6 +40,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
   private final ClusterConnection connection;
   private final EndpointFailover failover;
   private final WatchSink receiver;
+  private final WatchBacklog backlog;
   private final LoopTimer timer;
   private final AtomicLong reconnections = new AtomicLong();
   // Set by any thread, so that a watch that is closed at once opens no stream.
@@ -60,6 +61,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
   RemoteWatch(ClusterConnection connection, WatchSink receiver) {
     this.connection = connection;
     this.receiver = receiver;
+    backlog = connection.streams().backlogOf(receiver);
     failover = connection.failover();
     timer = new LoopTimer(connection);
   }
@@ -75,6 +77,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
 
   @Override
   public void ready() {
+    connection.execute(backlog::drain);
     onStream(StreamUse::resume);
   }
 
@@ -181,6 +184,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
     ended = true;
     failover.remove(this);
     dropStream();
+    backlog.flush();
   }
 
   private void end(ErrorCode reason) {
@@ -232,7 +236,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
 
     @Override
     public boolean isReady() {
-      return receiver.isReady();
+      return backlog.isReady();
     }
 
     @Override
@@ -241,7 +245,7 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
         canceled(response);
       } else if (response.getCreated()) {
         checkHistory(response);
-      } else if (response.getEventsCount() > 0 && !receiver.isReady()) {
+      } else if (response.getEventsCount() > 0 && !backlog.hasRoom(response)) {
         awaitingReceiver = true;
         position.continueAt(Math.max(wantedFrom, response.getEvents(0).getKv().getModRevision()));
         shared.pause(this);
@@ -356,12 +360,12 @@ final class RemoteWatch implements WatchFeed, EndpointFailover.Traffic {
           .ifPresent(
               wanted -> {
                 position.advance(wanted);
-                receiver.send(wanted);
+                backlog.send(wanted);
               });
     }
 
     void resume() {
-      if (awaitingReceiver && receiver.isReady()) {
+      if (awaitingReceiver && backlog.isReady()) {
         awaitingReceiver = false;
         subscribe(position.startRevision());
       }

@@ -1,10 +1,12 @@
 package io.metastore.client;
 
 import io.metastore.core.message.WatchCreateRequest;
+import io.metastore.protocol.typed.WatchSink;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Choice of the stream for a watch. A stream keeps the token with which it was opened, and a server
@@ -19,9 +21,15 @@ final class SharedStreams {
 
   private final ClusterConnection connection;
   private final List<SharedStream> streams = new ArrayList<>();
+  private final AtomicLong backlogBytes = new AtomicLong();
 
   SharedStreams(ClusterConnection connection) {
     this.connection = connection;
+  }
+
+  /** Returns a backlog within the limit of this client. Any thread may call this method. */
+  WatchBacklog backlogOf(WatchSink reader) {
+    return new WatchBacklog(reader, backlogBytes);
   }
 
   /** Returns a stream to the current endpoint. The caller must subscribe to it at once. */

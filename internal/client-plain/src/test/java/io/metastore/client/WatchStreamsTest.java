@@ -2,6 +2,7 @@ package io.metastore.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
@@ -20,6 +21,7 @@ import io.metastore.core.message.WatchResponse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -125,8 +127,13 @@ final class WatchStreamsTest {
     Watch other = begun(1);
     startRevisions.clear();
     int full = 1000;
+    WatchResponse.Builder tooLarge = response(0, 4, 1).toBuilder();
+    tooLarge
+        .getEventsBuilder(0)
+        .getKvBuilder()
+        .setValue(ByteString.copyFrom(new byte[WatchBacklog.BYTES_MAX]));
     atNextProgress.set(
-        List.of(response(0, 3, full), response(-1, 9, 0), response(0, 4, 1), response(1, 4, 1)));
+        List.of(response(0, 3, full), response(-1, 9, 0), tooLarge.build(), response(1, 4, 1)));
     slow.requestProgress();
     assertEquals(4, other.next().revision());
     for (int i = 0; i < full; i++) {
@@ -153,5 +160,20 @@ final class WatchStreamsTest {
   void quietWatchOfASoleEndpointAsksForProgress() throws InterruptedException {
     assertEquals(2, watch(0).next().revision());
     askedForProgress.await();
+  }
+
+  @Test
+  void busyReaderNeedsNoHistoryBesideAnotherWatch() {
+    Watch slow = begun(0);
+    Watch other = begun(1);
+    int full = 1000;
+    atNextProgress.set(
+        List.of(
+            response(0, 3, full), response(0, 4, full), response(0, 5, full), response(1, 5, 1)));
+    other.requestProgress();
+    assertEquals(5, other.next().revision());
+    for (int i = 0; i < 3 * full; i++) {
+      assertEquals(3 + i / full, slow.poll(Duration.ofSeconds(30)).orElseThrow().revision());
+    }
   }
 }

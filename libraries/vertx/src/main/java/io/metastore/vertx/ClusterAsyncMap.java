@@ -12,8 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +19,13 @@ import org.jspecify.annotations.Nullable;
  * them as soon as a method has returned. Thread-safe.
  */
 final class ClusterAsyncMap<K, V> implements AsyncMap<K, V> {
+  /** A larger value has a write of its own, so that the store can refuse it. */
+  private static final int BATCHED_BYTES_MAX = 256 << 10;
+
+  private interface Change<V, T> {
+    T apply(MapEntries<V> entries, Bytes key, Bytes value);
+  }
+
   private final StoredMap<K, V> map;
   private final StoreCalls calls;
   private final CallOrder.Target whole;
@@ -34,59 +39,62 @@ final class ClusterAsyncMap<K, V> implements AsyncMap<K, V> {
   @Override
   public Future<@Nullable V> get(K key) {
     Bytes encoded = encode(key);
-    return orNull(calls.read(target(encoded), () -> map.get(encoded)));
+    return orNull(
+        calls.batched(map, whole.name(), encoded, /* writes= */ false, m -> m.get(encoded)));
   }
 
   @Override
   public Future<Void> put(K key, V value) {
-    return call(key, value, (k, v) -> map.put(k, v, FOREVER)).mapEmpty();
+    return call(key, value, (m, k, v) -> set(m, k, v, FOREVER)).mapEmpty();
   }
 
   @Override
   public Future<Void> put(K key, V value, long ttlMillis) {
-    return call(key, value, (k, v) -> map.put(k, v, seconds(ttlMillis))).mapEmpty();
+    return call(key, value, (m, k, v) -> set(m, k, v, seconds(ttlMillis))).mapEmpty();
   }
 
   @Override
   public Future<@Nullable V> putIfAbsent(K key, V value) {
-    return orNull(call(key, value, (k, v) -> map.putIfAbsent(k, v, FOREVER)));
+    return orNull(call(key, value, (m, k, v) -> m.putIfAbsent(k, v, FOREVER)));
   }
 
   @Override
   public Future<@Nullable V> putIfAbsent(K key, V value, long ttlMillis) {
-    return orNull(call(key, value, (k, v) -> map.putIfAbsent(k, v, seconds(ttlMillis))));
+    return orNull(call(key, value, (m, k, v) -> m.putIfAbsent(k, v, seconds(ttlMillis))));
   }
 
   @Override
   public Future<@Nullable V> remove(K key) {
-    return orNull(call(key, map::remove));
+    Bytes encoded = encode(key);
+    return orNull(
+        calls.batched(map, whole.name(), encoded, /* writes= */ true, m -> m.remove(encoded)));
   }
 
   @Override
   public Future<Boolean> removeIfPresent(K key, V value) {
-    return call(key, value, map::removeIfPresent);
+    return call(key, value, MapEntries::removeIfPresent);
   }
 
   @Override
   public Future<@Nullable V> replace(K key, V value) {
-    return orNull(call(key, value, (k, v) -> map.replace(k, v, FOREVER)));
+    return orNull(call(key, value, (m, k, v) -> m.replace(k, v, FOREVER)));
   }
 
   @Override
   public Future<@Nullable V> replace(K key, V value, long ttlMillis) {
-    return orNull(call(key, value, (k, v) -> map.replace(k, v, seconds(ttlMillis))));
+    return orNull(call(key, value, (m, k, v) -> m.replace(k, v, seconds(ttlMillis))));
   }
 
   @Override
   public Future<Boolean> replaceIfPresent(K key, V oldValue, V newValue) {
     Bytes expected = encode(oldValue);
-    return call(key, newValue, (k, v) -> map.replaceIfPresent(k, expected, v, FOREVER));
+    return call(key, newValue, (m, k, v) -> m.replaceIfPresent(k, expected, v, FOREVER));
   }
 
   @Override
   public Future<Boolean> replaceIfPresent(K key, V oldValue, V newValue, long ttlMillis) {
     Bytes expected = encode(oldValue);
-    return call(key, newValue, (k, v) -> map.replaceIfPresent(k, expected, v, seconds(ttlMillis)));
+    return call(key, newValue, (m, k, v) -> m.replaceIfPresent(k, expected, v, seconds(ttlMillis)));
   }
 
   @Override
@@ -114,18 +122,17 @@ final class ClusterAsyncMap<K, V> implements AsyncMap<K, V> {
     return calls.read(whole, () -> map.entries(0));
   }
 
-  private <T> Future<T> call(K key, Function<Bytes, T> call) {
-    Bytes encoded = encode(key);
-    return calls.write(target(encoded), () -> call.apply(encoded));
+  private <T> Future<T> call(K key, V value, Change<V, T> change) {
+    Bytes v = encode(value);
+    Bytes k = encode(key);
+    return v.size() > BATCHED_BYTES_MAX
+        ? calls.write(new CallOrder.Target(whole.name(), k), () -> change.apply(map, k, v))
+        : calls.batched(map, whole.name(), k, /* writes= */ true, m -> change.apply(m, k, v));
   }
 
-  private CallOrder.Target target(Bytes key) {
-    return new CallOrder.Target(whole.name(), key);
-  }
-
-  private <T> Future<T> call(K key, V value, BiFunction<Bytes, Bytes, T> call) {
-    Bytes encoded = encode(value);
-    return call(key, k -> call.apply(k, encoded));
+  private Bytes set(MapEntries<V> entries, Bytes key, Bytes value, long ttlSeconds) {
+    entries.set(key, value, ttlSeconds);
+    return value;
   }
 
   // The function of Future.map may return null, which its signature does not say to NullAway.

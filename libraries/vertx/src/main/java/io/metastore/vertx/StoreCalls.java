@@ -1,5 +1,6 @@
 package io.metastore.vertx;
 
+import io.metastore.api.Bytes;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnavailableException;
@@ -8,6 +9,8 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxException;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -17,6 +20,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 
 /** Runner of blocking calls for callers that must not block. Thread-safe. */
 final class StoreCalls implements AutoCloseable {
@@ -30,6 +35,9 @@ final class StoreCalls implements AutoCloseable {
 
   private final Vertx vertx;
   private final CallOrder order = new CallOrder();
+  private final ReentrantLock lock = new ReentrantLock();
+  // Guarded by lock. By map and key, the batches that have not begun and that no call follows.
+  private final Map<String, Map<Bytes, KeyBatch<?>>> open = new HashMap<>();
   private final Semaphore inFlight = new Semaphore(IN_FLIGHT_MAX, true);
   // Not Vert.x's worker threads, which a few waiters for a lock would use up.
   private final ExecutorService threads =
@@ -77,11 +85,85 @@ final class StoreCalls implements AutoCloseable {
     return future(target, true, call);
   }
 
+  /** Starts a call on one key of a map. It joins the key's last writes if those still wait. */
+  <V, T> Future<T> batched(
+      StoredMap<?, V> map,
+      String name,
+      Bytes key,
+      boolean writes,
+      Function<MapEntries<V>, T> action) {
+    KeyBatch.Call<V, T> call = new KeyBatch.Call<>(action, new CompletableFuture<>());
+    Future<T> future = Future.fromCompletionStage(call.result(), vertx.getOrCreateContext());
+    CallOrder.Target target = new CallOrder.Target(name, key);
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    KeyBatch<V> batch = new KeyBatch<>(map, key, call);
+    CompletableFuture<Void> earlier;
+    lock.lock();
+    try {
+      KeyBatch<?> last = open.getOrDefault(name, Map.of()).get(key);
+      if (last != null && last.tryAdd(call)) {
+        return future;
+      }
+      earlier = enqueue(target, writes, ended);
+      if (writes) {
+        open.computeIfAbsent(name, first -> new HashMap<>()).put(key, batch);
+      }
+    } finally {
+      lock.unlock();
+    }
+    Runnable run =
+        () -> {
+          seal(name, key, batch);
+          batch.run();
+        };
+    start(
+        () -> inTurn(earlier, Executors.callable(run)),
+        (done, failure) -> {
+          if (failure != null) {
+            seal(name, key, batch);
+            batch.fail(failure);
+          }
+          ended.complete(null);
+        });
+    return future;
+  }
+
+  /** Lets no further call join a batch. */
+  private void seal(String name, Bytes key, KeyBatch<?> batch) {
+    lock.lock();
+    try {
+      Map<Bytes, KeyBatch<?>> ofMap = open.get(name);
+      if (ofMap != null && ofMap.remove(key, batch) && ofMap.isEmpty()) {
+        open.remove(name);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Adds a call to the order, and seals the batches in which later calls would overtake it. */
+  private CompletableFuture<Void> enqueue(
+      CallOrder.Target target, boolean writes, CompletableFuture<Void> ended) {
+    lock.lock();
+    try {
+      Map<Bytes, KeyBatch<?>> ofMap = open.get(target.name());
+      if (ofMap != null) {
+        ofMap.remove(target.key());
+        if (target.key() == null || ofMap.isEmpty()) {
+          open.remove(target.name());
+        }
+      }
+      return order.add(target, writes, ended);
+    } finally {
+      lock.unlock();
+    }
+  }
+
   private <T> Future<T> future(CallOrder.Target target, boolean writes, Callable<T> call) {
     CompletableFuture<T> result = new CompletableFuture<>();
     Future<T> future = Future.fromCompletionStage(result, vertx.getOrCreateContext());
     CompletableFuture<Void> ended = new CompletableFuture<>();
-    CompletableFuture<Void> earlier = order.add(target, writes, ended);
+    CompletableFuture<Void> earlier = enqueue(target, writes, ended);
     start(
         () -> inTurn(earlier, call),
         (value, failure) -> {

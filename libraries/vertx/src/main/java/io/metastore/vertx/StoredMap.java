@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
  * <p>An entry with a time to live has a lease of its own. The call that replaces or removes the
  * entry revokes that lease, so that empty leases do not pile up.
  */
-final class StoredMap<K, V> {
+final class StoredMap<K, V> implements MapEntries<V> {
   /** TTL of an entry that never expires. */
   static final long FOREVER = 0;
 
@@ -47,8 +47,18 @@ final class StoredMap<K, V> {
     return folder + KeyLayout.escape(name) + "/";
   }
 
-  Optional<V> get(Bytes key) {
+  @Override
+  public Optional<V> get(Bytes key) {
     return store.get(key).map(this::value);
+  }
+
+  Optional<KeyValue> entry(Bytes key) {
+    return store.get(key);
+  }
+
+  @Override
+  public void set(Bytes key, Bytes value, long ttlSeconds) {
+    write(key, value, ttlSeconds);
   }
 
   /** Writes an entry. Returns the former one, whose class this node need not have. */
@@ -56,15 +66,18 @@ final class StoredMap<K, V> {
     return previous(write(key, value, ttlSeconds));
   }
 
-  Optional<V> putIfAbsent(Bytes key, Bytes value, long ttlSeconds) {
+  @Override
+  public Optional<V> putIfAbsent(Bytes key, Bytes value, long ttlSeconds) {
     return previous(write(key, value, ttlSeconds, Compare.missing(key))).map(this::value);
   }
 
-  Optional<V> replace(Bytes key, Bytes value, long ttlSeconds) {
+  @Override
+  public Optional<V> replace(Bytes key, Bytes value, long ttlSeconds) {
     return previous(write(key, value, ttlSeconds, Compare.exists(key))).map(this::value);
   }
 
-  boolean replaceIfPresent(Bytes key, Bytes expected, Bytes value, long ttlSeconds) {
+  @Override
+  public boolean replaceIfPresent(Bytes key, Bytes expected, Bytes value, long ttlSeconds) {
     for (var same = unchanged(key, expected); same.isPresent(); same = unchanged(key, expected)) {
       if (write(key, value, ttlSeconds, same.get()).succeeded()) {
         return true;
@@ -73,11 +86,13 @@ final class StoredMap<K, V> {
     return false;
   }
 
-  Optional<V> remove(Bytes key) {
+  @Override
+  public Optional<V> remove(Bytes key) {
     return previous(change(key, Delete.of(key))).map(this::value);
   }
 
-  boolean removeIfPresent(Bytes key, Bytes expected) {
+  @Override
+  public boolean removeIfPresent(Bytes key, Bytes expected) {
     for (var same = unchanged(key, expected); same.isPresent(); same = unchanged(key, expected)) {
       if (change(key, Delete.of(key), same.get()).succeeded()) {
         return true;
@@ -88,14 +103,15 @@ final class StoredMap<K, V> {
 
   /** Returns a condition that holds until the entry changes; empty if it has another value. */
   private Optional<Compare> unchanged(Bytes key, Bytes expected) {
-    // Equal objects can have different bytes, such as JSON objects with another order of fields.
-    return store
-        .get(key)
-        .filter(
-            entry ->
-                entry.value().equals(expected)
-                    || Objects.deepEquals(value(entry), ValueCodec.decode(expected)))
+    return entry(key)
+        .filter(entry -> areEqual(entry.value(), expected))
         .map(entry -> Compare.modRevision(Keys.one(key)).equalTo(entry.modRevision()));
+  }
+
+  /** Equal objects can have different bytes, such as JSON objects with another order of fields. */
+  static boolean areEqual(Bytes value, Bytes other) {
+    return value.equals(other)
+        || Objects.deepEquals(ValueCodec.decode(value), ValueCodec.decode(other));
   }
 
   long clear() {
@@ -121,7 +137,7 @@ final class StoredMap<K, V> {
     return entries;
   }
 
-  private TxnResult write(Bytes key, Bytes value, long ttlSeconds, Compare... conditions) {
+  TxnResult write(Bytes key, Bytes value, long ttlSeconds, Compare... conditions) {
     long lease = ttlSeconds == FOREVER ? 0 : store.grantLease(0, Duration.ofSeconds(ttlSeconds));
     TxnResult result;
     try {
@@ -138,7 +154,7 @@ final class StoredMap<K, V> {
   }
 
   /** Changes an entry if the conditions hold. The first result is the entry before the change. */
-  private TxnResult change(Bytes key, Operation change, Compare... conditions) {
+  TxnResult change(Bytes key, Operation change, Compare... conditions) {
     TxnResult result =
         store.txn(Txn.when(conditions).then(Range.of(key), change).otherwise(Range.of(key)));
     if (result.succeeded()) {
@@ -170,7 +186,11 @@ final class StoredMap<K, V> {
 
   // The program has chosen the type of the map's values.
   @SuppressWarnings("unchecked")
+  V decode(Bytes value) {
+    return (V) ValueCodec.decode(value);
+  }
+
   V value(KeyValue entry) {
-    return (V) ValueCodec.decode(entry.value());
+    return decode(entry.value());
   }
 }

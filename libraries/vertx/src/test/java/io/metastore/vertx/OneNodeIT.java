@@ -3,19 +3,25 @@ package io.metastore.vertx;
 import static io.metastore.vertx.TestNodes.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.Bytes;
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
 import io.metastore.api.Range;
 import io.metastore.junit.MetastoreTest;
 import io.metastore.vertx.TestNodes.Node;
+import io.vertx.core.CompositeFuture;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.shareddata.AsyncMap;
 import io.vertx.core.shareddata.Counter;
 import io.vertx.core.shareddata.SharedData;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -84,5 +90,55 @@ final class OneNodeIT {
   /** Asks several times, because each update of the consumers begins their turns anew. */
   private static Set<Object> answers(Node node) {
     return Set.copyOf(List.of(node.ask("a"), node.ask("a"), node.ask("a"), node.ask("a")));
+  }
+
+  @Test
+  void callsOnOneKeyShareWritesAndKeepTheirResults(Metastore store) {
+    AsyncMap<String, Integer> map = await(nodes.start(store).vertx().sharedData().getAsyncMap("m"));
+    long before = store.status().revision();
+    List<CompositeFuture> rounds = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      rounds.add(
+          Future.all(
+              List.of(
+                  map.put("k", 1),
+                  map.putIfAbsent("k", 9),
+                  map.replace("k", 2),
+                  map.replaceIfPresent("k", 1, 9),
+                  map.replaceIfPresent("k", 2, 3),
+                  map.removeIfPresent("k", 2),
+                  map.put("k", 9, -1).map("stored").otherwise("refused"),
+                  map.remove("k"),
+                  map.replace("k", 9),
+                  map.putIfAbsent("k", 4),
+                  map.get("k"),
+                  map.removeIfPresent("k", 4),
+                  map.put("k", i))));
+    }
+    for (CompositeFuture round : rounds) {
+      assertEquals(
+          "[null, 1, 1, false, true, false, refused, 3, null, null, 4, true, null]",
+          await(round).list().toString());
+    }
+    assertEquals(99, await(map.get("k")));
+    assertTrue(store.status().revision() - before < 350, "700 changes share their writes");
+  }
+
+  @Test
+  void batchThatLosesARaceIsComputedAgain(Metastore store) {
+    StoredMap<String, String> map = new StoredMap<>(store, "/race/", "m");
+    Bytes key = ValueCodec.encode("k");
+    CompletableFuture<Optional<String>> former = new CompletableFuture<>();
+    KeyBatch<String> batch =
+        new KeyBatch<>(
+            map,
+            key,
+            new KeyBatch.Call<>(m -> m.putIfAbsent(key, ValueCodec.encode("own"), 0), former));
+    assertTrue(
+        batch.tryAdd(
+            new KeyBatch.Call<>(
+                draft -> map.put(key, ValueCodec.encode("rival"), 0), new CompletableFuture<>())));
+    batch.run();
+    assertEquals(Optional.of("rival"), former.join());
   }
 }

@@ -1,7 +1,10 @@
 package io.metastore.spring.config;
 
 import java.util.Arrays;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
 import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.ClassUtils;
@@ -35,14 +38,28 @@ final class CloudRebinding {
 
   /** Returns true if Spring calls a method of such a bean after it has set the properties. */
   static boolean hasInitializer(Class<?> type) {
-    return InitializingBean.class.isAssignableFrom(type)
-        || Arrays.stream(ReflectionUtils.getAllDeclaredMethods(type))
-            .flatMap(method -> Arrays.stream(method.getAnnotations()))
-            .anyMatch(mark -> mark.annotationType().getSimpleName().equals("PostConstruct"));
+    return InitializingBean.class.isAssignableFrom(type) || hasMethodWith("PostConstruct", type);
+  }
+
+  private static boolean hasDestroyer(Class<?> type) {
+    return DisposableBean.class.isAssignableFrom(type) || hasMethodWith("PreDestroy", type);
+  }
+
+  private static boolean hasMethodWith(String annotation, Class<?> type) {
+    return Arrays.stream(ReflectionUtils.getAllDeclaredMethods(type))
+        .flatMap(method -> Arrays.stream(method.getAnnotations()))
+        .anyMatch(mark -> mark.annotationType().getSimpleName().equals(annotation));
   }
 
   static void refresh(ConfigurableApplicationContext context, String name, Object bean) {
-    context.getAutowireCapableBeanFactory().destroyBean(bean);
-    context.getAutowireCapableBeanFactory().initializeBean(bean, name);
+    if (hasDestroyer(bean.getClass()) && !hasInitializer(bean.getClass())) {
+      // Only bound, because nothing would undo the destruction.
+      context
+          .getBean(ConfigurationPropertiesBindingPostProcessor.BEAN_NAME, BeanPostProcessor.class)
+          .postProcessBeforeInitialization(bean, name);
+    } else {
+      context.getAutowireCapableBeanFactory().destroyBean(bean);
+      context.getAutowireCapableBeanFactory().initializeBean(bean, name);
+    }
   }
 }

@@ -1,6 +1,7 @@
 package io.metastore.spring.cloud;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.metastore.api.Metastore;
@@ -15,6 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -64,6 +66,20 @@ final class CloudRefreshIT {
     }
   }
 
+  /** Properties that cannot be copied, and that nothing would initialize again. */
+  static class Gates extends Doors implements DisposableBean {
+    private final Queue<Object> events;
+
+    Gates(Queue<Object> events) {
+      this.events = events;
+    }
+
+    @Override
+    public void destroy() {
+      events.add("destroyed");
+    }
+  }
+
   @EnableAutoConfiguration
   static class Application {
     final Queue<Object> events = new ConcurrentLinkedQueue<>();
@@ -92,6 +108,12 @@ final class CloudRefreshIT {
       return new Doors();
     }
 
+    @Bean
+    @ConfigurationProperties("gates")
+    Gates gates() {
+      return new Gates(events);
+    }
+
     @EventListener
     void changed(EnvironmentChangeEvent event) {
       events.add(event.getKeys());
@@ -106,7 +128,8 @@ final class CloudRefreshIT {
   @Test
   void aChangeReachesSpringCloudsBeansAndListeners() {
     try (var context =
-        Applications.run(Application.class, IMPORT, "metastore.embedded.storage=memory")) {
+        Applications.run(
+            Application.class, IMPORT, "metastore.embedded.storage=memory", "gates.colour=red")) {
       Metastore store = context.getBean(Metastore.class);
       Queue<Object> events = context.getBean(Application.class).events;
       var balancer = context.getBean(LoadBalancerClientsProperties.class);
@@ -128,10 +151,16 @@ final class CloudRefreshIT {
 
       store.put(DOCUMENT, "doors.banned=thief");
       Await.until("the third refresh", () -> events.size() == 6);
-      Iterator<String> reader = context.getBean(Doors.class).getBanned().iterator();
+      Iterator<String> reader = context.getBean("doors", Doors.class).getBanned().iterator();
       store.put(DOCUMENT, "doors.banned=thief\ndoors.colour=red");
       Await.until("the fourth refresh", () -> events.size() == 8);
       assertEquals("thief", reader.next(), "a list is not filled again under its reader");
+
+      events.clear();
+      store.put(DOCUMENT, "gates.banned=thief");
+      Await.until("the fifth refresh", () -> events.contains("scope"));
+      assertEquals(List.of("thief"), context.getBean(Gates.class).getBanned());
+      assertFalse(events.contains("destroyed"));
     }
   }
 

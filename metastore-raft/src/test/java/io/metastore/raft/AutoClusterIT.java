@@ -133,13 +133,17 @@ final class AutoClusterIT {
     RaftNode cut = all.node("a");
     List<RaftNode> others = Stream.of("b", "c", "d").map(all::node).toList();
     long id = cut.consensus().memberId();
-    try (Watch watch = all.store("a").watch(WatchOptions.of(Keys.prefix("k")))) {
+    try (Watch watch = all.store("a").watch(WatchOptions.of(Keys.prefix("k")));
+        Watch quiet = all.store("a").watch(WatchOptions.of(Keys.one("k2")))) {
+      all.store("a").put("other", "v");
       long before = all.store("a").put("k1", "v").revision();
+      assertEquals(before, watch.next().revision());
+      all.store("a").compact(before);
       cut.ignore(others.stream().map(n -> n.consensus().memberId()).collect(Collectors.toSet()));
       others.forEach(node -> node.ignore(Set.of(id)));
       long missed = all.store("b").put("k2", "v").revision();
-      assertEquals(before, watch.next().revision());
       assertEquals(missed, watch.next().revision());
+      assertEquals(missed, quiet.next().revision());
     }
     all.awaitMembers(3, 1);
     assertTrue(all.store("a").admin().members().stream().noneMatch(member -> member.id() == id));

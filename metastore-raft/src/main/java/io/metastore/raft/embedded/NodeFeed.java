@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stream of an embedded node with one watch. If the node starts again, the watch goes on at the
- * next node, after the last revision that it has delivered. Thread-safe.
+ * next node, at the first revision whose events it may lack. Thread-safe.
  */
 final class NodeFeed implements WatchFeed, WatchReceiver {
   private record Attached(Node node, WatchStream stream, CompletableFuture<Void> mayBegin) {}
@@ -118,6 +118,12 @@ final class NodeFeed implements WatchFeed, WatchReceiver {
       nextRevision = Math.max(nextRevision, response.getHeader().getRevision() + 1);
     }
     sink.send(response);
+  }
+
+  @Override
+  public void resumableAt(long watchId, long revision) {
+    // The last event of a quiet key may be older than the last compaction.
+    nextRevision = Math.max(nextRevision, revision);
   }
 
   @Override

@@ -5,7 +5,9 @@ import io.metastore.core.auth.Identity;
 import io.metastore.core.message.Event;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchRequest;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -287,6 +289,7 @@ final class BufferedStream implements ServedWatchStream {
     try {
       ErrorCode reason = ending;
       if (reason != null && !closed) {
+        reportPositions();
         discard();
         receiver.end(reason);
       }
@@ -306,6 +309,22 @@ final class BufferedStream implements ServedWatchStream {
       return null;
     } finally {
       lock.unlock();
+    }
+  }
+
+  /** Tells the receiver of an ending stream where its watchers can continue. */
+  private void reportPositions() {
+    Map<Long, Long> firstUnsent = new HashMap<>();
+    outbox.dropAllEvents(events -> firstUnsent.putIfAbsent(events.watch().id(), events.from()));
+    if (outbox.size() > 0) {
+      return; // an answer or a part of a revision is unsent
+    }
+    for (Watcher watch : watches.running()) {
+      long next =
+          watch.state == Watcher.State.SYNCED
+              ? Math.max(watch.next, hub.position() + 1)
+              : watch.next;
+      receiver.resumableAt(watch.id(), firstUnsent.getOrDefault(watch.id(), next));
     }
   }
 

@@ -26,7 +26,8 @@ final class Dispatcher {
   private final SubscriberIndex synced = new SubscriberIndex();
   private final RecentChanges recent;
   private final Timers timers;
-  private long position;
+  // Written by the hub's thread, after the offers up to that revision.
+  private volatile long position;
   private volatile int syncedCount;
 
   Dispatcher(WatchHub hub, CatchUp catchUp, PublishedViews views, long position) {
@@ -41,6 +42,11 @@ final class Dispatcher {
   /** Returns the number of synced watchers, which may be slightly out of date. */
   int syncedCount() {
     return syncedCount;
+  }
+
+  /** Returns the position. Any thread may call this method. */
+  long position() {
+    return position;
   }
 
   /** Runs until interrupted. */

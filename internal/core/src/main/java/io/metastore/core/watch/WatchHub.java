@@ -201,6 +201,10 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
 
   // Methods for the other classes of this package.
 
+  long position() {
+    return dispatcher.position();
+  }
+
   StoreState state() {
     return views.state();
   }

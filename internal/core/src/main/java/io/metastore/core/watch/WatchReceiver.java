@@ -23,6 +23,9 @@ public interface WatchReceiver {
   /** Called when a running watch is cancelled for lack of a permission. Must not block. */
   default void denied(Identity caller, WatchCreateRequest keys, ErrorCode reason) {}
 
+  /** Called before {@link #end} for a watch that has received all its events before a revision. */
+  default void resumableAt(long watchId, long revision) {}
+
   /** Called when the server has ended the stream. No further calls follow. */
   void end(ErrorCode reason);
 }

@@ -246,4 +246,14 @@ final class BufferedStreamTest {
     assertEquals(CatchUpResult.GONE, offer(3, 3));
     assertEquals(Watcher.State.PARKED, watch.state);
   }
+
+  @Test
+  void anEndedStreamIsResumableAtItsFirstUnsentEvents() {
+    stream.offerHistory(watch, 2, 3, 3, List.of(), 0);
+    offer(4, 5);
+    offer(6, 9);
+    stream.end(ErrorCode.STOPPED);
+    stream.drain();
+    assertEquals(4, client.resumableAt);
+  }
 }

@@ -29,6 +29,9 @@ final class Client implements WatchReceiver {
   private volatile int credit = Integer.MAX_VALUE;
   private volatile Optional<ErrorCode> end = Optional.empty();
 
+  // Written when the stream ends.
+  volatile long resumableAt;
+
   Client(WatchHub hub) {
     stream = hub.stream(this);
   }
@@ -54,6 +57,11 @@ final class Client implements WatchReceiver {
   @Override
   public void end(ErrorCode reason) {
     end = Optional.of(reason);
+  }
+
+  @Override
+  public void resumableAt(long watchId, long revision) {
+    resumableAt = revision;
   }
 
   /** Takes no further responses. */

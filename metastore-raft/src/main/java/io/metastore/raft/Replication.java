@@ -82,6 +82,7 @@ final class Replication {
 
   private final NodeOptions options;
   private final DataDirectory directory;
+  private final LocalPeer localPeer;
   private final MemberDisks disks;
   private final PublishedStore views;
   private final ScopeTimer timer;
@@ -116,6 +117,7 @@ final class Replication {
       ScopeTimer timer) {
     this.options = options;
     this.directory = directory;
+    this.localPeer = localPeer;
     this.disks = disks;
     this.views = views;
     this.timer = timer;
@@ -204,6 +206,7 @@ final class Replication {
     scope.forkRetrying("catch-up-gate", catchUp::run);
     scope.forkRetrying("startup", startup::run);
     scope.fork("recovery", () -> localStore.recover(ratis));
+    scope.forkRetrying("first-founder", () -> localStore.lookForFounders(localPeer));
     scope.forkRetrying("cluster-clock", () -> clock.run(peers, this::timekeepers, log::status));
     membership.start(scope);
     replicaLag.start(scope, options.member().name(), barrier);

@@ -143,4 +143,21 @@ final class StartingMemberIT {
       }
     }
   }
+
+  @Test
+  void theFirstFounderWatchesWithoutWaitingForALeader() {
+    Member first =
+        Member.of("f", Map.of("f", founderUrl, "j", joinerUrl), "test")
+            .withElections(Duration.ofSeconds(1), Duration.ofSeconds(40));
+    OpenOptions options =
+        OpenOptions.at(temp)
+            .withStorage("memory")
+            .asMember(first)
+            .withRequestTimeout(PATIENCE.multipliedBy(2));
+    try (Metastore store =
+            NodeProvider.openMember(options).store().withTimeout(Duration.ofSeconds(20));
+        Watch watch = store.watch(WatchOptions.of(KEYS))) {
+      assertEquals(store.range(LOCAL).revision(), watch.revision());
+    }
+  }
 }

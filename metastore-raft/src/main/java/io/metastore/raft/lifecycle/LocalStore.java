@@ -5,12 +5,19 @@ import io.metastore.core.member.MemberTable;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.directory.DataDirectory;
+import io.metastore.raft.join.ClusterProbe;
 import io.metastore.raft.options.TuningOptions;
 import io.metastore.raft.ratis.KnownCommits;
 import io.metastore.raft.ratis.RatisRaftLog;
 import io.metastore.raft.ratis.RatisServer;
+import io.metastore.raft.transport.Greeting;
+import io.metastore.raft.transport.LocalPeer;
+import io.metastore.raft.transport.PeerAddress;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Says which calls a member's own store can answer, and recovers that store without a leader.
@@ -34,6 +41,8 @@ public final class LocalStore {
 
   // Written by the task: true while the starting member has waited for a leader in vain.
   private volatile boolean leaderMissed;
+  // Written by its task: true if no other founder ran at this member's first start.
+  private volatile boolean firstFounder;
 
   /** Reads the traces of earlier runs. The log must not have started yet. */
   public LocalStore(
@@ -70,6 +79,28 @@ public final class LocalStore {
     }
   }
 
+  /** Spares a new founder the wait for a leader if no other founder runs. Blocks. */
+  public void lookForFounders(LocalPeer own) {
+    Map<Long, String> others = new HashMap<>(identity.founders());
+    if (!caughtUpInEarlierRun && others.remove(identity.memberId()) != null && !others.isEmpty()) {
+      ClusterProbe probe = new ClusterProbe(own.greeting(Greeting.STRANGER));
+      firstFounder = others.values().stream().noneMatch(address -> answers(probe, address));
+    }
+  }
+
+  private boolean answers(ClusterProbe probe, String address) {
+    try {
+      probe.greet(PeerAddress.anyMemberAt(address), Duration.ofNanos(leaderWaitNanos));
+      return true;
+    } catch (IOException absent) {
+      return false;
+    }
+  }
+
+  private boolean expectsNoLeader() {
+    return leaderMissed || (firstFounder && !log.status().hasLeader());
+  }
+
   /** Returns true if the member has caught up since its start, and since its last snapshot. */
   public boolean hasCaughtUp() {
     return catchUp.isConfirmed();
@@ -79,7 +110,7 @@ public final class LocalStore {
   public boolean isReadable() {
     return catchUp.wasConfirmed()
         || (views.state().appliedIndex() >= markedIndex
-            && (caughtUpInEarlierRun || (leaderMissed && reachesJoin())));
+            && (caughtUpInEarlierRun || (expectsNoLeader() && reachesJoin())));
   }
 
   private boolean reachesJoin() {
@@ -95,6 +126,6 @@ public final class LocalStore {
   public boolean isAtPresent() {
     return log.status().hasLeader()
         ? hasCaughtUp() && !catchUp.isFarBehind()
-        : catchUp.wasConfirmed() || (leaderMissed && isReadable());
+        : catchUp.wasConfirmed() || (expectsNoLeader() && isReadable());
   }
 }

@@ -2,6 +2,9 @@ package io.metastore.api;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.error.UnavailableException;
+import io.metastore.api.host.RecipeSlot;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Combines concurrent additions to a counter into one write. If the counter is 5 and three calls
@@ -20,19 +24,49 @@ import java.util.concurrent.LinkedBlockingQueue;
  * its interrupt would fail their calls. Thread-safe.
  */
 final class Additions {
-  /** One call. Its future is cancelled if the caller is interrupted. */
-  record Addition(long delta, CompletableFuture<Long> sum) {}
+  /**
+   * One call. Its future is cancelled if the caller is interrupted.
+   *
+   * @param stage decides the race between a write and the call's timeout
+   */
+  record Addition(long delta, CompletableFuture<Long> sum, AtomicReference<Stage> stage) {
+    /** Moves a waiting call to a stage. Returns true if the call is in that stage afterwards. */
+    boolean enter(Stage next) {
+      return stage.compareAndSet(Stage.WAITING, next) || stage.get() == next;
+    }
+  }
+
+  enum Stage {
+    WAITING,
+    IN_WRITE,
+    WITHDRAWN
+  }
+
+  private final RecipeSlot slot;
 
   // A counter has an entry while a thread writes it. Other threads add calls only inside compute().
   private final Map<SharedCounter.Identity, BlockingQueue<Addition>> busy =
       new ConcurrentHashMap<>();
+
+  // Written by each thread that writes a counter.
+  private volatile long answeredNanos = System.nanoTime();
+
+  Additions(RecipeSlot slot) {
+    this.slot = slot;
+  }
+
+  /** Notes that the store has answered a request. */
+  void answered() {
+    answeredNanos = System.nanoTime();
+  }
 
   /** Adds a number and returns the sum. */
   long add(SharedCounter counter, long delta) {
     if (Thread.currentThread().isInterrupted()) {
       throw MetastoreException.of(ErrorCode.CANCELED);
     }
-    Addition call = new Addition(delta, new CompletableFuture<>());
+    Addition call =
+        new Addition(delta, new CompletableFuture<>(), new AtomicReference<>(Stage.WAITING));
     List<Addition> own = new ArrayList<>();
     BlockingQueue<Addition> queue =
         busy.compute(
@@ -46,8 +80,32 @@ final class Additions {
         queue.add(call);
       }
       handOver(counter, queue);
+    } else if (counter.identity().timeout().isPositive()) {
+      limitWait(call, counter.identity().timeout(), Duration.ZERO);
     }
     return await(call);
+  }
+
+  /** Fails a call that waits behind others while the store is silent for the whole timeout. */
+  private void limitWait(Addition call, Duration timeout, Duration passed) {
+    CompletableFuture<Void> due = slot.delay(timeout.minus(passed));
+    var unusedEnd = call.sum().whenComplete((sum, failure) -> due.cancel(false));
+    var unused =
+        due.thenRun(
+            () -> {
+              Duration silence = Duration.ofNanos(System.nanoTime() - answeredNanos);
+              if (silence.compareTo(timeout) < 0) {
+                limitWait(call, timeout, silence);
+              } else if (call.enter(Stage.WITHDRAWN)) {
+                call.sum().completeExceptionally(notSent());
+              }
+            });
+  }
+
+  /** Returns the failure of a withdrawn call. */
+  static UnavailableException notSent() {
+    return new UnavailableException(
+        ErrorCode.TIMEOUT, ErrorCode.TIMEOUT.text() + ": the addition was not sent");
   }
 
   private void handOver(SharedCounter counter, BlockingQueue<Addition> queue) {

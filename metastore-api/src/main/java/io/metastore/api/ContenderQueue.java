@@ -43,8 +43,8 @@ final class ContenderQueue {
    * Place at the front of the queue.
    *
    * @param release leaves the queue; may be run again only after it has thrown
-   * @param keyShown set when the holder has asked for its key. It can then find the lease, and
-   *     attach keys that must end with the hold
+   * @param keyShown set for a leader, and when another holder has asked for its key. The holder can
+   *     then find the lease, and attach keys that must end with the hold
    */
   record Front(
       Metastore store, Place place, Runnable release, Tenure tenure, AtomicBoolean keyShown) {}

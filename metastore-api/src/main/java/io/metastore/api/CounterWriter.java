@@ -54,7 +54,7 @@ final class CounterWriter {
     Backoff backoff = Backoff.forConflict();
     for (int lost = 0; lost < UpdateLoop.ATTEMPTS_MAX; lost++) {
       queue.drainTo(batch);
-      batch.removeIf(call -> call.sum().isCancelled());
+      batch.removeIf(call -> call.sum().isDone());
       long start = System.nanoTime();
       if (batch.isEmpty() || attempt(counter, batch)) {
         // Now and then also without a lost race: a rival that never wins is not noticed.

@@ -36,6 +36,8 @@ public final class Election {
   public static final class Leadership extends HeldPlace {
     private Leadership(ContenderQueue.Front front) {
       super(front);
+      // leader() and observe() show the key and its lease to every client.
+      front.keyShown().set(true);
     }
 
     /**
@@ -174,7 +176,7 @@ public final class Election {
   }
 
   /**
-   * Waits until this candidate wins, on a lease as {@link Lock#acquire()} does. If this program
+   * Waits until this candidate wins, on a lease that ends with the leadership. If this program
    * dies, <b>the failover takes 60 seconds</b>, or the time of {@link #withTtl}.
    *
    * @param value the value that other clients see for this leader
@@ -207,7 +209,8 @@ public final class Election {
   }
 
   /**
-   * Waits for a limited time until this candidate wins, on a lease of the caller.
+   * Waits for a limited time until this candidate wins, on a lease of the caller. Calls with the
+   * same lease lead together, so close the result of each call to resign.
    *
    * @param value the value that other clients see for this leader
    * @param timeout time to wait; with zero it wins only if there is no leader

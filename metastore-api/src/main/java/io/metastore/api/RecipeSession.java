@@ -32,13 +32,14 @@ final class RecipeSession implements RecipeSlot.Content {
 
   private final RecipeSlot slot;
   private final SpareLeases spares;
-  private final Additions additions = new Additions();
+  private final Additions additions;
   private final QueueViews views = new QueueViews();
   // A future completes when its contender has won or has left the queue.
   private final Map<Contender, CompletableFuture<Void>> waiters = new ConcurrentHashMap<>();
 
   private RecipeSession(RecipeSlot slot, int sparesMax) {
     this.slot = slot;
+    additions = new Additions(slot);
     spares = new SpareLeases(slot, sparesMax);
   }
 

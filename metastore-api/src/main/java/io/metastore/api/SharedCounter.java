@@ -90,10 +90,16 @@ public final class SharedCounter {
                 store,
                 Bytes.of(key),
                 old -> {
+                  additions.answered();
+                  batch.removeIf(call -> !call.enter(Additions.Stage.IN_WRITE));
+                  if (batch.isEmpty()) {
+                    throw Additions.notSent();
+                  }
                   long number = old.map(value -> parse(value.utf8())).orElse(0L);
                   return Bytes.of(Long.toString(addAll(number, batch, answers)));
                 })
             .isPresent();
+    additions.answered();
     if (written) {
       answers.forEach(Runnable::run);
     }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 
 /**
  * Time during which a client has a {@link Place}. It ends once: the client releases the place, or
@@ -36,7 +37,7 @@ final class Tenure {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition ended = lock.newCondition();
   // Guarded by lock, like the next two fields.
-  private final List<Runnable> listeners = new ArrayList<>();
+  private final List<Supplier<Thread>> listeners = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
   private boolean awaitsLease;
   // Written under lock.
@@ -89,13 +90,15 @@ final class Tenure {
   }
 
   void onLost(Runnable listener) {
+    // Here, so that the listener inherits the class loader of its caller.
+    Supplier<Thread> start = Background.prepare("holder-lost", listener);
     lock.lock();
     try {
       if (state == State.HELD) {
-        listeners.add(listener);
+        listeners.add(start);
         observeLease();
       } else if (state == State.LOST) {
-        tell(listener);
+        tell(start);
       }
     } finally {
       lock.unlock();
@@ -144,8 +147,8 @@ final class Tenure {
     }
   }
 
-  private static void tell(Runnable listener) {
-    Background.start("holder-lost", listener);
+  private static void tell(Supplier<Thread> listener) {
+    var unused = listener.get();
   }
 
   private void awaitLeaseEnd() {

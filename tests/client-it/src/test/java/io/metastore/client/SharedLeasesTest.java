@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.Delete;
+import io.metastore.api.Election;
 import io.metastore.api.FairReadWriteLock;
 import io.metastore.api.Keys;
 import io.metastore.api.Lease;
@@ -228,6 +229,30 @@ final class SharedLeasesTest {
       assertEquals(2, keys(server));
       assertTrue(server.get(held.key()).isPresent());
       waiters.forEach(waiter -> assertEquals(ErrorCode.STOPPED, failure(waiter)));
+    }
+  }
+
+  @Test
+  void keysOnTheLeaseOfALeaderEndWithItsTerm() {
+    Election election = store.election("/l");
+    Election.Leadership term = election.campaign("me");
+    store.put(Put.of("/mine", "v").withLease(election.leader().orElseThrow().lease()));
+    term.close();
+    assertEquals(0, keys(store));
+  }
+
+  @Test
+  void listenerOfALossHasTheClassLoaderOfItsCaller() throws Exception {
+    ClassLoader own = new ClassLoader() {};
+    CompletableFuture<ClassLoader> seen = new CompletableFuture<>();
+    try (Lock.Held held = lock.acquire()) {
+      Runnable listener = () -> seen.complete(Thread.currentThread().getContextClassLoader());
+      Thread caller = Thread.ofPlatform().unstarted(() -> held.onLost(listener));
+      caller.setContextClassLoader(own);
+      caller.start();
+      caller.join();
+      store.delete(held.key());
+      assertEquals(own, seen.get());
     }
   }
 }

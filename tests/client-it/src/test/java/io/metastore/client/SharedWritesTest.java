@@ -5,10 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.metastore.api.Metastore;
+import io.metastore.api.SharedCounter;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.error.UnavailableException;
 import io.metastore.api.error.UnknownOutcomeException;
 import io.metastore.testkit.Await;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -103,5 +106,22 @@ final class SharedWritesTest {
     assertEquals(1, store.counter(key).increment());
     assertFails(UnknownOutcomeException.class, calls.get(0));
     assertEquals(3, calls.get(1).get());
+  }
+
+  @Test
+  void callBehindAnUnansweredWriteEndsAtItsOwnTimeoutWithoutAnEffect() {
+    script.next("timeout", call -> Duration.ofMillis(50));
+    SharedCounter counter = store.counter(key);
+    FutureTask<Long> second = new FutureTask<>(() -> counter.add(10));
+    script.next(
+        "txn",
+        write -> {
+          Thread.ofPlatform().daemon().start(second);
+          Await.until("the second call ends", second::isDone);
+          return write.call();
+        });
+    assertEquals(1, counter.increment());
+    assertFails(UnavailableException.class, second);
+    assertEquals(2, store.counter(key).increment());
   }
 }

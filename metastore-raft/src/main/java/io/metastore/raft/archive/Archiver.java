@@ -4,8 +4,11 @@ import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.SeriesWriter;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.core.member.MemberTable;
 import io.metastore.core.message.ArchivedEntry;
 import io.metastore.core.message.LogPosition;
+import io.metastore.core.message.Member;
+import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
@@ -17,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +37,9 @@ import org.slf4j.event.Level;
  * <p>Members need no agreement about it: the log is the same on all, each writes its own files, and
  * files that overlap do no harm. A new leader continues where the manifests of the last one end. A
  * member whose log no longer has the entries after that begins a new series with a snapshot.
+ *
+ * <p>A new member's log begins at its join, and the member may lead soon after. So a part also ends
+ * when the members or the leader change, and a member waits for that part before it accepts a gap.
  *
  * <p>Thread-safe.
  */
@@ -65,6 +72,9 @@ public final class Archiver {
    * writes its members at once, but an old one may write nothing for days.
    */
   private static final int LOOKS_WITHOUT_ENTRY_MAX = 20;
+
+  /** Number of looks for which a member waits for a part that its log continues. */
+  private static final int LOOKS_AT_GAP_MAX = 10;
 
   /** Longest time that a closing member spends on the last part. */
   private static final Duration LAST_PART_MAX = Duration.ofSeconds(3);
@@ -107,9 +117,12 @@ public final class Archiver {
   // State of the store after the last entry that was copied.
   private StoreState copied = StoreState.empty();
   private long copiedMillis;
-  // True while a new cluster has no entry by which another member could recognise its history.
+  // True while the member waits for an entry that links its log to the archive.
   private boolean isAwaitingEntry;
   private int looksWithoutEntry;
+  private int looksAtGap;
+  // The members at the last look; null if this member did not lead then.
+  private @Nullable List<Member> ledMembers;
   private long partBytes;
   private long partNanos;
 
@@ -173,6 +186,13 @@ public final class Archiver {
   }
 
   private void look(boolean last) throws InterruptedException {
+    // Before the state, so that the state has the entry that changed the members.
+    List<Member> members = member.leads().getAsBoolean() ? members() : null;
+    boolean deposed = members == null && ledMembers != null;
+    if (!Objects.equals(members, ledMembers)) {
+      ledMembers = members;
+      partNanos = System.nanoTime() - options.interval().toNanos();
+    }
     StoreState state = member.views().state();
     long now = clock.millis();
     times.observe(state.appliedIndex(), now);
@@ -183,7 +203,10 @@ public final class Archiver {
         // After a failure, and on a member that does not archive.
         return;
       }
-      if (member.leads().getAsBoolean() || standsIn(state, due)) {
+      if (deposed && writer != null) {
+        // Not up to now: the next leader may have entries that this member lacks.
+        archive(state, Math.max(copiedMillis, times.at(state.appliedIndex())), due);
+      } else if (members != null || standsIn(state, due)) {
         archive(state, now, due);
       } else {
         giveUpPart();
@@ -199,6 +222,12 @@ public final class Archiver {
       if (due && !isAwaitingEntry) {
         partNanos = System.nanoTime();
       }
+    }
+  }
+
+  private List<Member> members() {
+    try (PublishedView view = member.views().acquire()) {
+      return MemberTable.list(view.view());
     }
   }
 
@@ -279,6 +308,7 @@ public final class Archiver {
   private void finishPart(SeriesWriter open) throws IOException {
     open.finish(copied.revision(), copiedMillis);
     partBytes = 0;
+    looksAtGap = 0;
     archivedIndex = open.complete().getIndex();
     metrics.archived(open.complete().getTimeMillis());
   }
@@ -304,10 +334,6 @@ public final class Archiver {
    */
   private @Nullable SeriesWriter open(StoreState state, long now) throws IOException {
     long hash = hash(state.appliedIndex());
-    isAwaitingEntry = hash == 0 && ++looksWithoutEntry <= LOOKS_WITHOUT_ENTRY_MAX;
-    if (isAwaitingEntry) {
-      return null;
-    }
     List<ArchiveSeries> known = ArchiveSeries.of(options.directory(), member.clusterId());
     for (ArchiveSeries series : known.reversed()) {
       Optional<LogPosition> complete = series.complete();
@@ -318,6 +344,11 @@ public final class Archiver {
           && !member.leads().getAsBoolean()) {
         return null;
       }
+    }
+    boolean awaitsPart = !known.isEmpty() && ++looksAtGap <= LOOKS_AT_GAP_MAX;
+    isAwaitingEntry = (hash == 0 && ++looksWithoutEntry <= LOOKS_WITHOUT_ENTRY_MAX) || awaitsPart;
+    if (isAwaitingEntry) {
+      return null;
     }
     SeriesWriter begun =
         SeriesWriter.begin(

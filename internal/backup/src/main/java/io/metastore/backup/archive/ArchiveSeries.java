@@ -6,6 +6,7 @@ import io.metastore.core.message.LogPosition;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -142,13 +143,15 @@ public record ArchiveSeries(Path folder, String name, long clusterId) {
     return manifests(files.manifests()).stream().max(LATER);
   }
 
-  private static List<LogPosition> manifests(List<Path> manifests) throws IOException {
+  static List<LogPosition> manifests(List<Path> manifests) throws IOException {
     List<LogPosition> ends = new ArrayList<>();
     for (Path manifest : manifests) {
       try {
         ends.add(LogPiece.read(manifest, entry -> {}).end());
       } catch (BackupException e) {
         // Half written on a mount that cannot replace files atomically. The log's files remain.
+      } catch (NoSuchFileException e) {
+        // The retention has just removed it.
       }
     }
     return ends;

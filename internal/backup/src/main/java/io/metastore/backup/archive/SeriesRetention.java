@@ -3,13 +3,19 @@ package io.metastore.backup.archive;
 import io.metastore.core.message.LogPosition;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** Removal of old files from an archive. Stateless. */
 public final class SeriesRetention {
+  /** Time without a write after which an unfinished file belongs to a member that is gone. */
+  private static final Duration ABANDONED_AFTER = Duration.ofDays(1);
+
   private SeriesRetention() {}
 
   /**
@@ -35,7 +41,11 @@ public final class SeriesRetention {
     long kept =
         Math.min(snapshots.get(snapshots.size() - 2).getTimeMillis(), newest.getTimeMillis())
             - retention.toMillis();
-    int removed = shorten(files, base(snapshots, kept));
+    long base = base(snapshots, kept);
+    int removed =
+        shorten(files, base)
+            + remove(oldManifests(files, base))
+            + remove(abandoned(current, files));
     for (ArchiveSeries series : ArchiveSeries.of(archive, current.clusterId())) {
       if (!series.equals(current)
           && series.complete().filter(end -> end.getTimeMillis() < kept).isPresent()
@@ -77,6 +87,40 @@ public final class SeriesRetention {
       requireIntact(files, kept);
     }
     return remove(old);
+  }
+
+  /** Returns the manifests that promise only removed parts. Each deployment leaves some. */
+  private static List<Path> oldManifests(SeriesFiles files, long kept) throws IOException {
+    List<Path> old = new ArrayList<>();
+    boolean superseded = false;
+    for (Path manifest : files.manifests()) {
+      for (LogPosition end : ArchiveSeries.manifests(List.of(manifest))) {
+        if (end.getIndex() < kept) {
+          old.add(manifest);
+        } else {
+          superseded = true;
+        }
+      }
+    }
+    return superseded ? old : List.of();
+  }
+
+  /** Returns the unfinished files of members that were killed, and have not come back. */
+  private static List<Path> abandoned(ArchiveSeries series, SeriesFiles files) throws IOException {
+    // By the clock of the file system, which may differ from this member's.
+    Instant newest = Files.getLastModifiedTime(files.snapshots().getLast().path()).toInstant();
+    List<Path> found = new ArrayList<>();
+    for (Path path : SeriesFiles.paths(series.folder())) {
+      try {
+        if (path.toString().endsWith(PartFile.SUFFIX)
+            && Files.getLastModifiedTime(path).toInstant().plus(ABANDONED_AFTER).isBefore(newest)) {
+          found.add(path);
+        }
+      } catch (NoSuchFileException e) {
+        // Its writer has just completed it.
+      }
+    }
+    return found;
   }
 
   /** Checks a snapshot before older files go, because a mount may have kept half of a file. */

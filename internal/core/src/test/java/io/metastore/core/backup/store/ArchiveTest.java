@@ -24,6 +24,7 @@ import io.metastore.core.message.UserAddOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -330,6 +331,20 @@ final class ArchiveTest {
     assertEquals(19, series.coverage().orElseThrow().from().getRevision());
     assertEquals(22, restored(RestorePoint.atRevision(22)));
     assertEquals(List.of(), SeriesCheck.of(series).faults());
+  }
+
+  @Test
+  void leftoversOfReplacedMembersAreRemoved() throws Exception {
+    rig.part(series, OTHER, 1, 4);
+    Path abandoned = Files.createFile(series.folder().resolve("snapshot-0000000000000008.part"));
+    Files.setLastModifiedTime(abandoned, FileTime.fromMillis(0));
+    Path inUse = Files.createFile(series.folder().resolve("log-0000000000000009.part"));
+    rig.snapshot(series);
+    rig.writeTo(12);
+    rig.snapshot(series);
+    int unused = SeriesRetention.removeOld(rig.archive, series, Duration.ZERO);
+    assertEquals(List.of(file("manifest-0000000000000007")), series.files().manifests());
+    assertEquals(List.of(false, true), List.of(Files.exists(abandoned), Files.exists(inUse)));
   }
 
   @Test

@@ -1,0 +1,121 @@
+package io.metastore.raft.archive;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.ByteString;
+import io.metastore.api.storage.StorageEngine;
+import io.metastore.backup.archive.ArchiveSeries;
+import io.metastore.core.apply.Commit;
+import io.metastore.core.apply.EntryCodec;
+import io.metastore.core.apply.LocalProposals;
+import io.metastore.core.apply.StateMachine;
+import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.core.message.Member;
+import io.metastore.core.message.MemberCommand;
+import io.metastore.core.message.Proposal;
+import io.metastore.core.message.PutRequest;
+import io.metastore.core.task.TaskScope;
+import io.metastore.raft.Nodes;
+import io.metastore.raft.log.LogReader;
+import io.metastore.raft.options.ArchiveOptions;
+import io.metastore.raft.options.EngineOptions;
+import io.metastore.testkit.Await;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that a member which has joined within the archive's interval continues the series. */
+@Tag("long")
+final class ArchiveHandoverTest {
+  private static final Duration DAY = Duration.ofDays(1);
+  private static final Proposal PUT =
+      Proposal.newBuilder()
+          .setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")))
+          .build();
+
+  private final TaskScope scope = TaskScope.open("test");
+  private final AtomicBoolean oldLeads = new AtomicBoolean(true);
+  private volatile boolean entryMissed;
+  @TempDir private Path temp;
+  @TempDir private Path archive;
+  private StorageEngine engine;
+  private StateMachine store;
+  private Archiver old;
+
+  @BeforeEach
+  void archiveTheFirstEntry(@TempDir Path data) throws Exception {
+    engine = new EngineOptions(Nodes.provider("memory"), Map.of()).open(data);
+    store = StateMachine.open(engine, LocalProposals.NONE);
+    apply(1, PUT);
+    old = start(1, oldLeads);
+    awaitArchived(old, 1);
+  }
+
+  @AfterEach
+  void close() {
+    scope.close();
+    store.close();
+    engine.close();
+  }
+
+  private void apply(long index, Proposal proposal) {
+    byte[] entry = EntryCodec.encode(new EntryCodec.Header(1, index), List.of(proposal));
+    int unused = store.apply(List.of(new Commit(index, 1, List.of(ByteBuffer.wrap(entry)))));
+  }
+
+  /** Starts the archiver of a member whose id is the first index of its log. */
+  private Archiver start(long first, AtomicBoolean leads) {
+    LogReader log =
+        index -> {
+          if (index < first) {
+            entryMissed = true;
+            return Optional.empty();
+          }
+          return Optional.of(
+              new LogReader.LoggedEntry(index, 1, ByteString.copyFromUtf8("entry " + index)));
+        };
+    Archiver archiver =
+        new Archiver(
+            new ArchiveOptions(archive, DAY, DAY, DAY),
+            new Archiver.Source("n" + first, 1, first, temp, log, store, leads::get),
+            InstantSource.system(),
+            NodeMetrics.NONE);
+    archiver.start(scope);
+    return archiver;
+  }
+
+  private static void awaitArchived(Archiver archiver, long index) {
+    Await.until("entry " + index + " in the archive", () -> archiver.archivedIndex() == index);
+  }
+
+  @Test
+  void newLeaderWaitsForTheLastPartOfItsPredecessor() throws IOException {
+    apply(2, PUT);
+    apply(3, PUT);
+    Archiver successor = start(3, new AtomicBoolean(true));
+    Await.until("the successor sees a gap", () -> entryMissed);
+    oldLeads.set(false);
+    awaitArchived(successor, 3);
+    assertEquals(1, ArchiveSeries.in(archive).size());
+  }
+
+  @Test
+  void changeOfMembersEndsAPartInCaseTheLeaderIsKilled() {
+    Member.Builder added = Member.newBuilder().setID(2).addPeerURLs(Nodes.PEER.toString());
+    MemberCommand.Builder change = MemberCommand.newBuilder();
+    change.getBootstrapBuilder().addMembers(added);
+    apply(2, Proposal.newBuilder().setMember(change).build());
+    awaitArchived(old, 2);
+  }
+}

@@ -214,6 +214,7 @@ public final class Server implements AutoCloseable {
                 options ->
                     ScheduledSnapshots.start(
                         config.member().name(),
+                        name -> ScheduledSnapshots.hasDeparted(node, name),
                         options,
                         node.store(),
                         InstantSource.system(),

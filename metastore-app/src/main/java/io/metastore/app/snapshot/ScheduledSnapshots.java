@@ -8,8 +8,10 @@ import io.metastore.backup.snapshot.SnapshotFile;
 import io.metastore.backup.snapshot.SnapshotStatus;
 import io.metastore.client.RemoteSnapshot;
 import io.metastore.core.MetadataStore;
+import io.metastore.core.message.MemberListRequest;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.file.NewFile;
+import io.metastore.raft.Node;
 import io.metastore.raft.options.FileErrors;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -23,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +54,7 @@ public final class ScheduledSnapshots implements AutoCloseable {
   public record Newest(Instant time, long bytes) {}
 
   private final SnapshotFolder folder;
+  private final Predicate<String> departed;
   private final SnapshotOptions options;
   private final MetadataStore store;
   private final InstantSource clock;
@@ -67,28 +71,48 @@ public final class ScheduledSnapshots implements AutoCloseable {
 
   private ScheduledSnapshots(
       String member,
+      Predicate<String> departed,
       SnapshotOptions options,
       MetadataStore store,
       InstantSource clock,
       AuditLog audit) {
     this.folder = new SnapshotFolder(options.directory(), member);
+    this.departed = departed;
     this.options = options;
     this.store = store;
     this.clock = clock;
     this.audit = audit;
   }
 
-  /** Starts to save snapshots of a member. */
+  /**
+   * Starts to save snapshots of a member.
+   *
+   * @param departed returns true for the name of an instance that has left the cluster; may block
+   */
   public static ScheduledSnapshots start(
       String member,
+      Predicate<String> departed,
       SnapshotOptions options,
       MetadataStore store,
       InstantSource clock,
       AuditLog audit) {
-    ScheduledSnapshots snapshots = new ScheduledSnapshots(member, options, store, clock, audit);
+    ScheduledSnapshots snapshots =
+        new ScheduledSnapshots(member, departed, options, store, clock, audit);
     // Not a virtual thread, because packing takes the processor for long.
     snapshots.scope.forkPlatformRetrying("scheduled", snapshots::run);
     return snapshots;
+  }
+
+  /** Returns true if a node has automatic membership, and its cluster has no member of a name. */
+  public static boolean hasDeparted(Node node, String name) {
+    return node.isInstance()
+        && node
+            .cluster()
+            .memberList(MemberListRequest.getDefaultInstance(), RETRY)
+            .join()
+            .getMembersList()
+            .stream()
+            .noneMatch(member -> member.getName().equals(name));
   }
 
   /** Looks for earlier snapshots, and then saves one whenever it is due. */
@@ -207,6 +231,7 @@ public final class ScheduledSnapshots implements AutoCloseable {
         .addKeyValue("took-ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started))
         .log("snapshot saved");
     folder.keep(options.kept(), now);
+    folder.removeDeparted(departed, options, now);
   }
 
   private void write(NewFile file) throws IOException, InterruptedException {

@@ -1,22 +1,30 @@
 package io.metastore.app.snapshot;
 
+import io.metastore.app.config.SnapshotOptions;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.protocol.file.NewFile;
 import io.metastore.raft.options.FileErrors;
 import java.io.IOException;
+import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +40,12 @@ record SnapshotFolder(Path directory, String member) {
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmssX").withZone(ZoneOffset.UTC);
 
   private static final String ENDING = ".snapshot";
+
+  /** File of an instance, whose name is a host and eight random hexadecimal digits. */
+  private static final Pattern OF_INSTANCE =
+      Pattern.compile("((?:[^%]|%[0-9A-F]{2})+-[0-9a-f]{8})-\\d{8}T\\d{6}Z\\.snapshot.*");
+
+  private static final Duration ABANDONED_AFTER = Duration.ofDays(1);
 
   /** Snapshot of the member, and when it was begun. */
   record Saved(Path file, Instant time) {}
@@ -68,12 +82,15 @@ record SnapshotFolder(Path directory, String member) {
             .log("an earlier snapshot cannot be read; it is neither counted nor deleted");
       }
     }
-    found.sort(
-        Comparator.comparingLong(Complete::revision)
-            .thenComparingLong(Complete::index)
-            .thenComparing(file -> !file.saved().time().isAfter(now))
-            .thenComparing(file -> file.saved().time()));
+    found.sort(oldestFirst(now));
     return found;
+  }
+
+  private static Comparator<Complete> oldestFirst(Instant now) {
+    return Comparator.comparingLong(Complete::revision)
+        .thenComparingLong(Complete::index)
+        .thenComparing(file -> !file.saved().time().isAfter(now))
+        .thenComparing(file -> file.saved().time());
   }
 
   /** Returns the member's newest snapshot of a cluster whose name is not in the future. */
@@ -108,6 +125,60 @@ record SnapshotFolder(Path directory, String member) {
             .toList();
     for (Complete old : older.subList(0, Math.max(0, older.size() - (count - 1)))) {
       Files.deleteIfExists(old.saved().file());
+    }
+  }
+
+  /**
+   * Removes the files of instances that have left the cluster, when these instances would have
+   * removed them. Their successors have other names. The exceptions of {@link #keep} apply.
+   *
+   * @param departed tests the name of an instance
+   * @param now the time in the name of this member's new snapshot
+   */
+  void removeDeparted(Predicate<String> departed, SnapshotOptions options, Instant now)
+      throws IOException {
+    BackupHeader header = BackupFile.open(file(now)).header();
+    List<Complete> all = new ArrayList<>();
+    Set<Complete> overdue = new HashSet<>();
+    for (String name : instanceNames()) {
+      SnapshotFolder other = new SnapshotFolder(directory, name);
+      List<Complete> saved = other.complete(header.getClusterId(), now);
+      all.addAll(saved);
+      if (departed.test(name)) {
+        saved.stream().filter(file -> isOverdue(file.saved(), options, now)).forEach(overdue::add);
+        for (Saved unfinished : other.files(NewFile.ENDING)) {
+          if (unfinished.time().plus(ABANDONED_AFTER).isBefore(now)) {
+            Files.deleteIfExists(unfinished.file());
+          }
+        }
+      }
+    }
+    all.removeIf(file -> file.revision() > header.getRevision());
+    all.sort(oldestFirst(now));
+    // The newest stay in any case, because the clock may be wrong.
+    for (Complete old : all.subList(0, Math.max(0, all.size() - options.kept()))) {
+      if (overdue.contains(old)) {
+        Files.deleteIfExists(old.saved().file());
+      }
+    }
+  }
+
+  private static boolean isOverdue(Saved saved, SnapshotOptions options, Instant now) {
+    Instant due = saved.time();
+    for (int later = 0; later < options.kept() && !due.isAfter(now); later++) {
+      due = options.schedule().after(due);
+    }
+    return !due.isAfter(now);
+  }
+
+  private List<String> instanceNames() throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files
+          .map(file -> OF_INSTANCE.matcher(file.getFileName().toString()))
+          .filter(Matcher::matches)
+          .map(name -> URLDecoder.decode(name.group(1), StandardCharsets.UTF_8))
+          .distinct()
+          .toList();
     }
   }
 

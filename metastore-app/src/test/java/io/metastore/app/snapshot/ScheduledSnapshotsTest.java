@@ -36,7 +36,8 @@ final class ScheduledSnapshotsTest {
 
   private ScheduledSnapshots start(Path directory) {
     SnapshotOptions options = new SnapshotOptions(directory, new SnapshotSchedule.Every(HOUR), 2);
-    return ScheduledSnapshots.start("a/b", options, store, () -> now, AuditLog.OFF);
+    return ScheduledSnapshots.start(
+        "a/b", name -> name.startsWith("gone"), options, store, () -> now, AuditLog.OFF);
   }
 
   private static void awaitNewest(ScheduledSnapshots snapshots, Instant time) {
@@ -100,7 +101,11 @@ final class ScheduledSnapshotsTest {
   }
 
   private void earlier(String time, long clusterId, long revision) throws IOException {
-    try (OutputStream out = Files.newOutputStream(temp.resolve(name(time)))) {
+    write(name(time), clusterId, revision);
+  }
+
+  private void write(String file, long clusterId, long revision) throws IOException {
+    try (OutputStream out = Files.newOutputStream(temp.resolve(file))) {
       BackupFile.write(
           new Empty(
               BackupHeader.newBuilder().setClusterId(clusterId).setRevision(revision).build()),
@@ -184,5 +189,23 @@ final class ScheduledSnapshotsTest {
       now = START;
       awaitNewest(snapshots, START);
     }
+  }
+
+  @Test
+  void snapshotsOfDepartedInstancesGoWhenTheirTimeIsOver() throws Exception {
+    write("gone-0000000a-20261201T000000Z.snapshot", cluster() + 1, 1);
+    write("gone-0000000a-20261202T000000Z.snapshot", cluster(), 2);
+    write("gone-by-hand-20261201T000000Z.snapshot", cluster(), 1);
+    write("here-0000000b-20261201T000000Z.snapshot", cluster(), 1);
+    for (String instance : List.of("gone-0000000a", "gone-0000000c", "gone-0000000d")) {
+      write(instance + "-20261224T170000Z.snapshot", cluster(), 1);
+    }
+    List<String> kept = Stream.concat(Stream.of(name("20261224T18")), names().stream()).toList();
+    write("gone-0000000a-20261224T160000Z.snapshot", cluster(), 1);
+    Files.createFile(temp.resolve("gone-0000000e-20261201T000000Z.snapshot.1.part"));
+    try (ScheduledSnapshots snapshots = start(temp)) {
+      awaitNewest(snapshots, now);
+    }
+    assertEquals(kept, names());
   }
 }

@@ -148,7 +148,8 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
           replication.start(scope);
           clients.start(scope);
           LogRetention retention = replication.retention(upkeep.flusher(), engine);
-          upkeep.start(scope, applyLoop, retention, clients.store(), replication.log());
+          upkeep.start(
+              scope, applyLoop, retention, clients.store(), replication.log(), isInstance());
           guards.start(scope, engine, upkeep.flusher(), replacement, lifecycle::fail);
           replication.membership().startProbing(scope, probe);
           if (autopilot != null) {

@@ -141,7 +141,8 @@ final class StoreUpkeep {
       ApplyLoop applyLoop,
       LogRetention retention,
       MetadataStore store,
-      RatisRaftLog log) {
+      RatisRaftLog log,
+      boolean instance) {
     peerSnapshots.start(scope);
     flusher.start(scope, retention::flushed);
     compactor.start(scope, applyLoop::applyMaintenance, this::purged);
@@ -149,7 +150,7 @@ final class StoreUpkeep {
     new KeyIndexer(views::acquire, views.operations(), System::nanoTime)
         .start(scope, applyLoop::applyMaintenance);
     new StoreMaintenance(store, log::status, views, quota, options.metrics())
-        .start(options.maintenance(), contents, log::leadsReplicas, scope);
+        .start(options.maintenance(), contents, log::leadsReplicas, instance, scope);
   }
 
   private void purged(boolean awaited) {

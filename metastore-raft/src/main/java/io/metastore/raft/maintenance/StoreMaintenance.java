@@ -10,10 +10,12 @@ import io.metastore.core.compact.RecordedAges;
 import io.metastore.core.compact.RevisionCompaction;
 import io.metastore.core.consensus.ConsensusStatus;
 import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.core.member.MemberTable;
 import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.CompactionRequest;
+import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.quota.ContentSize;
 import io.metastore.core.quota.Quota;
 import io.metastore.core.task.TaskScope;
@@ -31,10 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintenance of the store's size: automatic compaction by the leader, and the end of a member's
- * own NOSPACE alarm when the store is below its quota again. The leader also raises that alarm for
- * the writes that come through replicas. Each job is optional, and changes the store by proposals
- * only.
+ * Maintenance of the store's size: automatic compaction by the leader, and the end of a NOSPACE
+ * alarm when the store is below its quota again. The leader also raises that alarm for the writes
+ * that come through replicas. Each job is optional, and changes the store by proposals only.
  *
  * <p>Each runs as one task. They share no mutable state.
  */
@@ -72,11 +73,13 @@ public final class StoreMaintenance {
    * Starts the maintenance that the options enable, as tasks of a scope.
    *
    * @param leadsReplicas returns true while this member leads a cluster with replicas
+   * @param instance true with automatic membership
    */
   public void start(
       MaintenanceOptions options,
       ContentSize contents,
       BooleanSupplier leadsReplicas,
+      boolean instance,
       TaskScope scope) {
     if (quota.bytes() > 0) {
       // A platform thread, because its scans are long native calls.
@@ -87,8 +90,9 @@ public final class StoreMaintenance {
     policy(options)
         .ifPresent(
             policy -> scope.forkPlatformRetrying("auto-compaction", () -> compactLoop(policy)));
-    if (options.disarmNoSpace()) {
-      scope.forkRetrying("disarm", Ticks.every(ALARM_INTERVAL, this::disarmIfBelowQuota));
+    if (options.disarmNoSpace() || instance) {
+      scope.forkRetrying(
+          "disarm", Ticks.every(ALARM_INTERVAL, () -> disarmIfBelowQuota(options.disarmNoSpace())));
     }
   }
 
@@ -155,7 +159,8 @@ public final class StoreMaintenance {
 
   private void raiseIfAboveQuota() throws InterruptedException {
     if (!quota.admits(1) && !isOwnAlarmRaised()) {
-      Optional<ErrorCode> error = changeOwnAlarm(AlarmRequest.AlarmAction.ACTIVATE);
+      Optional<ErrorCode> error =
+          changeAlarm(AlarmRequest.AlarmAction.ACTIVATE, consensus.get().memberId());
       LogLine.warn(LOG)
           .addKeyValue("outcome", error.map(ErrorCode::name).orElse("ok"))
           .log("store above its quota, raising the NOSPACE alarm");
@@ -169,25 +174,38 @@ public final class StoreMaintenance {
         .contains(AlarmMember.newBuilder().setMemberID(member).setAlarm(AlarmType.NOSPACE).build());
   }
 
-  private Optional<ErrorCode> changeOwnAlarm(AlarmRequest.AlarmAction action)
+  private Optional<ErrorCode> changeAlarm(AlarmRequest.AlarmAction action, long member)
       throws InterruptedException {
     AlarmRequest request =
         AlarmRequest.newBuilder()
             .setAction(action)
-            .setMemberID(consensus.get().memberId())
+            .setMemberID(member)
             .setAlarm(AlarmType.NOSPACE)
             .build();
     return error(store.alarm(request, TIMEOUT));
   }
 
-  private void disarmIfBelowQuota() throws InterruptedException {
-    if (!isOwnAlarmRaised() || !quota.hasRoomAgain()) {
-      return;
+  /** The leader ends the alarms of removed members, which cannot do that themselves. */
+  private void disarmIfBelowQuota(boolean ownToo) throws InterruptedException {
+    for (AlarmMember alarm : store.alarms()) {
+      long member = alarm.getMemberID();
+      ConsensusStatus status = consensus.get();
+      boolean responsible =
+          member == status.memberId() ? ownToo : status.isLeader() && isRemoved(member);
+      if (alarm.getAlarm() == AlarmType.NOSPACE && responsible && quota.hasRoomAgain()) {
+        Optional<ErrorCode> error = changeAlarm(AlarmRequest.AlarmAction.DEACTIVATE, member);
+        LogLine.info(LOG)
+            .addKeyValue("outcome", error.map(ErrorCode::name).orElse("ok"))
+            .addKeyValue("alarm-id", Long.toUnsignedString(member))
+            .log("store below its quota, disarming the NOSPACE alarm");
+      }
     }
-    Optional<ErrorCode> error = changeOwnAlarm(AlarmRequest.AlarmAction.DEACTIVATE);
-    LogLine.info(LOG)
-        .addKeyValue("outcome", error.map(ErrorCode::name).orElse("ok"))
-        .log("store below its quota, disarming the NOSPACE alarm");
+  }
+
+  private boolean isRemoved(long member) {
+    try (PublishedView view = views.acquire()) {
+      return MemberTable.isRemoved(view.view(), member);
+    }
   }
 
   /** Waits for a call. Returns its error, or nothing if it succeeded. */

@@ -24,6 +24,8 @@ metadata:
   name: shop
 spec:
   replicas: 3
+  # An old pod stops only when its successor has been ready for this long. So a release that crashes soon replaces no pod.
+  minReadySeconds: 30
   strategy:
     # Never Recreate, which deletes all copies of the data.
     type: RollingUpdate
@@ -41,16 +43,17 @@ spec:
     spec:
       # Spring waits up to 30 seconds for requests. The handover of a vote then takes up to 20.
       terminationGracePeriodSeconds: 60
-      # If there are enough nodes, no node has two votes.
-      affinity:
-        podAntiAffinity:
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels:
-                    app: shop
+      # Prefers a node of its own for each pod. DoNotSchedule would insist, and could block a rollout.
+      topologySpreadConstraints:
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app: shop
+          # Only pods of the same release count, because the old ones are about to go. Needs Kubernetes 1.27.
+          matchLabelKeys:
+            - pod-template-hash
       containers:
         - name: shop
           image: registry.example.com/shop:1
@@ -64,7 +67,12 @@ spec:
                 secretKeyRef:
                   name: shop-cluster
                   key: token
-            # A pod that has lost its cluster is not ready either.
+            # The votes are spread over the nodes.
+            - name: METASTORE_AUTOCLUSTER_NODE
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
+            # A pod that has lost its cluster is not ready either. A pod with a full store stays ready.
             - name: MANAGEMENT_ENDPOINT_HEALTH_GROUP_READINESS_INCLUDE
               value: readinessState,metastore
           readinessProbe:

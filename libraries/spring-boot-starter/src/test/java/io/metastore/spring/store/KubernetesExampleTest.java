@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.env.YamlPropertySourceLoader;
@@ -40,6 +41,15 @@ final class KubernetesExampleTest {
     assertTrue(number(deployment, "spec.strategy.rollingUpdate.maxSurge") < cluster.founders());
     assertEquals(0, number(deployment, "spec.strategy.rollingUpdate.maxUnavailable"));
     assertTrue(number(deployment, POD + "terminationGracePeriodSeconds") > 30 + 20);
+    assertTrue(number(deployment, "spec.minReadySeconds") > cluster.replaceAfter().toSeconds());
+
+    String spread = POD + "topologySpreadConstraints[0].";
+    assertEquals("kubernetes.io/hostname", text(deployment, spread + "topologyKey"));
+    assertEquals("pod-template-hash", text(deployment, spread + "matchLabelKeys[0]"));
+    assertEquals(
+        text(service, "spec.selector.app"),
+        text(deployment, spread + "labelSelector.matchLabels.app"));
+    assertEquals(Optional.of("spec.nodeName"), cluster.node());
   }
 
   private static AutoCluster settings(PropertySource<?> deployment) {
@@ -47,6 +57,9 @@ final class KubernetesExampleTest {
     String list = POD + "containers[0].env[";
     for (int i = 0; deployment.containsProperty(list + i + "].name"); i++) {
       Object value = deployment.getProperty(list + i + "].value");
+      if (value == null) {
+        value = deployment.getProperty(list + i + "].valueFrom.fieldRef.fieldPath");
+      }
       variables.put(text(deployment, list + i + "].name"), value == null ? "secret" : value);
     }
     String name = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;

@@ -8,10 +8,10 @@ import io.metastore.core.message.Proposal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
-import java.util.stream.Collectors;
 
 /**
  * Gives a leader's decisions about leases their place in the log. No grant or revoke gets between
@@ -55,9 +55,7 @@ final class LeaseOrder {
                     part -> safe.add(each.with(part)),
                     () -> each.outcome().complete(new Reply.Refused(ErrorCode.LEASE_EXIST)));
           }
-          var reviewed =
-              decisions.stream().map(PendingProposal::outcome).collect(Collectors.toSet());
-          batch.removeIf(pending -> reviewed.contains(pending.outcome()));
+          batch.removeAll(Set.copyOf(decisions));
           // First, because the review has not seen the grants of this batch.
           batch.addAll(0, safe);
           submit.run();

@@ -1,0 +1,110 @@
+package io.metastore.raft.autopilot;
+
+import org.jspecify.annotations.Nullable;
+import java.util.HashSet;
+import io.metastore.raft.autopilot.Assessment.Sighting;
+import java.util.Set;
+import io.metastore.raft.autopilot.MemberPolicy.Move;
+import io.metastore.core.message.InstanceState;
+import io.metastore.raft.autopilot.Assessment.Contact;
+import java.util.Collections;
+import java.util.ArrayList;
+import java.util.Optional;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.List;
+/**
+ * Raft without messages, for the {@link Orchestrator}. There is a leader while most voters run. The
+ * leader acknowledges one write in each tick, and makes the changes of the real {@link
+ * MemberPolicy}, each in one step.
+ */
+final class ModelCluster {
+  final long id;
+  // True for a voter.
+  final Map<Long, Boolean> members = new TreeMap<>();
+  final Set<Long> uncalled = new HashSet<>();
+  // Has the ids of members, and of the clusters that recoveries have replaced.
+  final Set<Long> removed = new HashSet<>();
+  final Map<Long, InstanceState> reports = new HashMap<>();
+  @Nullable ModelPod leader;
+  @Nullable MemberPolicy policy;
+  long index;
+  long ledUntil;
+  private final ModelSite site;
+
+  ModelCluster(ModelSite site, long founder, long index) {
+    this.site = site;
+    this.index = index;
+    id = site.nextId();
+    members.put(founder, true);
+    site.clusters.add(this);
+  }
+
+  boolean isVoter(ModelPod pod) {
+    return members.getOrDefault(pod.member, false);
+  }
+
+  int voters() {
+    return Collections.frequency(members.values(), true);
+  }
+
+  void tick() {
+    List<ModelPod> present = site.pods(pod -> pod.runs() && members.containsKey(pod.member));
+    List<ModelPod> voting = present.stream().filter(this::isVoter).toList();
+    if (2 * voting.size() <= voters() || (leader != null && !voting.contains(leader))) {
+      elect(null);
+    } else if (leader == null && site.now - ledUntil > ModelSite.SECOND) {
+      elect(site.any(voting));
+    }
+    ModelPod leading = leader;
+    if (leading == null) {
+      return;
+    }
+    ledUntil = site.now;
+    index++;
+    for (ModelPod pod : present) {
+      uncalled.remove(pod.member);
+      pod.replicate(this);
+      reports.put(pod.member, pod.state().build());
+    }
+    List<Sighting> all = new ArrayList<>();
+    members.forEach((member, voter) -> all.add(new Sighting(member, voter, false, contact(member), reports.get(member))));
+    policy = leading.assessment.add(all, leading.member, ModelSite.TICK).orElse(null);
+    Optional.ofNullable(policy).flatMap(MemberPolicy::next).ifPresent(this::change);
+  }
+
+  private void elect(@Nullable ModelPod next) {
+    leader = next;
+    policy = null;
+    reports.clear();
+    site.pods(pod -> members.containsKey(pod.member)).forEach(pod -> pod.assessment.reset(next != null && !pod.equals(next)));
+  }
+
+  private Contact contact(long member) {
+    if (uncalled.contains(member)) {
+      return Contact.UNCALLED;
+    }
+    Optional<ModelPod> pod = find(member);
+    if (pod.filter(ModelPod::isPaused).isPresent()) {
+      return Contact.SILENT;
+    }
+    return pod.filter(ModelPod::runs).isPresent() ? Contact.ANSWERS : Contact.ENDED;
+  }
+
+  private Optional<ModelPod> find(long member) {
+    return site.pods(pod -> pod.member == member).stream().findFirst();
+  }
+
+  private void change(Move move) {
+    site.log(move + " in " + members);
+    switch (move.measure()) {
+      case PROMOTE -> members.put(move.member(), true);
+      case MAKE_LEADER -> elect(find(move.member()).orElseThrow());
+      case REMOVE -> {
+        members.remove(move.member());
+        removed.add(move.member());
+      }
+    }
+  }
+}

@@ -1,0 +1,291 @@
+package io.metastore.raft.autopilot;
+
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import java.util.Set;
+import java.time.Duration;
+import io.metastore.core.message.InstanceState;
+import java.util.stream.Stream;
+import java.util.Optional;
+import java.util.function.Predicate;
+import io.metastore.api.AutoCluster;
+import java.util.List;
+import io.metastore.core.message.LastEntry;
+/**
+ * Pod with a disk, whose process follows the real {@link Founding}, {@link StartPolicy} and {@link
+ * RecoveryOffer}. A process that ends is started again.
+ */
+final class ModelPod {
+  /** The peer port is closed while the process is down, and while it opens its store. */
+  private enum Phase {
+    DOWN,
+    ENTERING,
+    OPENING,
+    RUNNING
+  }
+
+  private static final long NEVER = Long.MAX_VALUE;
+
+  final String address;
+  final String zone;
+  long listedFrom;
+  // True for a release that crashes soon after it is ready.
+  boolean crashes;
+
+  // The disk.
+  @Nullable ModelCluster cluster;
+  long member;
+  long index;
+  String restored = "";
+  private String keptCode = "";
+  private long codeIssued;
+  private long codeKept;
+
+  // The process.
+  Assessment assessment;
+  boolean ready;
+  private Founding founding;
+  private Phase phase = Phase.DOWN;
+  private String orderedCode = "";
+  private long due;
+  private long started;
+  private long fitFrom = NEVER;
+  private long pausedUntil;
+  private long stopsAt = NEVER;
+  private Runnable afterStop = () -> {};
+
+  private final ModelSite site;
+  private final RecoveryOffer offer;
+
+  ModelPod(ModelSite site, String zone) {
+    this.site = site;
+    this.zone = zone;
+    address = "pod" + site.nextId() + ":1";
+    offer = new RecoveryOffer(site.settings.replaceAfter(), site.random::nextLong);
+    assessment = new Assessment(site.settings, Duration.ofSeconds(1));
+    founding = new Founding(InstanceState.getDefaultInstance(), site.settings);
+    due = site.within(6);
+  }
+
+  boolean isPaused() {
+    return site.now < pausedUntil;
+  }
+
+  boolean runs() {
+    return phase == Phase.RUNNING && !isPaused();
+  }
+
+  boolean hasLeader() {
+    return runs() && cluster != null && cluster.leader != null && cluster.members.containsKey(member);
+  }
+
+  String code() {
+    return runs() ? offer.code() : "";
+  }
+
+  void pause(int seconds) {
+    if (runs()) {
+      pausedUntil = site.now + (long) seconds * ModelSite.SECOND;
+      offer.resume(keptCode, Duration.ofSeconds(seconds));
+    }
+  }
+
+  /** Ends the process at once. The next one starts after some seconds. */
+  void kill(int seconds) {
+    site.log("ends: " + this);
+    phase = Phase.DOWN;
+    due = site.now + (long) seconds * ModelSite.SECOND;
+    ready = false;
+    fitFrom = NEVER;
+    stopsAt = NEVER;
+    pausedUntil = 0;
+  }
+
+  /** Lets the process hand over its vote. */
+  void stop(Runnable afterwards) {
+    stopsAt = site.now + AutoCluster.HANDOVER_MAX.toSeconds() * ModelSite.SECOND;
+    afterStop = afterwards;
+    ready = false;
+  }
+
+  void delete() {
+    kill(0);
+    site.pods.remove(this);
+    site.stale.put(address, site.within(30));
+  }
+
+  /** A voter is always current. A learner needs some seconds for that. */
+  void replicate(ModelCluster leading) {
+    if (fitFrom == NEVER) {
+      fitFrom = site.within(4);
+    }
+    if (leading.isVoter(this) || site.now >= fitFrom) {
+      index = leading.index;
+    }
+    withdrawCode();
+  }
+
+  void tick() {
+    if (isPaused()) {
+      return;
+    }
+    if (stopsAt != NEVER) {
+      if (!hasLeader() || site.now > stopsAt || verdict(MemberPolicy::allStop)) {
+        afterStop.run();
+      }
+    } else if (phase == Phase.RUNNING) {
+      run();
+    } else if (phase == Phase.ENTERING) {
+      enter();
+    } else if (site.now >= due && phase == Phase.DOWN) {
+      start();
+    } else if (site.now >= due) {
+      phase = Phase.RUNNING;
+      assessment = new Assessment(site.settings, Duration.ofSeconds(1));
+      offer.resume(keptCode, ModelSite.TICK.multipliedBy(site.now - codeKept));
+    }
+  }
+
+  private boolean verdict(Predicate<MemberPolicy> question) {
+    return cluster != null && cluster.policy != null && question.test(cluster.policy);
+  }
+
+  private void start() {
+    phase = Phase.ENTERING;
+    started = site.now;
+    orderedCode = site.code;
+    InstanceState.Builder self = identity().setKnowsCluster(member != 0 || !restored.isEmpty());
+    if (member == 0) {
+      self.setName(address + "-" + site.nextId()).setOrderedCode(orderedCode);
+    }
+    founding = new Founding(self.build(), site.settings);
+    enter();
+  }
+
+  private void enter() {
+    Duration waited = ModelSite.TICK.multipliedBy(site.now - started);
+    StartPolicy policy = founding.conclude(site.survey(this, founding.state().build()), waited);
+    switch (policy.decide().action()) {
+      case RESUME -> open();
+      case FOUND -> {
+        site.require(site.pods(pod -> pod.index > index).isEmpty(), "a cluster is founded beside data");
+        found();
+      }
+      case JOIN -> join(site.led().getFirst());
+      case REFUSE -> kill(10);
+      case CLAIM, WAIT -> {
+        if (waited.compareTo(site.settings.startTimeout()) > 0) {
+          kill(1);
+        }
+      }
+    }
+  }
+
+  private void open() {
+    phase = Phase.OPENING;
+    due = site.within(3);
+  }
+
+  private ModelCluster found() {
+    member = site.nextId();
+    ModelCluster founded = new ModelCluster(site, member, index);
+    cluster = founded;
+    site.log("founds: " + this);
+    open();
+    return founded;
+  }
+
+  private void join(ModelCluster joined) {
+    // Other data are set aside, and rank below each copy of this cluster's.
+    index = joined.equals(cluster) ? index : Math.min(index, 1);
+    cluster = joined;
+    member = site.nextId();
+    joined.members.put(member, false);
+    joined.uncalled.add(member);
+    site.log("joins: " + this);
+    open();
+  }
+
+  private void run() {
+    if (!ready && verdict(policy -> policy.isReady(member))) {
+      ready = true;
+      due = site.within(8);
+    }
+    if (ready && crashes && site.now >= due) {
+      kill(site.random.nextInt(20));
+    } else if (!hasLeader()) {
+      lookOut();
+    }
+  }
+
+  private void lookOut() {
+    InstanceState self = state().build();
+    Survey found = site.survey(this, self);
+    if (new StartPolicy(self, false, Duration.ZERO, site.settings, found).whyStop().isPresent()) {
+      kill(0);
+    } else if (found.any(InstanceState::getHasLeader)) {
+      withdrawCode();
+    } else {
+      offer.extend(ModelSite.TICK, found);
+      if (!offer.code().isEmpty()) {
+        codeIssued = offer.code().equals(keptCode) ? codeIssued : site.now;
+        keptCode = offer.code();
+        codeKept = site.now;
+      }
+      if (RecoveryOffer.isOrdered(self, Stream.concat(Stream.of(self), found.states()).toList())) {
+        recover(Objects.requireNonNull(cluster));
+      }
+    }
+  }
+
+  private void withdrawCode() {
+    offer.withdraw();
+    keptCode = "";
+  }
+
+  private void recover(ModelCluster lost) {
+    List<ModelPod> better = site.pods(pod -> lost.equals(pod.cluster) && pod.index > index);
+    site.require(better.isEmpty(), codeIssued < lost.ledUntil ? "the code of an earlier outage drops writes" : "a recovery passes over later data");
+    kill(0);
+    withdrawCode();
+    restored = "";
+    Set<Long> replaced = found().removed;
+    replaced.addAll(lost.removed);
+    replaced.add(lost.id);
+  }
+
+  private InstanceState.Builder identity() {
+    return InstanceState.newBuilder().setName(address).setAddress(address).setCluster(cluster == null ? 0 : cluster.id).setMember(member).setRestored(restored);
+  }
+
+  InstanceState.Builder state() {
+    return identity()
+        .setHasLeader(hasLeader())
+        .setFit(site.now >= fitFrom)
+        .setFitMillis(Math.max(0, site.now - fitFrom) * ModelSite.TICK.toMillis())
+        .setLeaving(stopsAt != NEVER)
+        .setZone(zone)
+        .setLast(LastEntry.newBuilder().setIndex(index))
+        .setIssuedCode(offer.code())
+        .setOrderedCode(orderedCode);
+  }
+
+  Optional<InstanceState> answer(InstanceState asker) {
+    if (phase == Phase.ENTERING) {
+      return Optional.of(founding.exchange(asker).build());
+    }
+    if (!runs() || cluster == null) {
+      return Optional.empty();
+    }
+    if (equals(cluster.leader)) {
+      cluster.reports.put(asker.getMember(), asker);
+    }
+    long id = asker.getCluster() == cluster.id ? asker.getMember() : asker.getCluster();
+    return Optional.of(state().setRemoved(cluster.removed.contains(id)).build());
+  }
+
+  @Override
+  public String toString() {
+    return "%s %s member %d of %d at %d %s".formatted(address, zone, member, identity().getCluster(), index, phase);
+  }
+}

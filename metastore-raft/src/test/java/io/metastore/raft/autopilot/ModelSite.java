@@ -1,0 +1,97 @@
+package io.metastore.raft.autopilot;
+
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import java.util.Random;
+import io.metastore.core.message.InstanceState;
+import io.metastore.api.AutoCluster;
+import java.util.Map;
+import java.util.Collections;
+import java.util.ArrayList;
+import java.util.function.Predicate;
+import java.util.TreeMap;
+import java.util.List;
+/** The pods of an {@link Orchestrator}, with their DNS and their clock. Times are in ticks. */
+final class ModelSite {
+  static final int SECOND = 2;
+  static final Duration TICK = Duration.ofSeconds(1).dividedBy(SECOND);
+
+  final Random random;
+  final AutoCluster settings;
+  final List<ModelPod> pods = new ArrayList<>();
+  final List<ModelCluster> clusters = new ArrayList<>();
+  // Addresses of deleted pods, and until when DNS has them.
+  final Map<String, Long> stale = new TreeMap<>();
+  // The recovery code in the settings, which a pod reads at its start.
+  String code = "";
+  long now;
+  private final long seed;
+  private final List<String> events = new ArrayList<>();
+  private long ids;
+
+  ModelSite(long seed) {
+    this.seed = seed;
+    random = new Random(seed);
+    settings = AutoCluster.of("test", List.of("peers:1")).withVoters(any(List.of(3, 3, 5)));
+  }
+
+  long nextId() {
+    return ++ids;
+  }
+
+  <T> T any(List<T> all) {
+    return all.get(random.nextInt(all.size()));
+  }
+
+  /** Returns a random time within the next seconds. */
+  long within(int seconds) {
+    return now + 1 + random.nextInt(seconds * SECOND);
+  }
+
+  List<ModelPod> pods(Predicate<ModelPod> which) {
+    return pods.stream().filter(which).toList();
+  }
+
+  List<ModelCluster> led() {
+    return clusters.stream().filter(cluster -> cluster.leader != null).toList();
+  }
+
+  /** Lets time pass. Returns false if the condition is still not met then. */
+  boolean await(int seconds, BooleanSupplier condition) {
+    for (int left = seconds * SECOND; left > 0 && !condition.getAsBoolean(); left--) {
+      now++;
+      stale.values().removeIf(until -> until < now);
+      Collections.shuffle(pods, random);
+      List.copyOf(pods).forEach(ModelPod::tick);
+      clusters.forEach(ModelCluster::tick);
+      require(led().size() <= 1, "two clusters take writes");
+    }
+    return condition.getAsBoolean();
+  }
+
+  void pass(int seconds) {
+    await(seconds, () -> false);
+  }
+
+  Survey survey(ModelPod asker, InstanceState question) {
+    Survey found = new Survey(new TreeMap<>(), new TreeMap<>(), new ArrayList<>(stale.keySet()));
+    for (ModelPod pod : pods(one -> !one.equals(asker) && one.listedFrom <= now)) {
+      pod.answer(question).ifPresentOrElse(answer -> found.answers().put(pod.address, answer), () -> found.missing().add(pod.address));
+      if (pod.isPaused()) {
+        found.unclear().put(pod.address, "timed out");
+      }
+    }
+    return found;
+  }
+
+  void log(String event) {
+    events.add(now / SECOND + " s: " + event);
+  }
+
+  void require(boolean rule, String violation) {
+    if (!rule) {
+      List<String> last = events.subList(Math.max(0, events.size() - 40), events.size());
+      throw new AssertionError("violated: %s, in schedule %d%n%s%n%s".formatted(violation, seed, String.join("\n", last), pods));
+    }
+  }
+}

@@ -1,0 +1,22 @@
+package io.metastore.raft.autopilot;
+
+import org.junit.jupiter.api.Test;
+import io.metastore.testkit.storage.Seed;
+import org.junit.jupiter.api.Tag;
+/** Runs random schedules of the {@link Orchestrator}. */
+final class OrchestratorTest {
+  @Test
+  void theStoreIsNeverLostSplitOrStranded() {
+    play(20);
+  }
+
+  @Test
+  @Tag("long")
+  void theStoreIsNeverLostSplitOrStrandedInManySchedules() {
+    play(Integer.getInteger("metastore.orchestrator.schedules", 500));
+  }
+
+  private static void play(int schedules) {
+    Seed.random("OrchestratorTest").longs(schedules).forEach(seed -> new Orchestrator(seed).play());
+  }
+}

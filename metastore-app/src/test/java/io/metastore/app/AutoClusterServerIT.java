@@ -60,7 +60,9 @@ final class AutoClusterServerIT {
   }
 
   private void listInDns(int count) throws Exception {
-    Files.write(temp.resolve("hosts"), IntStream.range(2, 2 + count).mapToObj(i -> "127.0.0." + i + " localhost").toList());
+    Files.write(
+        temp.resolve("hosts"),
+        IntStream.range(2, 2 + count).mapToObj(i -> "127.0.0." + i + " localhost").toList());
   }
 
   @Test

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
  * Pure function from the state of the members to their next change. Immutable.
  *
  * <p>A successor gets its vote before the voter that it replaces is removed. So silence alone never
- * leaves fewer voters than there were. A healthy member that stays is removed only to spread the
- * votes, because the log has no command that takes a vote back.
+ * lowers the number of failures that the voters survive. A healthy member that stays is removed
+ * only to spread the votes, because the log has no command that takes a vote back.
  *
  * @param seats all members except replicas
  * @param leader id of the leader, which is a healthy voter
@@ -103,7 +103,8 @@ record MemberPolicy(
       return Optional.empty();
     }
     return first(Measure.REMOVE, seat -> !seat.voter() && seat.isOutgoing())
-        .or(() -> voters(seat -> true) > settings.voters() ? release(this::isReplaced) : promote())
+        .or(() -> release(this::isReplaced))
+        .or(this::promote)
         .or(() -> voters(Seat::isReliable) > 0 ? release(Seat::leaving) : Optional.empty())
         .or(this::spread);
   }
@@ -134,14 +135,16 @@ record MemberPolicy(
 
   /** A successor may fail between its promotion and its vote. It then replaces nobody. */
   private boolean isReplaced(Seat voter) {
-    return voter.isOutgoing()
-        && (pending.contains(voter.id())
-            || voters(seat -> !pending.contains(seat.id())) > settings.voters());
+    long count = voters(seat -> pending.contains(voter.id()) || !pending.contains(seat.id()));
+    // Four voters survive no more failures than three, so a lost fourth one only does harm.
+    return voter.isOutgoing() && (count > settings.voters() || count == 4);
   }
 
   private Optional<Move> promote() {
     long staying = voters(seat -> !seat.isOutgoing());
-    return staying < settings.voters() ? best(candidates(staying)) : Optional.empty();
+    return staying < settings.voters() && voters(seat -> true) <= settings.voters()
+        ? best(candidates(staying))
+        : Optional.empty();
   }
 
   /**
@@ -154,10 +157,17 @@ record MemberPolicy(
       return steadyFor(Duration.ZERO);
     }
     if (staying != 1) {
-      return steadyFor(probation());
+      // A cluster that grows leaves the majority with the voters that have proved themselves.
+      long proven = voters(this::isProven);
+      boolean outnumbered = voters(Seat::isOutgoing) == 0 && 2 * proven == staying + 1;
+      return steadyFor(outnumbered ? settings.replaceAfter() : probation());
     }
     Duration ofPair = voters(Seat::isOutgoing) > 0 ? probation() : settings.replaceAfter();
     return steadyFor(steadyFor(ofPair).count() >= 2 ? ofPair : longProbation());
+  }
+
+  private boolean isProven(Seat seat) {
+    return seat.isReliable() && seat.steady().compareTo(settings.replaceAfter()) >= 0;
   }
 
   private Duration probation() {
@@ -184,7 +194,7 @@ record MemberPolicy(
   /** Moves a vote to another failure domain: by one voter more, and then without the worst one. */
   private Optional<Move> spread() {
     List<Seat> voters = seats.stream().filter(Seat::voter).toList();
-    if (!voters.stream().allMatch(seat -> seat.isReliable() && seat.hasDomain())) {
+    if (!voters.stream().allMatch(seat -> isProven(seat) && seat.hasDomain())) {
       return Optional.empty();
     }
     if (voters.size() > settings.voters()) {

@@ -1,23 +1,25 @@
 package io.metastore.raft.autopilot;
 
-import org.jspecify.annotations.Nullable;
-import java.util.HashSet;
-import io.metastore.raft.autopilot.Assessment.Sighting;
-import java.util.Set;
-import io.metastore.raft.autopilot.MemberPolicy.Move;
 import io.metastore.core.message.InstanceState;
 import io.metastore.raft.autopilot.Assessment.Contact;
-import java.util.Collections;
+import io.metastore.raft.autopilot.Assessment.Sighting;
+import io.metastore.raft.autopilot.MemberPolicy.Move;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Optional;
+import java.util.Collections;
 import java.util.HashMap;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Raft without messages, for the {@link Orchestrator}. There is a leader while most voters run. The
  * leader acknowledges one write in each tick, and makes the changes of the real {@link
- * MemberPolicy}, each in one step.
+ * MemberPolicy}. The changes that are due take no time, so no pod fails between two of them.
  */
 final class ModelCluster {
   final long id;
@@ -68,17 +70,28 @@ final class ModelCluster {
       pod.replicate(this);
       reports.put(pod.member, pod.state().build());
     }
+    steer(leading, ModelSite.TICK);
+  }
+
+  private void steer(ModelPod leading, Duration passed) {
     List<Sighting> all = new ArrayList<>();
-    members.forEach((member, voter) -> all.add(new Sighting(member, voter, false, contact(member), reports.get(member))));
-    policy = leading.assessment.add(all, leading.member, ModelSite.TICK).orElse(null);
-    Optional.ofNullable(policy).flatMap(MemberPolicy::next).ifPresent(this::change);
+    members.forEach(
+        (member, voter) ->
+            all.add(new Sighting(member, voter, false, contact(member), reports.get(member))));
+    policy = leading.assessment.add(all, leading.member, passed).orElse(null);
+    Optional<Move> move = Optional.ofNullable(policy).flatMap(MemberPolicy::next);
+    move.ifPresent(this::change);
+    if (move.isPresent() && leading.equals(leader)) {
+      steer(leading, Duration.ZERO);
+    }
   }
 
   private void elect(@Nullable ModelPod next) {
     leader = next;
     policy = null;
     reports.clear();
-    site.pods(pod -> members.containsKey(pod.member)).forEach(pod -> pod.assessment.reset(next != null && !pod.equals(next)));
+    site.pods(pod -> members.containsKey(pod.member))
+        .forEach(pod -> pod.assessment.reset(next != null && !pod.equals(next)));
   }
 
   private Contact contact(long member) {

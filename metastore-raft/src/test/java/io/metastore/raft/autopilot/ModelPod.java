@@ -1,16 +1,17 @@
 package io.metastore.raft.autopilot;
 
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import java.util.Set;
-import java.time.Duration;
-import io.metastore.core.message.InstanceState;
-import java.util.stream.Stream;
-import java.util.Optional;
-import java.util.function.Predicate;
 import io.metastore.api.AutoCluster;
-import java.util.List;
+import io.metastore.core.message.InstanceState;
 import io.metastore.core.message.LastEntry;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Pod with a disk, whose process follows the real {@link Founding}, {@link StartPolicy} and {@link
  * RecoveryOffer}. A process that ends is started again.
@@ -76,7 +77,10 @@ final class ModelPod {
   }
 
   boolean hasLeader() {
-    return runs() && cluster != null && cluster.leader != null && cluster.members.containsKey(member);
+    return runs()
+        && cluster != null
+        && cluster.leader != null
+        && cluster.members.containsKey(member);
   }
 
   String code() {
@@ -168,7 +172,8 @@ final class ModelPod {
     switch (policy.decide().action()) {
       case RESUME -> open();
       case FOUND -> {
-        site.require(site.pods(pod -> pod.index > index).isEmpty(), "a cluster is founded beside data");
+        site.require(
+            site.pods(pod -> pod.index > index).isEmpty(), "a cluster is founded beside data");
         found();
       }
       case JOIN -> join(site.led().getFirst());
@@ -245,7 +250,11 @@ final class ModelPod {
 
   private void recover(ModelCluster lost) {
     List<ModelPod> better = site.pods(pod -> lost.equals(pod.cluster) && pod.index > index);
-    site.require(better.isEmpty(), codeIssued < lost.ledUntil ? "the code of an earlier outage drops writes" : "a recovery passes over later data");
+    site.require(
+        better.isEmpty(),
+        codeIssued < lost.ledUntil
+            ? "the code of an earlier outage drops writes"
+            : "a recovery passes over later data");
     kill(0);
     withdrawCode();
     restored = "";
@@ -255,7 +264,12 @@ final class ModelPod {
   }
 
   private InstanceState.Builder identity() {
-    return InstanceState.newBuilder().setName(address).setAddress(address).setCluster(cluster == null ? 0 : cluster.id).setMember(member).setRestored(restored);
+    return InstanceState.newBuilder()
+        .setName(address)
+        .setAddress(address)
+        .setCluster(cluster == null ? 0 : cluster.id)
+        .setMember(member)
+        .setRestored(restored);
   }
 
   InstanceState.Builder state() {
@@ -286,6 +300,7 @@ final class ModelPod {
 
   @Override
   public String toString() {
-    return "%s %s member %d of %d at %d %s".formatted(address, zone, member, identity().getCluster(), index, phase);
+    return "%s %s member %d of %d at %d %s"
+        .formatted(address, zone, member, identity().getCluster(), index, phase);
   }
 }

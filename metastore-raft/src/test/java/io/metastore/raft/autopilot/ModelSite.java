@@ -1,16 +1,17 @@
 package io.metastore.raft.autopilot;
 
-import java.time.Duration;
-import java.util.function.BooleanSupplier;
-import java.util.Random;
-import io.metastore.core.message.InstanceState;
 import io.metastore.api.AutoCluster;
-import java.util.Map;
-import java.util.Collections;
+import io.metastore.core.message.InstanceState;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.function.Predicate;
-import java.util.TreeMap;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
 /** The pods of an {@link Orchestrator}, with their DNS and their clock. Times are in ticks. */
 final class ModelSite {
   static final int SECOND = 2;
@@ -76,7 +77,10 @@ final class ModelSite {
   Survey survey(ModelPod asker, InstanceState question) {
     Survey found = new Survey(new TreeMap<>(), new TreeMap<>(), new ArrayList<>(stale.keySet()));
     for (ModelPod pod : pods(one -> !one.equals(asker) && one.listedFrom <= now)) {
-      pod.answer(question).ifPresentOrElse(answer -> found.answers().put(pod.address, answer), () -> found.missing().add(pod.address));
+      pod.answer(question)
+          .ifPresentOrElse(
+              answer -> found.answers().put(pod.address, answer),
+              () -> found.missing().add(pod.address));
       if (pod.isPaused()) {
         found.unclear().put(pod.address, "timed out");
       }
@@ -91,7 +95,9 @@ final class ModelSite {
   void require(boolean rule, String violation) {
     if (!rule) {
       List<String> last = events.subList(Math.max(0, events.size() - 40), events.size());
-      throw new AssertionError("violated: %s, in schedule %d%n%s%n%s".formatted(violation, seed, String.join("\n", last), pods));
+      throw new AssertionError(
+          "violated: %s, in schedule %d%n%s%n%s"
+              .formatted(violation, seed, String.join("\n", last), pods));
     }
   }
 }

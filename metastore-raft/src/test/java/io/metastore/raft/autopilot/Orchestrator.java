@@ -1,14 +1,15 @@
 package io.metastore.raft.autopilot;
 
-import io.metastore.testkit.storage.Seed;
-import java.util.Random;
 import io.metastore.core.message.InstanceState;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
-import java.util.regex.Pattern;
-import java.util.Map;
+import io.metastore.testkit.storage.Seed;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
 /**
  * Plays a container platform and its team against the real decisions of automatic membership, in
  * virtual time. A step often begins before the cluster has got over the last one. The rules:
@@ -102,7 +103,8 @@ public final class Orchestrator {
   }
 
   private List<ModelPod> add(int count) {
-    List<ModelPod> added = Stream.generate(() -> new ModelPod(site, site.any(zones))).limit(count).toList();
+    List<ModelPod> added =
+        Stream.generate(() -> new ModelPod(site, site.any(zones))).limit(count).toList();
     added.forEach(pod -> pod.listedFrom = site.within(5));
     site.pods.addAll(added);
     return added;
@@ -158,7 +160,9 @@ public final class Orchestrator {
     }
   }
 
-  /** The outage ends while the issuer of the code is away, and the issuer is first after the next. */
+  /**
+   * The outage ends while the issuer of the code is away, and the issuer is first after the next.
+   */
   private void forgetCode() {
     ModelPod issuer = site.any(site.pods);
     List<ModelPod> others = site.pods(pod -> !pod.equals(issuer));
@@ -217,7 +221,8 @@ public final class Orchestrator {
   }
 
   private void help() {
-    List<InstanceState> running = site.pods(ModelPod::runs).stream().map(pod -> pod.state().build()).toList();
+    List<InstanceState> running =
+        site.pods(ModelPod::runs).stream().map(pod -> pod.state().build()).toList();
     Matcher code = Pattern.compile("r[0-9a-f]{16}").matcher(RecoveryOffer.advice(running));
     if (code.find()) {
       site.log("the team orders a recovery");

@@ -1,8 +1,9 @@
 package io.metastore.raft.autopilot;
 
-import org.junit.jupiter.api.Test;
 import io.metastore.testkit.storage.Seed;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
 /** Runs random schedules of the {@link Orchestrator}. */
 final class OrchestratorTest {
   @Test

@@ -55,7 +55,9 @@ final class InstanceInvariants {
 
   /** Called for a configuration in any log. A member that stops may take a silent one with it. */
   void configured(RaftConfigurationProto entry, Voters voters) {
-    if (entry.getPeersCount() < Math.min(wanted, entry.getOldPeersCount())
+    int kept = Math.min(wanted, entry.getOldPeersCount());
+    // Three voters survive as many failures as four.
+    if (entry.getPeersCount() < (kept == 4 ? 3 : kept)
         && Stream.concat(entry.getOldPeersList().stream(), entry.getOldListenersList().stream())
             .noneMatch(peer -> stopped.contains(peer.getId().toStringUtf8()))) {
       trace.violation(Invariant.VOTERS_KEPT, "no member has stopped, but the voters are " + voters);

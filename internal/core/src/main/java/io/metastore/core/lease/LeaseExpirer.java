@@ -77,7 +77,7 @@ public final class LeaseExpirer implements LeaseListener {
   private volatile @Nullable Leadership currentLeadership;
   // Written by the checking thread.
   private volatile boolean mirror;
-  // Set by the apply thread, cleared by the checking thread before it reads all leases.
+  // Set by any thread, cleared by the checking thread before it reads all leases.
   private volatile boolean timesReplaced;
   // Written by the thread that calls hold().
   private volatile boolean held;
@@ -335,7 +335,13 @@ public final class LeaseExpirer implements LeaseListener {
     if (!hasValidDeadlines()) {
       return; // Clients could not renew, maybe only while this waited for the confirmation.
     }
-    leadership.deadlines().takeExpired(clock.now(), max).forEach(id -> revoke(leadership, id));
+    try {
+      leadership.deadlines().takeExpired(clock.now(), max).forEach(id -> revoke(leadership, id));
+    } catch (RuntimeException | Error e) {
+      // The leases have left the queue, and would never expire. The next check reads all again.
+      timesReplaced = true;
+      throw e;
+    }
   }
 
   private void revoke(Leadership leadership, long id) {

@@ -41,6 +41,7 @@ final class FakeConsensus implements LocalProposals {
   private boolean holding;
   private boolean impatient;
   private Runnable duringBarrier = () -> {};
+  private boolean throwsOnce;
   private Optional<ErrorCode> barrierFailure = Optional.empty();
   private Optional<ErrorCode> proposalFailure = Optional.empty();
 
@@ -88,6 +89,10 @@ final class FakeConsensus implements LocalProposals {
     proposalFailure = fail ? Optional.of(ErrorCode.REQUEST_TOO_MANY_REQUESTS) : Optional.empty();
   }
 
+  void throwAtNextProposal() {
+    throwsOnce = true;
+  }
+
   /** Holds all further proposals back until {@link #release}. */
   void hold() {
     holding = true;
@@ -125,6 +130,10 @@ final class FakeConsensus implements LocalProposals {
   }
 
   CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {
+    if (throwsOnce) {
+      throwsOnce = false;
+      throw new IllegalStateException("of this test");
+    }
     if (proposalFailure.isPresent()) {
       return CompletableFuture.failedFuture(MetastoreException.of(proposalFailure.get()));
     }

@@ -2,6 +2,7 @@ package io.metastore.core.lease;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.error.ErrorCode;
@@ -41,6 +42,16 @@ final class LeaseExpirerTest {
 
   private long revokes() {
     return rig.consensus.proposed().stream().filter(Proposal::hasLeaseRevoke).count();
+  }
+
+  @Test
+  void leasesExpireAfterACheckHasFailed() throws Exception {
+    rig.grant(1, 5);
+    rig.grant(2, 5);
+    rig.consensus.throwAtNextProposal();
+    assertThrows(IllegalStateException.class, () -> rig.pass(Duration.ofSeconds(5)));
+    rig.pass(Duration.ofSeconds(7));
+    assertEquals(List.of(), rig.leases());
   }
 
   @Test

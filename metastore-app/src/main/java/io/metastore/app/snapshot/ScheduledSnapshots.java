@@ -231,7 +231,15 @@ public final class ScheduledSnapshots implements AutoCloseable {
         .addKeyValue("took-ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started))
         .log("snapshot saved");
     folder.keep(options.kept(), now);
-    folder.removeDeparted(departed, options, now);
+    try {
+      folder.removeDeparted(departed, options, now);
+    } catch (IOException | RuntimeException e) {
+      // No retry: a snapshot in each minute would soon displace all older ones.
+      LOG.atWarn()
+          .addKeyValue("directory", options.directory())
+          .addKeyValue("because", FileErrors.describeRootCause(e))
+          .log("files of replaced instances not deleted; the next snapshot tries again");
+    }
   }
 
   private void write(NewFile file) throws IOException, InterruptedException {

@@ -89,6 +89,17 @@ final class ScheduledSnapshotsTest {
     }
   }
 
+  @Test
+  void aFileOfAReplacedInstanceThatCannotBeDeletedFailsNoSnapshot() throws Exception {
+    Files.createDirectories(temp.resolve("gone-0123abcd-20261201T170000Z.snapshot.1.part/held"));
+    try (ScheduledSnapshots snapshots = start(temp)) {
+      awaitNewest(snapshots, START);
+      now = START.plus(HOUR);
+      awaitNewest(snapshots, now);
+      assertEquals(0, snapshots.failures());
+    }
+  }
+
   private record Empty(BackupHeader header) implements BackupSource {
     @Override
     public void copyTo(BackupSink sink) {

@@ -1,6 +1,7 @@
 package io.metastore.raft.archive;
 
 import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.options.FileErrors;
 import java.io.IOException;
@@ -33,6 +34,18 @@ final class ArchiveAlarm {
   ArchiveAlarm(String name, NodeMetrics metrics) {
     this.name = name;
     this.metrics = metrics;
+  }
+
+  /** Returns a task that raises the alarm if its body ends with an unexpected failure. */
+  TaskScope.Task watching(Work work, TaskScope.Task body) {
+    return () -> {
+      try {
+        body.run();
+      } catch (RuntimeException | Error e) {
+        failed(work, new IOException(e));
+        throw e;
+      }
+    };
   }
 
   void failed(Work work, IOException cause) {

@@ -146,9 +146,10 @@ public final class Archiver {
   /** Starts the threads. */
   public void start(TaskScope scope) {
     // Platform threads, because calls of the file system may hang.
-    scope.forkPlatformRetrying("archive", this::run);
+    scope.forkPlatformRetrying("archive", alarm.watching(ArchiveAlarm.Work.LOG, this::run));
+    var task = alarm.watching(ArchiveAlarm.Work.SNAPSHOT, () -> snapshots.run(this::alarmIfStuck));
     // This thread has time to notice that the other one hangs.
-    scope.forkPlatformRetrying("archive-snapshots", () -> snapshots.run(this::alarmIfStuck));
+    scope.forkPlatformRetrying("archive-snapshots", task);
   }
 
   /**

@@ -11,6 +11,11 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.ClassVisitor;
+import org.objectweb.asm.ClassWriter;
+import org.objectweb.asm.MethodVisitor;
+import org.objectweb.asm.Opcodes;
 
 /**
  * Loader of a second copy of all classes outside the JDK, in which those of Ratis' server and of
@@ -70,10 +75,38 @@ final class ProbedClasses extends ClassLoader {
       if (!name.startsWith(HERE) && PROBED.stream().anyMatch(name::startsWith)) {
         bytes = Probing.rewrite(bytes, found);
       }
+      if (name.equals("io.metastore.core.task.RetriedTask")) {
+        bytes = withoutRetries(bytes);
+      }
       return defineClass(name, bytes, 0, bytes.length);
     } catch (IOException e) {
       throw new ClassNotFoundException(name, e);
     }
+  }
+
+  /** Makes each failure of a background task stop its member, so that no retry hides a bug. */
+  private static byte[] withoutRetries(byte[] original) {
+    ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
+    ClassVisitor visitor =
+        new ClassVisitor(Opcodes.ASM9, writer) {
+          @Override
+          public @Nullable MethodVisitor visitMethod(
+              int access, String name, String descriptor, String signature, String[] exceptions) {
+            MethodVisitor method =
+                super.visitMethod(access, name, descriptor, signature, exceptions);
+            if (!name.equals("isOfStorage")) {
+              return method;
+            }
+            method.visitCode();
+            method.visitInsn(Opcodes.ICONST_1);
+            method.visitInsn(Opcodes.IRETURN);
+            method.visitMaxs(0, 0);
+            method.visitEnd();
+            return null;
+          }
+        };
+    new ClassReader(original).accept(visitor, 0);
+    return writer.toByteArray();
   }
 
   @Override

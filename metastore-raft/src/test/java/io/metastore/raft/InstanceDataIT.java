@@ -1,6 +1,7 @@
 package io.metastore.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +12,7 @@ import io.metastore.api.OpenOptions;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.file.FileTrees;
+import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.directory.SetAside;
 import io.metastore.raft.lifecycle.Startup;
 import io.metastore.raft.options.PeerUrls;
@@ -20,6 +22,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -106,6 +109,38 @@ final class InstanceDataIT {
     assertEquals(List.of(), SetAside.folders(temp.resolve("a")));
     all.open("new", all.settings.withRecoveryCode(code));
     returning.get();
+    assertAllRead("paid");
+  }
+
+  @Test
+  void anInstanceThatHasJoinedAgainIsALearnerAndMissesItsLeader() throws Exception {
+    all.open("voter", all.settings.withFounders(1).withReplaceAfter(Duration.ofMinutes(1)));
+    all.start("a");
+    all.stop(List.of("a"));
+    all.start("a");
+    assertEquals(List.of("voter"), all.voters());
+
+    all.crash(List.of("voter"));
+
+    awaitCode("a", "");
+  }
+
+  @Test
+  void anInterruptedRecoveryIsUndone() throws Exception {
+    all.start("a", "b", "c");
+    long id = all.node("c").consensus().memberId();
+    all.store("c").admin().saveSnapshot(temp.resolve("snapshot"));
+    all.crash(List.of("c"));
+    Path directory = temp.resolve("c");
+    SealedFile.writeText(directory.resolve("recovery-order"), MemberIds.hex(id));
+    SetAside.move(directory, id);
+    Administration.restoreSnapshot(temp.resolve("snapshot"), OpenOptions.at(directory));
+    write("a", "paid");
+    all.crash(List.of("a"));
+
+    all.start("c");
+
+    assertEquals(id, all.node("c").consensus().memberId());
     assertAllRead("paid");
   }
 
@@ -227,10 +262,12 @@ final class InstanceDataIT {
     }
 
     for (String name : names) {
+      assertFalse(read("a/automatic-member").isEmpty(), "an instance may still remove a");
       all.stop(List.of(name));
       all.openListed(name, list);
-      Await.until("the end of the way back", () -> read(name + "/automatic-member").isEmpty());
+      all.node(name).ready().get();
     }
+    Await.until("the end of the way back", () -> read("a/automatic-member").isEmpty());
 
     all.stop(List.of("a"));
     all.awaitMembers(3, 0);

@@ -129,8 +129,9 @@ public final class Autopilot {
   }
 
   private void tidyWhenReady() throws InterruptedException, IOException {
-    while (ready.state() != Future.State.SUCCESS || !(isInstance() || WayBack.isComplete(own))) {
-      TaskScope.pause(LOOK_INTERVAL.toNanos());
+    while (ready.state() != Future.State.SUCCESS
+        || !(isInstance() || WayBack.isComplete(own, lookout.ask(state().build())))) {
+      TaskScope.pause(REPORT_INTERVAL.toNanos());
     }
     if (!isInstance()) {
       ClusterNote.INSTANCE.delete(directory);
@@ -158,6 +159,7 @@ public final class Autopilot {
         .setNode(settings.node().orElse(""))
         .setVoters(own.log().voters().size())
         .setRestored(restored)
+        .setFixedList(!isInstance())
         .setLast(
             Collections.max(List.of(own.lastEntry().get(), lastAside), RecoveryOffer.LOG_ORDER))
         .setIssuedCode(lookout.issuedCode())

@@ -78,8 +78,8 @@ public final class Entrance {
     try {
       SetAside.resume(path);
       FormatMigration.run(options);
-      QuorumRecovery recovery = new QuorumRecovery(options);
-      recovery.completeIfBegun();
+      QuorumRecovery recovery = new QuorumRecovery(options, settings);
+      recovery.undoIfInterrupted();
       DataDirectory.Identity stored = MemberIdentity.stored(options).orElse(null);
       StartingDirectory.requireUsable(options, stored == null ? founder() : stored);
       InstanceState self = describe(stored);

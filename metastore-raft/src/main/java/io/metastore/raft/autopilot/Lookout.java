@@ -55,7 +55,7 @@ final class Lookout {
     this.own = own;
     this.stranger = stranger;
     this.question = question;
-    recovery = new QuorumRecovery(own.options());
+    recovery = new QuorumRecovery(own.options(), settings);
     offer = new RecoveryOffer(settings.replaceAfter(), new SecureRandom()::nextLong);
     recovery.resume(offer);
     waitLog = new WaitLog(own.name());
@@ -129,7 +129,7 @@ final class Lookout {
   private Optional<String> survey() throws InterruptedException, IOException {
     long began = System.nanoTime();
     InstanceState self = question.get();
-    Survey found = Survey.take(settings, stranger, List.of(), self);
+    Survey found = ask(self);
     surveyedNanos = System.nanoTime();
     Optional<String> end =
         new StartPolicy(self, /* superseded= */ false, Duration.ZERO, settings, found).whyStop();
@@ -152,6 +152,11 @@ final class Lookout {
     return offer.code().isEmpty() ? Optional.empty() : offerRecovery(found);
   }
 
+  /** Takes a survey. Any thread may call this. */
+  Survey ask(InstanceState self) throws InterruptedException {
+    return Survey.take(settings, stranger, List.of(), self);
+  }
+
   private void withdrawCode() throws IOException {
     offer.withdraw();
     askers.clear();
@@ -160,7 +165,7 @@ final class Lookout {
   }
 
   private Optional<String> offerRecovery(Survey found) throws IOException {
-    recovery.keepCode(offer.code());
+    recovery.keepCode(offer);
     InstanceState self = question.get();
     List<InstanceState> all = new ArrayList<>(List.of(self));
     all.addAll(found.answers().values());

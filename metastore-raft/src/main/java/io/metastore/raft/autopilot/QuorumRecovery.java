@@ -1,5 +1,6 @@
 package io.metastore.raft.autopilot;
 
+import io.metastore.api.AutoCluster;
 import io.metastore.api.file.DurableFiles;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.backup.MemberRestore;
@@ -39,29 +40,38 @@ final class QuorumRecovery {
    */
   static final long REVISION_BUMP = 1_000_000_000;
 
-  /** An order is for the restart that follows it at once. */
+  /** An order is for the restart that follows it at once, in the same process. */
+  private static final Instant FIRST_USE = Instant.now();
+
   private static final Duration ORDER_AGE_MAX = Duration.ofMinutes(1);
 
   private final NodeOptions options;
   private final Path directory;
   // Its time of modification says until when the instance has seen no leader.
   private final Path codeFile;
-  // Has the id of the member whose data the next start recovers.
+  // Has the listed addresses, until all of them have answered one survey.
+  private final Path doubtFile;
+  private final String addresses;
+  // Has the id of the member whose data the next start recovers. The start after that deletes it.
   private final Path orderFile;
   // The code in the file; null if that is not known.
   private @Nullable String kept;
 
-  QuorumRecovery(NodeOptions options) {
+  QuorumRecovery(NodeOptions options, AutoCluster settings) {
     this.options = options;
     directory = options.member().dataDirectory();
     codeFile = directory.resolve("recovery-code");
+    doubtFile = directory.resolve("recovery-doubt");
+    addresses = String.join(",", settings.addresses());
     orderFile = directory.resolve("recovery-order");
   }
 
   /** Tells an offer the code that the instance had before a stop or a pause. */
   void resume(RecoveryOffer offer) {
     try {
-      offer.resume(SealedFile.readText(codeFile), age(codeFile));
+      boolean doubtful =
+          Files.exists(doubtFile) && SealedFile.readText(doubtFile).equals(addresses);
+      offer.resume(doubtful ? "" : SealedFile.readText(codeFile), age(codeFile));
     } catch (IOException e) {
       LOG.debug("no earlier recovery code", e);
       offer.withdraw();
@@ -69,11 +79,16 @@ final class QuorumRecovery {
   }
 
   /** Records that a code is valid now. */
-  void keepCode(String code) {
+  void keepCode(RecoveryOffer offer) {
+    String code = offer.code();
     try {
       if (!code.equals(kept)) {
+        SealedFile.writeText(doubtFile, addresses);
         SealedFile.writeText(codeFile, code);
         kept = code;
+      }
+      if (offer.sawAll()) {
+        Files.deleteIfExists(doubtFile);
       }
       Files.setLastModifiedTime(codeFile, FileTime.from(Instant.now()));
     } catch (IOException e) {
@@ -84,6 +99,7 @@ final class QuorumRecovery {
   void forgetCode() throws IOException {
     if (!"".equals(kept) && Files.deleteIfExists(codeFile)) {
       DurableFiles.syncDirectory(directory);
+      Files.deleteIfExists(doubtFile);
     }
     kept = "";
   }
@@ -95,6 +111,7 @@ final class QuorumRecovery {
   /** Makes the next start recover. */
   void order(long member) throws IOException {
     SealedFile.writeText(orderFile, MemberIds.hex(member));
+    Files.setLastModifiedTime(orderFile, FileTime.from(Instant.now()));
   }
 
   /**
@@ -103,35 +120,44 @@ final class QuorumRecovery {
    * @param needed false to drop the order, because there is a cluster again
    */
   void runIfOrdered(boolean needed) throws IOException, StartException {
-    if (Files.exists(orderFile) && needed && age(orderFile).compareTo(ORDER_AGE_MAX) < 0) {
-      SetAside.move(directory, orderedMember());
-      completeIfBegun();
+    if (!needed || !isOrdered()) {
+      Files.deleteIfExists(orderFile);
+      return;
     }
-    Files.deleteIfExists(orderFile);
+    DataDirectory.Identity lost = DataDirectory.owner(directory).orElseThrow();
+    SetAside.move(directory, lost.memberId());
+    Path former = SetAside.folder(directory, lost.memberId());
+    Optional<Copies.Copy> better =
+        Copies.hasCaughtUp(former)
+            ? Optional.empty()
+            : new Copies(options).bestAside(lost.clusterId());
+    restore(better.map(Copies.Copy::folder).orElse(former), lost.clusterId());
   }
 
-  /** Completes a recovery that has set the member's data aside, also after a crash. */
-  void completeIfBegun() throws IOException, StartException {
+  private boolean isOrdered() throws IOException {
+    return Files.exists(orderFile)
+        && age(orderFile).compareTo(ORDER_AGE_MAX) < 0
+        && Files.getLastModifiedTime(orderFile).toInstant().isAfter(FIRST_USE);
+  }
+
+  /**
+   * Undoes a recovery whose cluster has committed nothing, because the old cluster may have gone on
+   * since.
+   */
+  void undoIfInterrupted() throws IOException, StartException {
     if (!Files.exists(orderFile)) {
       return;
     }
+    long former = orderedMember();
     Optional<DataDirectory.Identity> owner = DataDirectory.owner(directory);
-    if (owner.isEmpty()) {
-      Path former = SetAside.folder(directory, orderedMember());
-      long cluster =
-          DataDirectory.owner(former)
-              .orElseThrow(() -> StartException.damaged(former + " has no data"))
-              .clusterId();
-      restore(
-          Copies.hasCaughtUp(former)
-              ? former
-              : new Copies(options).bestAside(cluster).map(Copies.Copy::folder).orElse(former),
-          cluster);
-    } else if (owner.get().memberId() == orderedMember()) {
+    if (owner.isPresent() && owner.get().memberId() == former) {
       return;
     }
-    forgetCode();
+    if (owner.isEmpty() || !DataDirectory.hasCommitted(directory)) {
+      SetAside.moveBack(directory, former);
+    }
     Files.delete(orderFile);
+    DurableFiles.syncDirectory(directory);
   }
 
   private long orderedMember() throws IOException {

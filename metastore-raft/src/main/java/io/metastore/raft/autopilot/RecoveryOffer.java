@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  * <p>A code stands for one outage, and ends when this instance hears of a leader. While the
  * instance is stopped or paused it hears nothing, and the others may elect a leader, write and stop
  * again. So a code outlasts such a gap only if the gap is short, and every listed address answers
- * afterwards.
+ * both before and after it. A change of the list by the operator stands in for the answers before.
  *
  * <p>Reads no clock and no file. Belongs to one thread; any thread may read the {@link #code}.
  */
@@ -30,6 +30,7 @@ final class RecoveryOffer {
   // Empty while there is none, like the next one.
   private volatile String code = "";
   private String codeBeforeGap = "";
+  private boolean sawAll;
   private Duration leaderless = Duration.ZERO;
 
   /**
@@ -47,6 +48,11 @@ final class RecoveryOffer {
     return code;
   }
 
+  /** Returns true if every listed address has answered one survey since the code was issued. */
+  boolean sawAll() {
+    return sawAll;
+  }
+
   /** Records that this instance or another one has a leader. */
   void withdraw() {
     resume("", Duration.ZERO);
@@ -56,6 +62,7 @@ final class RecoveryOffer {
   void resume(String earlierCode, Duration gap) {
     codeBeforeGap = gap.abs().compareTo(GAP_MAX) <= 0 ? earlierCode : "";
     code = "";
+    sawAll = false;
     leaderless = Duration.ZERO;
   }
 
@@ -68,6 +75,7 @@ final class RecoveryOffer {
               ? codeBeforeGap
               : "r" + HexFormat.of().toHexDigits(random.getAsLong());
     }
+    sawAll |= !code.isEmpty() && found.missing().isEmpty();
   }
 
   /**
@@ -79,7 +87,7 @@ final class RecoveryOffer {
   static boolean isOrdered(InstanceState self, List<InstanceState> all) {
     List<InstanceState> members =
         all.stream().filter(one -> one.getCluster() == self.getCluster() && one.hasLast()).toList();
-    return members.stream().noneMatch(one -> one.getIssuedCode().isEmpty())
+    return members.stream().allMatch(one -> one.getFixedList() || !one.getIssuedCode().isEmpty())
         && latest(members).filter(one -> one.getMember() == self.getMember()).isPresent()
         && all.stream().anyMatch(one -> one.getOrderedCode().equals(self.getIssuedCode()));
   }
@@ -89,7 +97,11 @@ final class RecoveryOffer {
     String wait = "the cluster has no leader, and waits for its voters to return with their disks";
     Optional<InstanceState> issuer = latest(all).filter(one -> !one.getIssuedCode().isEmpty());
     if (issuer.isEmpty()) {
-      return wait;
+      return wait
+          + latest(all)
+              .filter(InstanceState::getFixedList)
+              .map(one -> ". For a recovery, start " + one.getName() + " with automatic membership")
+              .orElse("");
     }
     String valid = issuer.get().getIssuedCode();
     boolean outdated =

@@ -146,7 +146,7 @@ record StartPolicy(
           "%d of the %d instances that found a cluster have met"
               .formatted(count, settings.founders()));
     }
-    if (restored.isEmpty() ? mayMissData() : mayMissRestore()) {
+    if (mayMissData() || (!restored.isEmpty() && mayMissRestore())) {
       return Optional.of(
           "the instances at %s do not run and may have data, so no cluster is founded yet: start them, or take them out of DNS and the list of addresses"
               .formatted(found.missing()));

@@ -19,8 +19,8 @@ import java.util.Optional;
 /**
  * Return of an instance to a fixed list of members. The instance has usually handed over its vote
  * when it stopped. So it still joins as an instance does, and lets the others do so, until all
- * listed members vote. It asks for its own vote, changes no other member, and keeps its vote when
- * it stops. Stateless.
+ * listed members have returned and vote. It asks for its own vote, changes no other member, and
+ * keeps its vote when it stops. Stateless.
  */
 public final class WayBack {
   private WayBack() {}
@@ -59,8 +59,13 @@ public final class WayBack {
         given.metrics());
   }
 
-  /** Returns true if a voter has the address of each listed member. */
-  static boolean isComplete(PilotedMember own) {
+  /** Returns true if each listed member votes, and none can remove this one automatically. */
+  static boolean isComplete(PilotedMember own, Survey found) {
+    // A member that has completed its return answers no survey, and so is among the unclear ones.
+    if (found.any(other -> !other.getFixedList())
+        || !found.unclear().keySet().containsAll(found.missing())) {
+      return false;
+    }
     List<String> voters =
         own.membership().table().stream()
             .filter(member -> !member.getIsLearner())

@@ -44,19 +44,49 @@ public final class SetAside {
       Files.createDirectories(target);
       DurableFiles.syncDirectory(directory);
       SealedFile.writeText(mark, MemberIds.hex(member));
-      List<Path> entries = MemberFiles.data(directory);
-      entries.add(directory.resolve(DataDirectory.LOG));
-      entries.add(directory.resolve(DataDirectory.IDENTITY_FILE));
-      for (Path entry : entries) {
-        if (Files.exists(entry, LinkOption.NOFOLLOW_LINKS)) {
-          DurableFiles.rename(entry, target.resolve(entry.getFileName()));
-        }
-      }
-      DurableFiles.syncDirectory(target);
-      DurableFiles.syncDirectory(directory);
+      moveData(directory, target);
       Files.delete(mark);
       DurableFiles.syncName(mark);
     }
+  }
+
+  /**
+   * Gives the directory back to a former member, if its data are still there. Deletes what a
+   * restore has written since. After a crash, another call completes this.
+   */
+  @SuppressWarnings("try") // The lock is only held.
+  public static void moveBack(Path directory, long member) throws IOException, StartException {
+    Path former = folder(directory, member);
+    if (!DataDirectory.holdsMember(former)) {
+      return;
+    }
+    try (LockFile lock = MemberFiles.lock(directory)) {
+      if (DataDirectory.holdsMember(directory) || RestoredDirectory.isUnfinished(directory)) {
+        Path marker = directory.resolve(RestoredDirectory.MARKER);
+        SealedFile.write(marker, new byte[0]);
+        MemberFiles.removeData(directory);
+        Files.delete(marker);
+        DurableFiles.syncDirectory(directory);
+      }
+      moveData(former, directory);
+      FileTrees.delete(former);
+    }
+  }
+
+  /** The identity moves last, so a directory with an identity has received everything. */
+  private static void moveData(Path from, Path to) throws IOException {
+    // A crash at the end of a restore leaves this beside complete data.
+    Files.deleteIfExists(from.resolve(RestoredDirectory.MARKER));
+    List<Path> entries = MemberFiles.data(from);
+    entries.add(from.resolve(DataDirectory.LOG));
+    entries.add(from.resolve(DataDirectory.IDENTITY_FILE));
+    for (Path entry : entries) {
+      if (Files.exists(entry, LinkOption.NOFOLLOW_LINKS)) {
+        DurableFiles.rename(entry, to.resolve(entry.getFileName()));
+      }
+    }
+    DurableFiles.syncDirectory(to);
+    DurableFiles.syncDirectory(from);
   }
 
   /** Completes a move that a crash has interrupted, if there is one. */

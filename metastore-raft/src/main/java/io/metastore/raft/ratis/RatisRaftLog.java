@@ -7,6 +7,7 @@ import io.metastore.core.task.ScopeTimer;
 import io.metastore.raft.log.Followers;
 import io.metastore.raft.log.ProposeStage;
 import io.metastore.raft.log.RaftLog;
+import io.metastore.raft.log.RaftLog.Appended;
 import io.metastore.raft.log.RaftLog.RetryableException;
 import io.metastore.raft.log.ReadIndex;
 import io.metastore.raft.ratis.peer.LastEntries;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftPeer;
@@ -316,12 +318,17 @@ public final class RatisRaftLog implements RaftLog, RatisStateMachine.Observer {
     }
   }
 
+  /** Ratis makes a learner a follower if the log at its start does not have that learner yet. */
+  private boolean lacksVote(DivisionInfo info) {
+    return info.isListener()
+        || ratis.configuration().getPeer(ratis.peerId(), RaftPeerRole.FOLLOWER) == null;
+  }
+
   @Override
   public ConsensusStatus status() {
     DivisionInfo info = info();
     // A new voter that restarts before it has its vote is a listener too.
-    boolean learner =
-        ratis.identity().replica() || (ratis.identity().learner() && info.isListener());
+    boolean learner = ratis.identity().replica() || (ratis.identity().learner() && lacksVote(info));
     // Ratis forgets a silent leader only in an election, which a learner never begins.
     boolean cutOff = learner && ratis.peers().requests().isLeaderSilent();
     return new ConsensusStatus(

@@ -234,7 +234,7 @@ final class ModelPod {
       offer.extend(ModelSite.TICK, found);
       if (!offer.code().isEmpty()) {
         codeIssued = offer.code().equals(keptCode) ? codeIssued : site.now;
-        keptCode = offer.code();
+        keptCode = offer.sawAll() ? offer.code() : "";
         codeKept = site.now;
       }
       if (RecoveryOffer.isOrdered(self, Stream.concat(Stream.of(self), found.states()).toList())) {

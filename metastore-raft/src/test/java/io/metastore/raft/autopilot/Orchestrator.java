@@ -28,7 +28,8 @@ import java.util.stream.Stream;
  *   <li>Raft works as in {@link ModelCluster}, and disks as in {@link ModelPod}. The explorer and
  *       {@code InstanceDataIT} test the real ones.
  *   <li>The network has no partition, a survey takes no time, and a killed pod refuses connections.
- *   <li>DNS may list a deleted pod for 30 s. It may lack a new pod for 5 s, but no restored one.
+ *   <li>DNS may list a deleted pod for 30 s. It may lack a new pod for 5 s, but no restored one. It
+ *       lists a stopped pod, except in the second outage of a forgotten code.
  *   <li>The team orders a recovery only when most voters are deleted. It may set a code that comes
  *       too late, and never takes a code out again. It deletes all pods before a restore.
  * </ul>
@@ -174,6 +175,10 @@ public final class Orchestrator {
       site.code = code;
       site.pass(2);
       others.forEach(pod -> pod.kill(50));
+      if (!code.isEmpty() && random.nextBoolean()) {
+        others.forEach(pod -> pod.listedFrom = site.now + 45L * ModelSite.SECOND);
+        site.pass(45);
+      }
     }
   }
 

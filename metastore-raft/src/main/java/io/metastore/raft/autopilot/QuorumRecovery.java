@@ -41,6 +41,7 @@ final class QuorumRecovery {
   static final long REVISION_BUMP = 1_000_000_000;
 
   /** An order is for the restart that follows it at once, in the same process. */
+  @SuppressWarnings("TimeInStaticInitializer") // Older orders are of an earlier process.
   private static final Instant FIRST_USE = Instant.now();
 
   private static final Duration ORDER_AGE_MAX = Duration.ofMinutes(1);

@@ -6,6 +6,7 @@ import io.metastore.api.Delete;
 import io.metastore.api.KeyValue;
 import io.metastore.api.Keys;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One entry of a map, which several calls change in memory before one write stores the result. The
@@ -14,7 +15,7 @@ import java.util.Optional;
  */
 final class EntryDraft<V> implements MapEntries<V> {
   private final StoredMap<?, V> map;
-  private Optional<Bytes> present = Optional.empty();
+  private @Nullable Bytes present;
   private long presentTtlSeconds;
   private boolean changed;
   // Empty until the stored entry is read.
@@ -29,8 +30,8 @@ final class EntryDraft<V> implements MapEntries<V> {
     if (!changed) {
       return true;
     }
-    return present.isPresent()
-        ? map.write(key, present.get(), presentTtlSeconds, conditions).succeeded()
+    return present != null
+        ? map.write(key, present, presentTtlSeconds, conditions).succeeded()
         : map.change(key, Delete.of(key), conditions).succeeded();
   }
 
@@ -39,9 +40,9 @@ final class EntryDraft<V> implements MapEntries<V> {
       Optional<KeyValue> stored = map.entry(key);
       long revision = stored.map(KeyValue::modRevision).orElse(0L);
       conditions = new Compare[] {Compare.modRevision(Keys.one(key)).equalTo(revision)};
-      present = stored.map(KeyValue::value);
+      present = stored.map(KeyValue::value).orElse(null);
     }
-    return present;
+    return Optional.ofNullable(present);
   }
 
   @Override
@@ -51,7 +52,7 @@ final class EntryDraft<V> implements MapEntries<V> {
 
   @Override
   public void set(Bytes key, Bytes value, long ttlSeconds) {
-    present = Optional.of(value);
+    present = value;
     presentTtlSeconds = ttlSeconds;
     changed = true;
   }
@@ -104,7 +105,7 @@ final class EntryDraft<V> implements MapEntries<V> {
   }
 
   private void delete() {
-    changed |= present.isPresent();
-    present = Optional.empty();
+    changed |= present != null;
+    present = null;
   }
 }

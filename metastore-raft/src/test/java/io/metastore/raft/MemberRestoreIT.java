@@ -308,7 +308,9 @@ class MemberRestoreIT {
       StartException refusal = assertThrows(StartException.class, () -> cluster.start("n1"));
       assertTrue(String.valueOf(refusal.getMessage()).contains("interrupted"), refusal::toString);
       restore.run(backup, 0);
-      assertEquals(List.of("identity", "lock", "log", "store"), names(restore.dataDirectory()));
+      assertEquals(
+          List.of("identity", "lock", "log", "restored-from", "store"),
+          names(restore.dataDirectory()));
       cluster.start("n1");
       cluster.awaitReady();
       assertEquals(KEYS, keys(cluster.node("n1")));

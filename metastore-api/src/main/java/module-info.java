@@ -9,6 +9,7 @@ module io.metastore.api {
   requires static org.jspecify;
 
   exports io.metastore.api;
+  exports io.metastore.api.backup;
   exports io.metastore.api.error;
   exports io.metastore.api.file to
       io.metastore.app,

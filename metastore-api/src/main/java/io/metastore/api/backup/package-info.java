@@ -1,0 +1,11 @@
+/**
+ * Backups that a member saves by itself.
+ *
+ * <p>A {@link io.metastore.api.backup.BackupPlan} says where and when. A directory always works as
+ * the target. Each other kind of target needs a module with a {@link
+ * io.metastore.api.backup.BackupTargetProvider}, such as metastore-backup-s3.
+ */
+@NullMarked
+package io.metastore.api.backup;
+
+import org.jspecify.annotations.NullMarked;

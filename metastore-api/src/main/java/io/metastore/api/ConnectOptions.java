@@ -85,6 +85,12 @@ public record ConnectOptions(
         throw new IllegalArgumentException(
             "withTls cannot be combined with trusting or identifiedBy");
       }
+      if (source.orElse(null) instanceof TlsSource.Pem pem
+          && !pem.hasKey()
+          && pem.authorities().isPresent()) {
+        trusted = pem.authorities();
+        source = Optional.empty();
+      }
     }
 
     /** Creates settings with files. */
@@ -185,7 +191,7 @@ public record ConnectOptions(
     return with(new Tls(tls.trusted(), tls.identity(), Optional.of(source)));
   }
 
-  private ConnectOptions with(Tls other) {
+  ConnectOptions with(Tls other) {
     return new ConnectOptions(endpoints, requestTimeout, other, user, followsMembers);
   }
 

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 
 /**
  * Service that opens stores in this JVM, found by {@link java.util.ServiceLoader}. Programs use
- * {@link Metastore#open} instead. Thread-safe.
+ * {@link Metastore#embedded} instead. Thread-safe.
  */
 public interface EmbeddedProvider {
   /**
@@ -19,11 +19,16 @@ public interface EmbeddedProvider {
 
   /** Opens the store with all options. The default supports only those of {@link OpenOptions}. */
   default Metastore openWith(EmbeddedSetup setup) {
-    if (setup.cluster().isPresent()) {
-      throw new RefusedException(
-          ErrorCode.NOT_CAPABLE, getClass().getName() + " has no automatic membership");
-    }
+    refuseIf(setup.cluster().isPresent(), "has no automatic membership");
+    refuseIf(!setup.backups().isEmpty(), "saves no backups");
+    refuseIf(setup.finalizeUpgradesAfter().isPresent(), "does not finalize upgrades");
     return open(setup.options());
+  }
+
+  private void refuseIf(boolean wanted, String lack) {
+    if (wanted) {
+      throw new RefusedException(ErrorCode.NOT_CAPABLE, getClass().getName() + " " + lack);
+    }
   }
 
   /**

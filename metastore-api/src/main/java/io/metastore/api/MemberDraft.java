@@ -36,16 +36,21 @@ final class MemberDraft {
       throw new IllegalArgumentException(
           name + " is not in the initial cluster " + initialCluster.keySet());
     }
-    HostPort listen = HostPort.of(own);
     Map<String, List<URI>> urls = new HashMap<>();
     initialCluster.forEach((member, url) -> urls.put(member, List.of(url)));
     MemberDraft draft = new MemberDraft();
-    draft.name = name;
-    draft.peerUrl = own;
-    draft.peerListen = new InetSocketAddress(listen.host(), listen.port());
-    draft.initialCluster = urls;
-    draft.clusterToken = clusterToken;
+    draft.identity(name, own, urls, clusterToken);
     return draft.member();
+  }
+
+  /** Names the member, which then listens at its peer URL. */
+  void identity(String ownName, URI url, Map<String, List<URI>> founders, String token) {
+    HostPort listen = HostPort.of(url);
+    name = ownName;
+    peerUrl = url;
+    peerListen = new InetSocketAddress(listen.host(), listen.port());
+    initialCluster = founders;
+    clusterToken = token;
   }
 
   /** Returns a changed copy of a member. */

@@ -6,6 +6,7 @@ import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.api.error.UnknownOutcomeException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -15,11 +16,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Replicated, strongly consistent store of keys, either in this JVM ({@link #open}) or on servers
- * ({@link #connect}).
+ * Replicated, strongly consistent store of keys, either in this JVM ({@link #embedded}) or on
+ * servers ({@link #remote}).
  *
  * <pre>{@code
- * try (Metastore store = Metastore.open(OpenOptions.inMemory())) {
+ * try (Metastore store = Metastore.inMemory().open()) {
  *   store.put("/greeting", "hello");
  *   store.get("/greeting").ifPresent(entry -> System.out.println(entry.valueText()));
  * }
@@ -48,8 +49,34 @@ import java.util.stream.Stream;
  */
 public interface Metastore extends AutoCloseable {
   /**
+   * Begins the setup of a store in this JVM, with the rocksdb engine. The store keeps one hour of
+   * {@linkplain EmbeddedSetup#keepingHistory history}.
+   *
+   * @param directory is created if it is missing. Characters beyond ASCII need a UTF-8 locale
+   */
+  static EmbeddedSetup embedded(Path directory) {
+    return inMemory().withStorage("rocksdb").withDirectory(directory);
+  }
+
+  /** Like {@link #embedded}, for a store that leaves nothing behind when it is closed. */
+  static EmbeddedSetup inMemory() {
+    return EmbeddedSetup.of(OpenOptions.inMemory()).keepingHistory(EmbeddedSetup.HISTORY);
+  }
+
+  /**
+   * Begins the setup of a connection to servers with the etcd v3 API.
+   *
+   * @param endpoints URLs of the members of one cluster, for example {@code http://127.0.0.1:2379}
+   * @throws IllegalArgumentException if an endpoint is malformed, or http and https are mixed
+   */
+  static RemoteSetup remote(String... endpoints) {
+    return RemoteSetup.of(ConnectOptions.to(endpoints));
+  }
+
+  /**
    * Opens a store in this JVM. Needs the module {@code metastore-embedded}, or {@code
-   * metastore-raft}, and a storage engine. With both modules, the first is used.
+   * metastore-raft}, and a storage engine. With both modules, the first is used. New programs use
+   * {@link #embedded}, which has all options.
    *
    * @return the store. A single member is ready to answer; in a cluster, calls may still wait until
    *     a majority of the members has started
@@ -63,7 +90,8 @@ public interface Metastore extends AutoCloseable {
 
   /**
    * Connects to servers with the etcd v3 API. Needs the module {@code metastore-client}. This
-   * method sends nothing: an unreachable server is noticed by the first call.
+   * method sends nothing: an unreachable server is noticed by the first call. New programs use
+   * {@link #remote}, which has all options.
    *
    * @param endpoints URLs of the members of one cluster, for example {@code http://127.0.0.1:2379}
    * @throws IllegalArgumentException if an endpoint is malformed

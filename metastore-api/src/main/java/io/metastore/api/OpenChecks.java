@@ -28,6 +28,10 @@ final class OpenChecks {
     if (source instanceof TlsSource.Pem files && files.authorities().isEmpty()) {
       throw new IllegalArgumentException("a member needs a file of trusted CAs: " + source);
     }
+    if (source instanceof TlsSource.Pem files && !files.hasKey()) {
+      throw new IllegalArgumentException(
+          "a member needs a certificate and its key: use TlsSource.ofPem");
+    }
   }
 
   static void requireOneLimit(Duration history, long revisions) {

@@ -5,7 +5,7 @@ import io.metastore.api.error.RefusedException;
 
 /**
  * Service that connects to stores on servers, found by {@link java.util.ServiceLoader}. Programs
- * use {@link Metastore#connect(ConnectOptions)} instead. Thread-safe.
+ * use {@link Metastore#remote} instead. Thread-safe.
  */
 public interface RemoteProvider {
   /** Connects to a store, as described for {@link Metastore#connect(ConnectOptions)}. */

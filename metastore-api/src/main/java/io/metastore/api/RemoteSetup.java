@@ -1,20 +1,26 @@
 package io.metastore.api;
 
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All options of a connection to servers. The record {@link ConnectOptions} keeps its components,
- * so that patterns of programs keep compiling. Further options are methods of this class.
- * Immutable.
+ * Builder of a connection to servers. It begins with {@link Metastore#remote}.
+ *
+ * <p>Immutable: each method returns a changed copy. Different options can be set in any order, and
+ * a second value of an option replaces the first. A value that is out of range, or contradicts
+ * another, is an {@link IllegalArgumentException}.
  */
 public final class RemoteSetup {
   private final ConnectOptions options;
   private final @Nullable Supplier<ConnectOptions.User> credentials;
 
   private RemoteSetup(ConnectOptions options, @Nullable Supplier<ConnectOptions.User> credentials) {
+    if (options.user().isPresent() && credentials != null) {
+      throw new IllegalArgumentException("withCredentials cannot be combined with asUser");
+    }
     this.options = options;
     this.credentials = credentials;
   }
@@ -24,27 +30,55 @@ public final class RemoteSetup {
     return new RemoteSetup(Objects.requireNonNull(options, "options"), null);
   }
 
-  /** Returns the options with which this setup has begun. */
+  /** Returns those options that the record has. */
   public ConnectOptions options() {
     return options;
   }
 
+  /** Sets the time that a call may take. The default is 7 seconds. */
+  public RemoteSetup withRequestTimeout(Duration timeout) {
+    return new RemoteSetup(options.withRequestTimeout(timeout), credentials);
+  }
+
   /**
-   * Returns this setup with a supplier of the user, so that the client follows a changed password.
-   * The client asks the supplier before each login: before its first call, when a server refuses
-   * its token, and in the middle of a signed token's life. Some calls of {@link Administration} ask
-   * too.
+   * Lets the endpoints {@linkplain ConnectOptions#followingMembers follow} the cluster's members.
+   */
+  public RemoteSetup followingMembers() {
+    return new RemoteSetup(options.followingMembers(), credentials);
+  }
+
+  /**
+   * Sets the key and the CAs for endpoints with {@code https}. By default the client has no
+   * certificate, and trusts the JDK's CAs.
+   */
+  public RemoteSetup withTls(TlsSource source) {
+    Objects.requireNonNull(source, "tls");
+    ConnectOptions.Tls tls =
+        source instanceof TlsSource.Pem pem && pem.hasKey() && pem.password().isEmpty()
+            ? new ConnectOptions.Tls(
+                pem.authorities(),
+                Optional.of(new ConnectOptions.Identity(pem.certificate(), pem.key())))
+            : new ConnectOptions.Tls(Optional.empty(), Optional.empty(), Optional.of(source));
+    return new RemoteSetup(options.with(tls), credentials);
+  }
+
+  /** Sets the user to log in as, whenever authentication is on. */
+  public RemoteSetup asUser(String name, String password) {
+    return new RemoteSetup(options.asUser(name, password), credentials);
+  }
+
+  /**
+   * Sets a supplier of the user, so that the client follows a changed password. The client asks the
+   * supplier before each login: before its first call, when a server refuses its token, and in the
+   * middle of a signed token's life. Some calls of {@link Administration} ask too.
    *
    * <p>The supplier must be thread-safe. It may block, but must not call this client. If it throws
    * or returns null, the calls that need the login throw an {@link
    * io.metastore.api.error.UnavailableException}. Watches wait until a login succeeds.
    *
-   * @throws IllegalArgumentException if the options have a user
+   * @throws IllegalArgumentException if {@link #asUser} is used too
    */
   public RemoteSetup withCredentials(Supplier<ConnectOptions.User> supplier) {
-    if (options.user().isPresent()) {
-      throw new IllegalArgumentException("withCredentials cannot be combined with asUser");
-    }
     return new RemoteSetup(options, Objects.requireNonNull(supplier, "supplier"));
   }
 
@@ -53,7 +87,11 @@ public final class RemoteSetup {
     return Optional.ofNullable(credentials);
   }
 
-  /** Connects, with the results and errors of {@link Metastore#connect(ConnectOptions)}. */
+  /**
+   * Returns the client. It has sent nothing yet, so the first call notices an unreachable server.
+   *
+   * @throws io.metastore.api.error.RefusedException if {@code metastore-client} is missing
+   */
   public Metastore connect() {
     return Providers.connect(this);
   }

@@ -18,7 +18,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * Own key and trusted CAs for TLS, in the forms in which Java programs have them. Pass it to {@link
- * ConnectOptions#withTls} or {@link OpenOptions.Member#withTls(TlsSource)}. Thread-safe.
+ * EmbeddedSetup#withTls} or {@link RemoteSetup#withTls}. Thread-safe.
  *
  * <p>A member needs both a key and CAs of its own. With every source, a server's certificate must
  * be valid for the host in the server's URL. No method keeps or changes a password's array.
@@ -62,6 +62,21 @@ public sealed interface TlsSource {
   /** Like {@link #of(KeyStore, char[], KeyStore)}, for a client without a certificate. */
   static TlsSource trusting(KeyStore authorities) {
     return new Managers(Optional.empty(), Optional.of(trustIn(authorities)));
+  }
+
+  /** Like {@link #ofPem(Path, Path, Path)}, for a client without a certificate. */
+  static TlsSource trustingPem(Path authorities) {
+    return ofPem(Path.of(""), Path.of(""), authorities);
+  }
+
+  /** Returns PEM files whose key has no password. When they change, new connections use them. */
+  static TlsSource ofPem(Path certificate, Path key, Path authorities) {
+    return new Pem(certificate, key, "", Optional.of(authorities));
+  }
+
+  /** Like {@link #ofPem(Path, Path, Path)}, for a client that trusts the JDK's CAs. */
+  static TlsSource ofPem(Path certificate, Path key) {
+    return new Pem(certificate, key, "", Optional.empty());
   }
 
   /**
@@ -165,7 +180,7 @@ public sealed interface TlsSource {
    * PEM files.
    *
    * @param certificate file with the certificate and the chain of its CAs
-   * @param key file with the private key
+   * @param key file with the private key. Both paths are empty for a client without a certificate
    * @param password password of the key, which {@link #toString()} leaves out
    * @param authorities file with the trusted CAs; empty for a client that trusts the JDK's CAs
    */
@@ -177,6 +192,10 @@ public sealed interface TlsSource {
       requireNonNull(key, "key");
       requireNonNull(password, "password");
       requireNonNull(authorities, "authorities");
+    }
+
+    boolean hasKey() {
+      return !certificate.toString().isEmpty() || !key.toString().isEmpty();
     }
 
     @Override

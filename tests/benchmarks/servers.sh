@@ -234,8 +234,8 @@ measure() { # file operation option...
 }
 
 # Puts so many keys with values, in transactions of 100 puts.
-fill() { # keys value-size
-  bench txn --txn-ops 100 --txn-gets 0 --sequential-keys --key-space "$1" --val-size "$2" \
+fill() { # keys value-size [option...]
+  bench txn --txn-ops 100 --txn-gets 0 --sequential-keys --key-space "$1" --val-size "$2" "${@:3}" \
     --total $((($1 + 99) / 100)) --warmup 0s --give-up 60s --clients 10 --conns $((2 * MEMBERS)) >/dev/null
 }
 

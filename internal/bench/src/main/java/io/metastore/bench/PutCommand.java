@@ -1,6 +1,8 @@
 package io.metastore.bench;
 
 import io.metastore.bench.load.AckLog;
+import io.metastore.bench.load.Limits;
+import io.metastore.bench.load.Loop;
 import io.metastore.bench.load.Measurements;
 import io.metastore.bench.load.Workload;
 import java.io.IOException;
@@ -36,6 +38,14 @@ final class PutCommand extends CheckedCommand {
               + " and both count as requests.")
   private @Nullable Long deleteAfter;
 
+  @Option(
+      names = "--during",
+      paramLabel = "<command>",
+      description =
+          "Command for sh, which starts after the warm-up. The puts are measured"
+              + " until it ends, in place of --total and --duration.")
+  private String during = "";
+
   @Override
   public void check(OptionChecks checks) {
     if (deleteAfter != null) {
@@ -60,12 +70,37 @@ final class PutCommand extends CheckedCommand {
     if (deleteAfter != null) {
       settings.put("deleteAfter", deleteAfter);
       Workload churn = Workload.putsAndDeletes(keys.keys(), keys.values(), deleteAfter);
-      return run.report("put", settings, run.measure("put", churn, load));
+      return run.report("put", settings, measure(run, churn));
     }
     Measurements outcome;
     try (AckLog acked = recordAcked == null ? AckLog.none() : AckLog.appendingTo(recordAcked)) {
-      outcome = run.measure("put", Workload.puts(keys.keys(), keys.values(), acked), load);
+      outcome = measure(run, Workload.puts(keys.keys(), keys.values(), acked));
     }
     return run.report("put", settings, outcome);
+  }
+
+  private Measurements measure(BenchRun run, Workload puts)
+      throws IOException, InterruptedException {
+    if (during.isEmpty()) {
+      return run.measure("put", puts, load);
+    }
+    run.warmUp(puts, load);
+    Loop loop =
+        load.loop(puts, load.limits().ending(Long.MAX_VALUE, Limits.UNLIMITED), run.connections());
+    Process process =
+        new ProcessBuilder("sh", "-c", during)
+            .inheritIO()
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            .start();
+    try {
+      var unused = process.onExit().thenRun(loop::end);
+      Measurements outcome = loop.run(run.progress("put"));
+      if (outcome.isClean() && process.waitFor() != 0) {
+        throw new IOException(during + " ended with exit code " + process.exitValue());
+      }
+      return outcome;
+    } finally {
+      process.destroy();
+    }
   }
 }

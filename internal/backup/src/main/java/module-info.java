@@ -17,6 +17,9 @@ module io.metastore.backup {
       io.metastore.core,
       io.metastore.raft,
       io.metastore.tools;
+  exports io.metastore.backup.checkpoint to
+      io.metastore.core,
+      io.metastore.raft;
   exports io.metastore.backup.etcd to
       io.metastore.app,
       io.metastore.core,

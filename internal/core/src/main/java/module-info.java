@@ -49,5 +49,8 @@ module io.metastore.core {
   exports io.metastore.core.txn to
       io.metastore.app,
       io.metastore.raft;
+  exports io.metastore.core.version to
+      io.metastore.app,
+      io.metastore.raft;
   exports io.metastore.core.watch;
 }

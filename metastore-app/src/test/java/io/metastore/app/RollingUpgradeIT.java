@@ -8,7 +8,7 @@ import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
-import io.metastore.core.member.ClusterVersion;
+import io.metastore.core.version.ClusterVersion;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.Installed;
 import java.io.BufferedReader;

@@ -1,9 +1,9 @@
 package io.metastore.app.metrics;
 
 import io.metastore.app.version.Versions;
-import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberListRequest;
+import io.metastore.core.version.ClusterVersion;
 import io.metastore.core.watch.WatchStatistics;
 import io.metastore.raft.Node;
 import io.metastore.raft.StoreStatistics;

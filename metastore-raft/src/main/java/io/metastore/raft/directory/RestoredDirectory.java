@@ -3,7 +3,7 @@ package io.metastore.raft.directory;
 import io.metastore.api.file.DurableFiles;
 import io.metastore.api.file.FileTrees;
 import io.metastore.api.file.LockFile;
-import io.metastore.core.member.ClusterVersion;
+import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.options.RaftLogOptions;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.file.SealedFile;

@@ -1,7 +1,6 @@
 package io.metastore.raft.incarnation;
 
 import io.metastore.api.error.ErrorCode;
-import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.ConfirmedEntries;
 import io.metastore.core.message.IncarnationState;
 import io.metastore.core.message.Introduction;
@@ -10,6 +9,7 @@ import io.metastore.core.message.LogStanding;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.VersionSupport;
+import io.metastore.core.version.ClusterVersion;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.transport.Handshake;

@@ -1,8 +1,8 @@
 package io.metastore.raft.incarnation;
 
-import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.VersionRecord;
 import io.metastore.core.message.VersionSupport;
+import io.metastore.core.version.ClusterVersion;
 import java.net.ProtocolException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

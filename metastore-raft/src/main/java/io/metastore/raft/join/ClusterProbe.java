@@ -1,12 +1,12 @@
 package io.metastore.raft.join;
 
 import io.metastore.api.error.MetastoreException;
-import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.Enrolment;
 import io.metastore.core.message.PeerNothing;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.VersionRecord;
+import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.peer.PeerClient;
 import io.metastore.raft.transport.Greeting;
 import io.metastore.raft.transport.LocalPeer;

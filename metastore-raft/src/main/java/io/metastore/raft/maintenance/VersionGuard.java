@@ -2,10 +2,10 @@ package io.metastore.raft.maintenance;
 
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.apply.PublishedViews;
-import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.member.StoredVersion;
 import io.metastore.core.message.VersionRecord;
 import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.options.StartException;
 import java.io.IOException;

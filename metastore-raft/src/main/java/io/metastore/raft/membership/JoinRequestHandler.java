@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
-import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.member.MemberTable;
 import io.metastore.core.message.Enrolment;
 import io.metastore.core.message.Member;
@@ -15,6 +14,7 @@ import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.VersionRecord;
 import io.metastore.core.message.VersionSupport;
 import io.metastore.core.task.TaskScope;
+import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.join.ClusterProbe;
 import io.metastore.raft.options.ClusterEntry;

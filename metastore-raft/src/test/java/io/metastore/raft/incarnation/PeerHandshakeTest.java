@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.ConfirmedEntries;
 import io.metastore.core.message.IncarnationState;
 import io.metastore.core.message.LastEntry;
@@ -14,6 +13,7 @@ import io.metastore.core.message.LogStanding;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.VersionRecord;
+import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.transport.SerialConnection;
 import java.io.IOException;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.metastore.api.error.MetastoreException;
-import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberCommand;
+import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.log.Followers;
 import io.metastore.raft.options.ClusterOptions;
 import java.net.URI;

@@ -1,8 +1,8 @@
 package io.metastore.raft.ratis;
 
 import io.metastore.core.consensus.NodeMetrics;
-import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.task.TaskScope;
+import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.Nodes;
 import io.metastore.raft.TestTimer;
 import io.metastore.raft.directory.DataDirectory;

@@ -14,15 +14,9 @@ import org.junit.jupiter.api.io.TempDir;
  * Test that record patterns, and switches without a default, of released programs still compile.
  */
 final class ShapesIT {
-  /** Each new format or command needs a constant of this enum, and only members switch over it. */
-  private static final String GROWING = "io.metastore.core.member.ClusterVersion ";
-
   @Test
   void publicTypesKeepTheShapesOfTheNewestRelease() throws IOException {
-    List<String> recorded =
-        Release.lines(Release.newest().folder().resolve(TypeShapes.FILE)).stream()
-            .filter(line -> !line.startsWith(GROWING))
-            .toList();
+    List<String> recorded = Release.lines(Release.newest().folder().resolve(TypeShapes.FILE));
     assertFalse(recorded.isEmpty(), "the release has no shapes");
     assertEquals(
         List.of(),

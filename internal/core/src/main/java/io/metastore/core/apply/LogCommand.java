@@ -28,7 +28,7 @@ import java.util.function.ToLongFunction;
  * has a row. A client needs the role root for it, unless {@code core.auth} asks for less.
  *
  * <p>Immutable. A change of a row changes what members make of the same log, so it needs a new
- * {@link io.metastore.core.member.ClusterVersion}.
+ * {@link io.metastore.core.version.ClusterVersion}.
  */
 public final class LogCommand {
   /** Effect of a command. It throws a {@link MetastoreException} only before its first change. */

@@ -6,6 +6,7 @@ import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageView;
 import io.metastore.core.message.VersionRecord;
 import io.metastore.core.mvcc.OverlayView;
+import io.metastore.core.version.ClusterVersion;
 
 /** The {@link ClusterVersion} of a store, in the MEMBER keyspace. Stateless. */
 public final class StoredVersion {

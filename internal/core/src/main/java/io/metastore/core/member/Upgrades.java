@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * API for the {@link ClusterVersion}. Its caller has all rights.
+ * API for the cluster version. Its caller has all rights.
  *
  * <p>Thread-safe; no method blocks. Futures fail with a {@link
  * io.metastore.api.error.MetastoreException} if the cluster has no leader in time.

@@ -1,6 +1,6 @@
 package io.metastore.raft.ratis.peer;
 
-import io.metastore.core.member.ClusterVersion;
+import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.LogMark;
 import io.metastore.raft.incarnation.Incarnation;

@@ -1,7 +1,7 @@
 package io.metastore.raft.ratis.rpc;
 
-import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.PeerRequest;
+import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.directory.MemberIds;
 import io.metastore.raft.incarnation.AdmissionRounds;
 import io.metastore.raft.incarnation.Incarnation;

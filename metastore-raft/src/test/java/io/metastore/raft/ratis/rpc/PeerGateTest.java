@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.message.PeerNothing;
 import io.metastore.core.message.PeerRequest;
+import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.Nodes;
 import io.metastore.raft.ratis.LoneFollower;
 import io.metastore.raft.ratis.peer.RatisIds;

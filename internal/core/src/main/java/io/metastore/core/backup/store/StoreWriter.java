@@ -6,7 +6,6 @@ import io.metastore.backup.BackupException;
 import io.metastore.backup.BackupSink;
 import io.metastore.core.auth.AuthTable;
 import io.metastore.core.compact.PurgeProgress;
-import io.metastore.core.member.ClusterVersion;
 import io.metastore.core.member.MemberTable;
 import io.metastore.core.member.StoredVersion;
 import io.metastore.core.message.BackupHeader;
@@ -21,6 +20,7 @@ import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.origin.OriginWriter;
 import io.metastore.core.quota.Alarms;
+import io.metastore.core.version.ClusterVersion;
 
 /**
  * Writer of a backup into an empty storage engine. After {@link #finish} the store answers as the

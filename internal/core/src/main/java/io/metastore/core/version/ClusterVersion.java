@@ -1,4 +1,4 @@
-package io.metastore.core.member;
+package io.metastore.core.version;
 
 import io.metastore.core.message.VersionRecord;
 import io.metastore.core.message.VersionSupport;
@@ -43,13 +43,16 @@ public enum ClusterVersion {
    * A learner may be a replica. The directory keeps its format, because release 0.2.0 refuses a
    * store of a later version.
    */
-  V5(5, "0.3.0", 4, List.of("etcdserverpb.Member.metastore_replica"));
+  V5(5, "0.3.0", 4, List.of("etcdserverpb.Member.metastore_replica")),
+
+  /** A backup may consist of the files of the engine's checkpoint. */
+  V6(6, "0.5.0", 4, List.of());
 
   /** The oldest version that this release supports. */
   public static final ClusterVersion OLDEST = V2;
 
   /** The newest version that this release supports, and that of a new cluster. */
-  public static final ClusterVersion NEWEST = V5;
+  public static final ClusterVersion NEWEST = V6;
 
   private final int number;
   private final String release;

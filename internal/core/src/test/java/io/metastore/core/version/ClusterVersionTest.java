@@ -1,4 +1,4 @@
-package io.metastore.core.member;
+package io.metastore.core.version;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

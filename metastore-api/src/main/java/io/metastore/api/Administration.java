@@ -124,6 +124,37 @@ public interface Administration {
    */
   void saveSnapshot(Path file) throws IOException;
 
+  /**
+   * Returns the cluster version, which determines the commands and formats that the members use.
+   *
+   * @throws RefusedException on etcd's servers
+   */
+  default int clusterVersion() {
+    throw new RefusedException(ErrorCode.NOT_CAPABLE, "this store has no cluster version");
+  }
+
+  /**
+   * Raises the cluster version to the newest one that the members support, and returns it. No
+   * member can go back to a release without that version afterwards. Repeating the call is
+   * harmless.
+   *
+   * @throws RefusedException on etcd's servers, or if a member runs an older release or does not
+   *     answer. The message names that member. A replica that does not answer is ignored
+   */
+  default int finalizeUpgrade() {
+    throw new RefusedException(ErrorCode.NOT_CAPABLE, "this store has no cluster version");
+  }
+
+  /**
+   * Returns the metrics of the member in this JVM, in Prometheus' text format. They are those of a
+   * server, without the JVM's. Needs neither a leader nor a port for clients.
+   *
+   * @throws RefusedException with {@link ErrorCode#NOT_CAPABLE} for a store on servers
+   */
+  default String metrics() {
+    throw new RefusedException(ErrorCode.NOT_CAPABLE, "this store has no metrics");
+  }
+
   /** Returns the users and roles. */
   AccessControl access();
 

@@ -253,6 +253,9 @@ public interface Metastore extends AutoCloseable {
    * io.metastore.api.storage.StorageException} for a failing disk. Empty while the store works, and
    * after it was closed.
    *
+   * <p>An embedded member that fails first tries to start again, usually for half a minute. Calls
+   * fail with {@link UnavailableException} meanwhile. The store stops only if that does not help.
+   *
    * <p>A stopped store can only be closed; afterwards it may be opened again. A store on servers
    * never stops in this way, because the servers may come back.
    */

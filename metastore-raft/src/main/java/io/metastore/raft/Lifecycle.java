@@ -7,7 +7,6 @@ import io.metastore.raft.apply.ApplyLoop;
 import io.metastore.raft.autopilot.Autopilot;
 import io.metastore.raft.lifecycle.CloseSequence;
 import io.metastore.raft.lifecycle.EndReason;
-import io.metastore.raft.options.MisplacedException;
 import io.metastore.raft.options.RemovedException;
 import io.metastore.raft.options.StartException;
 import java.io.IOException;
@@ -142,7 +141,7 @@ final class Lifecycle {
     Throwable cause = scope.failure().orElse(reported);
     boolean first = outcomeDecided.compareAndSet(false, true);
     if (first) {
-      restarts = cause instanceof MisplacedException;
+      restarts = !(cause instanceof RemovedException || cause instanceof StartException);
     }
     try {
       EndReason reason = EndReason.of(cause, directory);
@@ -215,7 +214,12 @@ final class Lifecycle {
     scope.close(); // only the shutdown stage is left
   }
 
-  /** Returns true if the member has stopped in order to be started again. */
+  /** Returns true if a part did not end in time at the close, and so may still write. */
+  boolean hangs() {
+    return closing.hangs();
+  }
+
+  /** Returns true if the member has stopped for a reason that another start may remove. */
   boolean restarts() {
     return restarts;
   }

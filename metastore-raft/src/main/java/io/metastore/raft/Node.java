@@ -82,6 +82,14 @@ public interface Node extends AutoCloseable {
     throw MetastoreException.of(ErrorCode.NOT_CAPABLE);
   }
 
+  /**
+   * Makes this member finalize an upgrade when all members have run its release for a positive
+   * time. Returns at once. The default refuses.
+   */
+  default void finalizeUpgradesAfter(Duration time) {
+    throw MetastoreException.of(ErrorCode.NOT_CAPABLE);
+  }
+
   /** Sends a request to another member, outside the log. The default refuses. */
   default CompletableFuture<PeerResponse> ask(
       long member, PeerRequest.Builder request, Duration timeout) {

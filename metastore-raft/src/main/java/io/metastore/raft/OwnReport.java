@@ -42,6 +42,11 @@ public final class OwnReport {
     return new OwnReport(MemberReport::getDefaultInstance, Runnable::run);
   }
 
+  /** Returns the executor for reports that may block. It ends with the member. */
+  public Executor executor() {
+    return reading;
+  }
+
   /** Sets the source of the fields that only a front end knows. The source may block. */
   public void addDetails(Supplier<MemberReport> source) {
     details = source;

@@ -62,6 +62,11 @@ public final class ProgramGate {
     return new Call<>(atPresent, UNLIMITED, left -> CompletableFuture.allOf()).start();
   }
 
+  /** Returns true if a part of the closed member may still write to its directory. */
+  public boolean hangs() {
+    return node.lifecycle.hangs();
+  }
+
   /** Returns true if the member has stopped in order to be started again. */
   public boolean restarts() {
     return node.lifecycle.restarts();
@@ -70,7 +75,7 @@ public final class ProgramGate {
   /** Returns the failure of a call during such a restart. Unlike a stop, it is not final. */
   public static MetastoreException restarting() {
     return new UnavailableException(
-        ErrorCode.NO_LEADER, ErrorCode.NO_LEADER.text() + ": this member joins its cluster again");
+        ErrorCode.NO_LEADER, ErrorCode.NO_LEADER.text() + ": this member starts again");
   }
 
   /** Returns the reason why calls wait, for people. */

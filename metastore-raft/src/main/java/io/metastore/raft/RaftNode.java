@@ -34,6 +34,7 @@ import io.metastore.raft.disk.MemberDisks;
 import io.metastore.raft.join.ClusterProbe;
 import io.metastore.raft.lifecycle.CloseSequence;
 import io.metastore.raft.lifecycle.ReplayReport;
+import io.metastore.raft.maintenance.AutoFinalization;
 import io.metastore.raft.maintenance.VersionGuard;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
@@ -206,6 +207,16 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
   @Override
   public Upgrades upgrades() {
     return replication.membership().upgrades();
+  }
+
+  @Override
+  public void finalizeUpgradesAfter(Duration time) {
+    AutoFinalization task = new AutoFinalization(upgrades(), time);
+    try {
+      lifecycle.scope().forkRetrying("finalization", () -> task.run(() -> !consensus().learner()));
+    } catch (IllegalStateException stopped) {
+      LOG.debug("a member that has stopped finalizes nothing", stopped);
+    }
   }
 
   @Override

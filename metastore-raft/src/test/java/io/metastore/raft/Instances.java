@@ -6,6 +6,7 @@ import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
 import io.metastore.api.OpenOptions;
 import io.metastore.raft.embedded.NodeProvider;
+import io.metastore.raft.options.StartException;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import java.net.URI;
@@ -68,7 +69,7 @@ final class Instances implements AutoCloseable {
 
   /** Stops instances without a handover. */
   void crash(Collection<String> names) throws Exception {
-    names.forEach(name -> node(name).lifecycle.fail(new IllegalStateException("a crash")));
+    names.forEach(name -> node(name).lifecycle.fail(new StartException("a crash")));
     stop(names);
   }
 

@@ -37,6 +37,8 @@ import io.metastore.core.message.MoveLeaderRequest;
 import io.metastore.core.message.MoveLeaderResponse;
 import io.metastore.core.message.StatusRequest;
 import io.metastore.core.message.StatusResponse;
+import io.metastore.core.message.UpgradeRequest;
+import io.metastore.core.message.UpgradeStatus;
 import io.metastore.protocol.typed.AdminPort;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -231,5 +233,15 @@ record GrpcAdminPort(ClusterConnection connection, MemberCalls direct) implement
   @Override
   public void writeSnapshot(OutputStream out, Duration timeout) throws IOException {
     direct.writeSnapshot(out, timeout);
+  }
+
+  @Override
+  public CompletableFuture<UpgradeStatus> upgradeStatus(Duration timeout) {
+    return send(EtcdMethods.UPGRADE_STATUS, UpgradeRequest.getDefaultInstance(), timeout);
+  }
+
+  @Override
+  public CompletableFuture<UpgradeStatus> finalizeUpgrade(Duration timeout) {
+    return send(EtcdMethods.UPGRADE_FINALIZE, UpgradeRequest.getDefaultInstance(), timeout);
   }
 }

@@ -110,6 +110,9 @@ public final class Account {
 
   /** Returns the address without a port. A forwarded address may be forged, so both are given. */
   String host() {
+    if (origin.equals(CallOrigin.PROGRAM)) {
+      return "embedded";
+    }
     String peer =
         origin.connection() instanceof InetSocketAddress at && at.getAddress() != null
             ? InetAddresses.toUriString(at.getAddress())
@@ -123,7 +126,9 @@ public final class Account {
   }
 
   private String address(boolean exact) {
-    return origin.forwardedFor().isEmpty() && origin.connection() instanceof InetSocketAddress at
+    return origin.forwardedFor().isEmpty()
+            && origin.connection() instanceof InetSocketAddress at
+            && !at.isUnresolved()
         ? host() + ":" + (exact ? Integer.toString(at.getPort()) : "*")
         : host();
   }

@@ -1,5 +1,6 @@
 package io.metastore.app.account;
 
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,4 +16,8 @@ import org.jspecify.annotations.Nullable;
 public record CallOrigin(@Nullable SocketAddress connection, String forwardedFor, int tokenHash) {
   /** Headers that describe the caller, which a request over HTTP passes on to its calls. */
   public static final List<String> HEADERS = List.of("x-forwarded-for", "user-agent");
+
+  /** The program that embeds the member. No connection has an unresolved address. */
+  static final CallOrigin PROGRAM =
+      new CallOrigin(InetSocketAddress.createUnresolved("embedded", 0), "", 0);
 }

@@ -40,7 +40,7 @@ final class LoggingSettings {
           "warning-apply-duration",
           LOGGING,
           "duration",
-          "100ms",
+          SlowRequestLimits.DEFAULTS.storeMax().toMillis() + "ms",
           Parsers.duration(Duration.ZERO),
           "Log a request for keys as slow if the store takes longer than this to answer it.");
   static final Setting<Duration> WARNING_UNARY_REQUEST_DURATION =
@@ -48,7 +48,7 @@ final class LoggingSettings {
           "warning-unary-request-duration",
           LOGGING,
           "duration",
-          "300ms",
+          SlowRequestLimits.DEFAULTS.totalMax().toMillis() + "ms",
           Parsers.duration(Duration.ZERO),
           "Log a request as slow if it takes longer than this, with waiting and sending.");
 

@@ -45,7 +45,8 @@ public record ServerConfig(
    *
    * @param automatic replaces the name and the list of members; empty for a fixed list
    */
-  public record MembershipSettings(ClusterOptions cluster, Optional<AutoCluster> automatic) {}
+  public record MembershipSettings(
+      ClusterOptions cluster, Optional<AutoCluster> automatic, Optional<Duration> finalizeAfter) {}
 
   /**
    * Identity and addresses of a member.
@@ -205,7 +206,10 @@ public record ServerConfig(
             pluginsDirectory(found),
             raftLog(found),
             SnapshotSettings.options(found)),
-        new MembershipSettings(cluster(found, peers), automatic),
+        new MembershipSettings(
+            cluster(found, peers),
+            automatic,
+            Optional.of(found.get(Settings.FINALIZE_UPGRADES_AFTER)).filter(Duration::isPositive)),
         tuning,
         MaintenanceSettings.options(found),
         service(

@@ -136,6 +136,15 @@ public final class Settings {
           "false",
           Parsers.bool(),
           "Continue alone, because the majority of this member's cluster is lost for good.");
+  static final Setting<Duration> FINALIZE_UPGRADES_AFTER =
+      new Setting<>(
+          "finalize-upgrades-after",
+          CLUSTER,
+          "duration",
+          "0s",
+          Parsers.duration(Duration.ZERO),
+          "Finalize an upgrade when all members have run the new release for this time. They cannot"
+              + " go back afterwards. 0 means never.");
   static final Setting<Duration> HEARTBEAT_INTERVAL =
       new Setting<>(
           "heartbeat-interval",
@@ -321,6 +330,7 @@ public final class Settings {
           INITIAL_CLUSTER_TOKEN,
           REPLICA,
           FORCE_NEW_CLUSTER,
+          FINALIZE_UPGRADES_AFTER,
           HEARTBEAT_INTERVAL,
           ELECTION_TIMEOUT,
           PRE_VOTE,

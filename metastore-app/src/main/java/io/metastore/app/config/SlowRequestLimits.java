@@ -12,4 +12,8 @@ public record SlowRequestLimits(Duration storeMax, Duration totalMax) {
   /** Limits that no request exceeds. */
   public static final SlowRequestLimits NONE =
       new SlowRequestLimits(Duration.ofNanos(Long.MAX_VALUE), Duration.ofNanos(Long.MAX_VALUE));
+
+  /** etcd's defaults. */
+  public static final SlowRequestLimits DEFAULTS =
+      new SlowRequestLimits(Duration.ofMillis(100), Duration.ofMillis(300));
 }

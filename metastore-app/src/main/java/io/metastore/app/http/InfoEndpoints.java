@@ -27,7 +27,7 @@ public final class InfoEndpoints {
                 json.writeStringField("storage", Versions.ETCD_STORAGE);
               }));
 
-  private final PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.create();
+  private static final PrometheusTextFormatWriter WRITER = PrometheusTextFormatWriter.create();
   private final PrometheusRegistry registry;
   private final Executor scraping;
   private final ReentrantLock oneScrape = new ReentrantLock();
@@ -75,13 +75,20 @@ public final class InfoEndpoints {
     oneScrape.lock();
     try {
       next.set(null);
-      ByteArrayOutputStream text = new ByteArrayOutputStream(64 * 1024);
-      writer.write(text, registry.scrape());
-      return new HttpReply(200, writer.getContentType(), text.toByteArray(), Map.of());
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot write metrics to a byte array", e);
+      return new HttpReply(200, WRITER.getContentType(), text(registry), Map.of());
     } finally {
       oneScrape.unlock();
+    }
+  }
+
+  /** Returns the metrics in Prometheus' text format. */
+  public static byte[] text(PrometheusRegistry registry) {
+    try {
+      ByteArrayOutputStream text = new ByteArrayOutputStream(64 * 1024);
+      WRITER.write(text, registry.scrape());
+      return text.toByteArray();
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot write metrics to a byte array", e);
     }
   }
 }

@@ -3,9 +3,6 @@ package io.metastore.app.server;
 import io.grpc.ServerServiceDefinition;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryShare;
-import io.metastore.app.account.Accounts;
-import io.metastore.app.account.SlowRequestLog;
-import io.metastore.app.account.TrafficReports;
 import io.metastore.app.audit.AuditLog;
 import io.metastore.app.auth.LoginLimits;
 import io.metastore.app.auth.Logins;
@@ -14,7 +11,6 @@ import io.metastore.app.auth.SignedTokens;
 import io.metastore.app.config.AuthOptions;
 import io.metastore.app.config.ConnectionLimits;
 import io.metastore.app.config.HttpOptions;
-import io.metastore.app.config.SlowRequestLimits;
 import io.metastore.app.console.ConsoleFiles;
 import io.metastore.app.gateway.JsonGateway;
 import io.metastore.app.grpc.EtcdServices;
@@ -25,11 +21,9 @@ import io.metastore.app.http.HealthEndpoints;
 import io.metastore.app.http.HttpConnections;
 import io.metastore.app.http.InfoEndpoints;
 import io.metastore.app.http.Router;
-import io.metastore.app.metrics.BacklogGauges;
 import io.metastore.app.metrics.CallMetrics;
 import io.metastore.app.metrics.CallTimes;
 import io.metastore.app.metrics.LoginMetrics;
-import io.metastore.app.metrics.NodeGauges;
 import io.metastore.app.metrics.ProcessGauges;
 import io.metastore.app.metrics.ReportFigures;
 import io.metastore.app.port.ClientPort;
@@ -84,7 +78,6 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
    * @param requestBytesMax largest request
    * @param connections limits of each connection
    * @param http rules for requests over HTTP
-   * @param slowRequests times above which a request is logged
    */
   record Limits(
       Duration electionTimeout,
@@ -92,8 +85,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       Duration drain,
       int requestBytesMax,
       ConnectionLimits connections,
-      HttpOptions http,
-      SlowRequestLimits slowRequests) {}
+      HttpOptions http) {}
 
   /**
    * Addresses of a front end.
@@ -112,25 +104,20 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
   /**
    * Receivers of the measurements of a front end.
    *
-   * @param registry registry for the metrics of the node and of calls
+   * @param member has the registry for metrics, and the accounts of callers
    * @param process counts health checks
    * @param callTimes true to measure the time that calls take
    * @param warm completes when the process has warmed up; checks of readiness wait for it
    * @param audit log of what the clients do
    */
   record Monitoring(
-      PrometheusRegistry registry,
+      MemberMonitor member,
       ProcessGauges process,
       boolean callTimes,
       CompletableFuture<Void> warm,
       AuditLog audit) {
-    /** Creates the receivers of a member without an audit log. */
-    Monitoring(
-        PrometheusRegistry registry,
-        ProcessGauges process,
-        boolean callTimes,
-        CompletableFuture<Void> warm) {
-      this(registry, process, callTimes, warm, AuditLog.OFF);
+    PrometheusRegistry registry() {
+      return member.registry();
     }
   }
 
@@ -176,7 +163,6 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
     try {
       ScopeTimer timer = ScopeTimer.start(scope);
       CompletableFuture<?> prepared = node.auth().enabled().thenCompose(on -> passwords.prepare());
-      NodeGauges.register(registry, node);
       AtomicBoolean serving = new AtomicBoolean(true);
       ConnectionSpreader spreader = reportingSpreader(node, serving, monitoring);
       Logins logins = logins(node.auth(), passwords, auth, new LoginMetrics(registry));
@@ -186,7 +172,6 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       if (node.isReplica()) {
         reportHealth(scope, services, serving, spreader::isReady);
       }
-      BacklogGauges.register(registry, node::backlogs);
       InfoEndpoints info = new InfoEndpoints(registry, timer);
       Map<String, Endpoint> watched = new HashMap<>(info.metrics());
       watched.putAll(health(node, serving, monitoring, limits, timer).endpoints());
@@ -333,9 +318,6 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
       MemoryBudget memory,
       ScopeTimer timer,
       Monitoring monitoring) {
-    var slowRequests = new SlowRequestLog(limits.slowRequests(), timer);
-    var accounts = new Accounts(memory.bytes(), slowRequests, System::nanoTime);
-    node.report().addTraffic(() -> TrafficReports.ofMember(accounts));
     return new EtcdServices(
         new EtcdServices.Stores(
             node.store(),
@@ -351,7 +333,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
             limits.electionTimeout(), limits.requestTimeout(), limits.requestBytesMax(), memory),
         timer,
         new CallMetrics(monitoring.registry()),
-        accounts);
+        monitoring.member().accounts());
   }
 
   /** Returns the hosts and ports of the client port, without Unix sockets. */

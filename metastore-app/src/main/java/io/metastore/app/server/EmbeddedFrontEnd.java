@@ -1,19 +1,24 @@
 package io.metastore.app.server;
 
+import io.metastore.app.audit.AuditLog;
 import io.metastore.app.auth.Passwords;
 import io.metastore.app.config.AuthOptions;
 import io.metastore.app.config.ConnectionLimits;
 import io.metastore.app.config.HttpOptions;
 import io.metastore.app.config.SlowRequestLimits;
+import io.metastore.app.metrics.CertificateGauge;
 import io.metastore.app.metrics.ProcessGauges;
 import io.metastore.app.port.AddressCheck;
 import io.metastore.app.port.ListenAddress;
 import io.metastore.app.port.PortAddresses;
 import io.metastore.app.port.PortSecurity;
+import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.tls.TlsCredentials;
 import io.metastore.core.tls.TlsException;
 import io.metastore.raft.Node;
 import io.metastore.raft.embedded.FrontEndProvider;
+import io.metastore.raft.embedded.NodeMonitor;
+import io.metastore.raft.options.MaintenanceOptions;
 import io.metastore.raft.options.StartException;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
@@ -34,13 +39,30 @@ public final class EmbeddedFrontEnd implements FrontEndProvider {
   @Override
   public FrontEnd serve(Node node, Port port, Duration electionTimeout, Duration requestTimeout)
       throws StartException {
-    PortAddresses addresses = addresses(port);
+    NodeMonitor monitor = monitor();
+    monitor.observe(node, MaintenanceOptions.none().quotaBytes());
+    return serve(node, monitor, port, electionTimeout, requestTimeout);
+  }
+
+  @Override
+  public FrontEnd serve(
+      Node node, NodeMonitor monitor, Port port, Duration electionTimeout, Duration requestTimeout)
+      throws StartException {
+    MemberMonitor own = (MemberMonitor) monitor;
+    PortAddresses addresses = addresses(port, own.certificates());
     try {
-      return open(node, addresses, electionTimeout, requestTimeout);
+      return open(node, own, addresses, electionTimeout, requestTimeout);
     } catch (StartException | RuntimeException | Error e) {
       addresses.security().ifPresent(PortSecurity::close);
       throw e;
     }
+  }
+
+  @Override
+  public NodeMonitor monitor() {
+    PrometheusRegistry registry = new PrometheusRegistry();
+    return new MemberMonitor(
+        registry, new CertificateGauge(registry), NodeMetrics.NONE, SlowRequestLimits.DEFAULTS);
   }
 
   @Override
@@ -50,7 +72,7 @@ public final class EmbeddedFrontEnd implements FrontEndProvider {
     }
   }
 
-  private static PortAddresses addresses(Port port) throws StartException {
+  private static PortAddresses addresses(Port port, CertificateGauge gauge) throws StartException {
     String setting = "client address " + port.address();
     AddressCheck.awaitFree(setting + ": ", port.address());
     if (port.tls().isEmpty()) {
@@ -58,6 +80,7 @@ public final class EmbeddedFrontEnd implements FrontEndProvider {
     }
     try {
       TlsCredentials credentials = TlsCredentials.openForServer("clients", port.tls().get());
+      gauge.add("clients", credentials::expiries);
       return new PortAddresses(
           setting,
           List.of(new ListenAddress(port.address(), true)),
@@ -68,22 +91,28 @@ public final class EmbeddedFrontEnd implements FrontEndProvider {
   }
 
   private static FrontEnd open(
-      Node node, PortAddresses addresses, Duration electionTimeout, Duration requestTimeout)
+      Node node,
+      MemberMonitor monitor,
+      PortAddresses addresses,
+      Duration electionTimeout,
+      Duration requestTimeout)
       throws StartException {
-    PrometheusRegistry registry = new PrometheusRegistry();
     return ClientFront.open(
         node,
         new ClientFront.Addresses(addresses, PortAddresses.NONE, PortAddresses.NONE),
         new ClientFront.Monitoring(
-            registry, new ProcessGauges(registry), false, CompletableFuture.completedFuture(null)),
+            monitor,
+            new ProcessGauges(monitor.registry()),
+            false,
+            CompletableFuture.completedFuture(null),
+            AuditLog.OFF),
         new ClientFront.Limits(
             electionTimeout,
             requestTimeout,
             ClientFront.DRAIN,
             REQUEST_BYTES_MAX,
             ConnectionLimits.defaults(),
-            HttpOptions.defaults(),
-            SlowRequestLimits.NONE),
+            HttpOptions.defaults()),
         AuthOptions.defaults());
   }
 }

@@ -143,11 +143,14 @@ public final class Server implements AutoCloseable {
     try {
       audit = AuditWriter.open(config, registry);
       ProcessGauges process = new ProcessGauges(registry);
-      ServerMetrics metrics = metrics(registry, audit);
-      Node node = nodes.start(options(config, storage, peers, metrics));
-      metrics.quota(config.maintenance().quotaBytes(), () -> node.storageSizes().totalBytes());
-      certificates.add("peers", node::peerCertificates);
+      JvmMetrics.builder().register(registry);
+      var monitor =
+          new MemberMonitor(
+              registry, certificates, new OwnActions(audit), config.service().log().slowRequests());
+      Node node = nodes.start(options(config, storage, peers, monitor.receiver()));
       try {
+        monitor.observe(node, config.maintenance().quotaBytes());
+        config.membership().finalizeAfter().ifPresent(node::finalizeUpgradesAfter);
         if (config.cluster().initialCluster().size() == 1 && !node.isInstance()) {
           // Nobody else has acknowledged writes, so the member can have all of them before it
           // serves clients. In a larger cluster it may have to wait for the others.
@@ -158,7 +161,7 @@ public final class Server implements AutoCloseable {
                 node,
                 addresses,
                 new ClientFront.Monitoring(
-                    registry,
+                    monitor,
                     process,
                     config.service().metrics() == MetricsDetail.EXTENSIVE,
                     warm,
@@ -195,13 +198,7 @@ public final class Server implements AutoCloseable {
         drain,
         config.tuning().limits().requestBytesMax(),
         config.service().connections(),
-        config.service().http(),
-        config.service().log().slowRequests());
-  }
-
-  private static ServerMetrics metrics(PrometheusRegistry registry, AuditLog audit) {
-    JvmMetrics.builder().register(registry);
-    return new ServerMetrics(registry, new OwnActions(audit));
+        config.service().http());
   }
 
   private static Optional<ScheduledSnapshots> snapshots(

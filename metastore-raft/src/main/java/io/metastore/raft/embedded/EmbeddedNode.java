@@ -5,13 +5,16 @@ import io.metastore.api.error.RefusedException;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.Node;
+import io.metastore.raft.ProgramGate;
 import io.metastore.raft.directory.BlankDirectory;
 import io.metastore.raft.embedded.FrontEndProvider.FrontEnd;
 import io.metastore.raft.options.MisplacedException;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.RemovedException;
 import io.metastore.raft.options.StartException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
@@ -20,16 +23,17 @@ import org.slf4j.LoggerFactory;
 /**
  * Node of an embedded store, with its port for clients. A node that began as a founder without data
  * is started again if the cluster turns out to know it by other ids, or not at all (ADR 61). So is
- * an instance that was removed (ADR 80). Calls fail meanwhile.
+ * an instance that was removed (ADR 80). A node that has failed is started again a few times, as a
+ * supervisor would do with a server (ADR 87). Calls fail meanwhile.
  *
  * <p>Thread-safe.
  */
 final class EmbeddedNode implements AutoCloseable {
   /** Node that has started, and its port. */
-  record Run(Node node, FrontEnd frontEnd, CompletableFuture<Node> successor)
+  record Run(Node node, NodeMonitor monitor, FrontEnd frontEnd, CompletableFuture<Node> successor)
       implements AutoCloseable {
-    Run(Node node, FrontEnd frontEnd) {
-      this(node, frontEnd, new CompletableFuture<>());
+    Run(Node node, NodeMonitor monitor, FrontEnd frontEnd) {
+      this(node, monitor, frontEnd, new CompletableFuture<>());
     }
 
     @Override
@@ -52,7 +56,16 @@ final class EmbeddedNode implements AutoCloseable {
 
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
+  /** Pause before the first start after a failure. Each further pause is twice as long. */
+  static final Duration FIRST_PAUSE = Duration.ofMillis(500);
+
+  static final int ATTEMPTS_MAX = 6;
+
+  /** A node that fails sooner after its start counts as a failed attempt. */
+  private static final Duration STABLE = Duration.ofMinutes(1);
+
   private final NodeOptions options;
+  private final Duration firstPause;
   private final Start start;
   private final TaskScope scope;
   private final CompletableFuture<Void> failure = new CompletableFuture<>();
@@ -60,7 +73,11 @@ final class EmbeddedNode implements AutoCloseable {
   private volatile Run run;
   private volatile boolean runClosed;
 
-  private EmbeddedNode(NodeOptions options, Start start, Run first) {
+  // Starts since the last stable run. Only that task uses it.
+  private int attempts;
+
+  private EmbeddedNode(NodeOptions options, Duration firstPause, Start start, Run first) {
+    this.firstPause = firstPause;
     this.options = options;
     this.start = start;
     this.run = first;
@@ -69,18 +86,23 @@ final class EmbeddedNode implements AutoCloseable {
   }
 
   /** Starts the first run. */
-  static EmbeddedNode start(NodeOptions options, Start start)
+  static EmbeddedNode start(NodeOptions options, Duration firstPause, Start start)
       throws StartException, InterruptedException {
-    EmbeddedNode embedded = new EmbeddedNode(options, start, start.run());
+    EmbeddedNode embedded = new EmbeddedNode(options, firstPause, start, start.run());
     var unused =
         embedded.failure.whenComplete((done, failed) -> embedded.run.successor().cancel(false));
-    embedded.scope.fork("restart", embedded::restartWhileMisplaced);
+    embedded.scope.fork("restart", embedded::supervise);
     return embedded;
   }
 
   /** Returns the present node. */
   Node node() {
     return run.node();
+  }
+
+  /** Returns the monitor of the present node. */
+  NodeMonitor monitor() {
+    return run.monitor();
   }
 
   /** Returns the node that replaces one that has stopped. Fails if a failure ends the store. */
@@ -96,25 +118,65 @@ final class EmbeddedNode implements AutoCloseable {
     return failure.copy();
   }
 
-  private void restartWhileMisplaced() throws InterruptedException {
-    while (endsMisplaced()) {
-      runClosed = true;
-      run.close();
-      Run ended = run;
+  private void supervise() throws InterruptedException {
+    while (!failure.isDone()) {
+      long began = System.nanoTime();
       try {
-        run = startAgain();
-        runClosed = false;
-        ended.successor().complete(run.node());
-      } catch (StartException e) {
-        failure.completeExceptionally(
-            new RefusedException(ErrorCode.OTHER, String.valueOf(e.getMessage())));
+        run.node().terminated().get();
+        run.successor().cancel(false);
         return;
+      } catch (ExecutionException e) {
+        if (System.nanoTime() - began > STABLE.toNanos()) {
+          attempts = 0;
+        }
+        replace(Objects.requireNonNullElse(e.getCause(), e));
       }
     }
   }
 
+  /** Replaces the run that has ended, or else ends the store. */
+  private void replace(Throwable cause) throws InterruptedException {
+    Run ended = run;
+    boolean misplaced = isMisplaced(cause);
+    if (!misplaced && !ProgramGate.of(ended.node()).restarts()) {
+      failure.completeExceptionally(cause);
+      return;
+    }
+    try {
+      closeEnded();
+      run = misplaced ? joinAgain() : recover();
+      runClosed = false;
+      ended.successor().complete(run.node());
+    } catch (StartException e) {
+      String reason = String.valueOf(e.getMessage());
+      log(LogLine.error(LOG), reason, "member cannot start again, the store has stopped");
+      cause.addSuppressed(e);
+      failure.completeExceptionally(
+          misplaced ? new RefusedException(ErrorCode.OTHER, reason) : cause);
+    }
+  }
+
+  private boolean isMisplaced(Throwable cause) {
+    return cause instanceof MisplacedException
+        || (cause instanceof RemovedException
+            && options.cluster().entry().addsItself()
+            && BlankDirectory.isOfFounder(options.member().dataDirectory()));
+  }
+
+  private void closeEnded() throws StartException {
+    runClosed = true;
+    try {
+      run.close();
+    } catch (IllegalStateException e) {
+      if (ProgramGate.of(run.node()).hangs()) {
+        throw new StartException("a part of the member hangs, and may still write", e);
+      }
+      LOG.debug("the next start recovers as after a crash", e);
+    }
+  }
+
   /** The program runs already, so it waits for an unavailable cluster without a limit. */
-  private Run startAgain() throws StartException, InterruptedException {
+  private Run joinAgain() throws StartException, InterruptedException {
     while (true) {
       try {
         return start.run();
@@ -122,29 +184,37 @@ final class EmbeddedNode implements AutoCloseable {
         if (e.kind() != StartException.Kind.UNAVAILABLE) {
           throw e;
         }
-        LogLine.warn(LOG).addKeyValue("because", e.getMessage()).log("not joined, trying again");
+        log(LogLine.warn(LOG), String.valueOf(e.getMessage()), "not joined, trying again");
         TaskScope.pause(RETRY_INTERVAL.toNanos());
       }
     }
   }
 
-  /** Waits for the end of the run. Unless it must be repeated, that is the end of the store. */
-  private boolean endsMisplaced() throws InterruptedException {
-    try {
-      run.node().terminated().get();
-      return false;
-    } catch (ExecutionException e) {
-      Throwable cause = e.getCause() == null ? e : e.getCause();
-      boolean misplaced =
-          cause instanceof MisplacedException
-              || (cause instanceof RemovedException
-                  && options.cluster().entry().addsItself()
-                  && BlankDirectory.isOfFounder(options.member().dataDirectory()));
-      if (!misplaced) {
-        failure.completeExceptionally(cause);
+  private Run recover() throws StartException, InterruptedException {
+    StartException last = new StartException("it fails again after each start");
+    Path directory = options.member().dataDirectory();
+    while (attempts < ATTEMPTS_MAX) {
+      TaskScope.pause(firstPause.toNanos() << attempts++);
+      try {
+        // A start would create an empty store, and the program would go on without its data.
+        if (!Node.hasData(directory)) {
+          throw new StartException(directory + " no longer has the member's data");
+        }
+        return start.run();
+      } catch (StartException e) {
+        last = e;
+      } catch (RuntimeException e) {
+        last = new StartException(e.toString(), e);
       }
-      return misplaced;
+      log(LogLine.warn(LOG), String.valueOf(last.getMessage()), "member has not started again");
     }
+    throw last;
+  }
+
+  private void log(LogLine line, String reason, String event) {
+    line.addKeyValue("data-dir", options.member().dataDirectory())
+        .addKeyValue("because", reason)
+        .log(event);
   }
 
   @Override

@@ -46,6 +46,18 @@ public interface FrontEndProvider {
   FrontEnd serve(Node node, Port port, Duration electionTimeout, Duration requestTimeout)
       throws StartException;
 
+  /** Opens a port that shares a {@link #monitor()} of this provider with the program. */
+  default FrontEnd serve(
+      Node node, NodeMonitor monitor, Port port, Duration electionTimeout, Duration requestTimeout)
+      throws StartException {
+    return serve(node, port, electionTimeout, requestTimeout);
+  }
+
+  /** Creates the monitor for one run of a node, with or without a port. */
+  default NodeMonitor monitor() {
+    return NodeMonitor.NONE;
+  }
+
   /** Returns the hash of a password as the log has it. Blocks. The default refuses. */
   default String hashPassword(String password) {
     throw MetastoreException.of(ErrorCode.NOT_CAPABLE);

@@ -3,7 +3,7 @@ package io.metastore.raft.embedded;
 import io.metastore.api.AutoCluster;
 import io.metastore.core.task.Failures;
 import io.metastore.raft.Node;
-import io.metastore.raft.ProgramGate;
+import io.metastore.raft.options.MisplacedException;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
 import java.util.concurrent.ExecutionException;
@@ -35,8 +35,8 @@ final class InstanceStart {
                         ? "it or a voter has not caught up"
                         : "the cluster has no leader"));
       } catch (ExecutionException e) {
-        if (!ProgramGate.of(node).restarts()) {
-          Throwable cause = node.terminated().handle((done, end) -> end == null ? e : end).join();
+        Throwable cause = node.terminated().handle((done, end) -> end == null ? e : end).join();
+        if (!(Failures.cause(cause) instanceof MisplacedException)) {
           throw new StartException(
               "this instance stopped during its start: " + Failures.cause(cause).getMessage(),
               cause);

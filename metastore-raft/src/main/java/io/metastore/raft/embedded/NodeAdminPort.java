@@ -31,6 +31,7 @@ import io.metastore.core.message.PeerNothing;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
 import io.metastore.core.message.StatusResponse;
+import io.metastore.core.message.UpgradeStatus;
 import io.metastore.core.task.Failures;
 import io.metastore.protocol.typed.AdminPort;
 import io.metastore.raft.Node;
@@ -45,66 +46,101 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** Administration through a node in this JVM, with all rights. Thread-safe. */
-record NodeAdminPort(Supplier<Node> node) implements AdminPort {
+record NodeAdminPort(EmbeddedNode embedded) implements AdminPort {
+  private Node node() {
+    return embedded.node();
+  }
+
+  private boolean restarts() {
+    return ProgramGate.of(node()).restarts();
+  }
+
+  @Override
+  public String metrics() {
+    if (restarts()) {
+      throw ProgramGate.restarting();
+    }
+    try {
+      return embedded.monitor().metrics();
+    } catch (RuntimeException e) {
+      throw restarts() ? Failures.withCause(ProgramGate.restarting(), e) : e;
+    }
+  }
+
+  @Override
+  public CompletableFuture<UpgradeStatus> upgradeStatus(Duration timeout) {
+    return withLeader(timeout, left -> node().upgrades().status(left));
+  }
+
+  @Override
+  public CompletableFuture<UpgradeStatus> finalizeUpgrade(Duration timeout) {
+    return withLeader(timeout, left -> node().upgrades().finalizeUpgrade(left));
+  }
+
+  private CompletableFuture<StatusResponse> ownStatus() {
+    return restarts()
+        ? CompletableFuture.failedFuture(ProgramGate.restarting())
+        : CompletableFuture.completedFuture(node().store().status());
+  }
+
   @Override
   public CompletableFuture<MemberListResponse> members(
       MemberListRequest request, Duration timeout) {
-    return request.getLinearizable()
-        ? withLeader(timeout, left -> node.get().cluster().memberList(request, left))
-        : node.get().cluster().memberList(request, timeout);
+    return request.getLinearizable() || restarts()
+        ? withLeader(timeout, left -> node().cluster().memberList(request, left))
+        : node().cluster().memberList(request, timeout);
   }
 
   @Override
   public CompletableFuture<MemberAddResponse> add(MemberAddRequest request, Duration timeout) {
-    return withLeader(timeout, left -> node.get().cluster().memberAdd(request, left));
+    return withLeader(timeout, left -> node().cluster().memberAdd(request, left));
   }
 
   @Override
   public CompletableFuture<?> promote(MemberPromoteRequest request, Duration timeout) {
-    return withLeader(timeout, left -> node.get().cluster().memberPromote(request, left));
+    return withLeader(timeout, left -> node().cluster().memberPromote(request, left));
   }
 
   @Override
   public CompletableFuture<?> update(MemberUpdateRequest request, Duration timeout) {
-    return withLeader(timeout, left -> node.get().cluster().memberUpdate(request, left));
+    return withLeader(timeout, left -> node().cluster().memberUpdate(request, left));
   }
 
   @Override
   public CompletableFuture<?> remove(MemberRemoveRequest request, Duration timeout) {
-    return withLeader(timeout, left -> node.get().cluster().memberRemove(request, left));
+    return withLeader(timeout, left -> node().cluster().memberRemove(request, left));
   }
 
   @Override
   public CompletableFuture<AlarmResponse> alarm(AlarmRequest request, Duration timeout) {
-    return withLeader(timeout, left -> node.get().store().alarm(request, left));
+    return withLeader(timeout, left -> node().store().alarm(request, left));
   }
 
   @Override
   public CompletableFuture<AuthUserGetResponse> user(AuthUserGetRequest request, Duration timeout) {
-    return withLeader(timeout, left -> node.get().auth().userGet(Identity.TRUSTED, request));
+    return withLeader(timeout, left -> node().auth().userGet(Identity.TRUSTED, request));
   }
 
   @Override
   public CompletableFuture<AuthRoleGetResponse> role(AuthRoleGetRequest request, Duration timeout) {
-    return withLeader(timeout, left -> node.get().auth().roleGet(Identity.TRUSTED, request));
+    return withLeader(timeout, left -> node().auth().roleGet(Identity.TRUSTED, request));
   }
 
   @Override
   public CompletableFuture<AuthStatusResponse> authStatus(Duration timeout) {
-    return withLeader(timeout, left -> node.get().auth().status());
+    return withLeader(timeout, left -> node().auth().status());
   }
 
   @Override
   public CompletableFuture<AuthUserListResponse> users(Duration timeout) {
-    return withLeader(timeout, left -> node.get().auth().userList(Identity.TRUSTED));
+    return withLeader(timeout, left -> node().auth().userList(Identity.TRUSTED));
   }
 
   @Override
   public CompletableFuture<AuthRoleListResponse> roles(Duration timeout) {
-    return withLeader(timeout, left -> node.get().auth().roleList(Identity.TRUSTED));
+    return withLeader(timeout, left -> node().auth().roleList(Identity.TRUSTED));
   }
 
   @Override
@@ -123,7 +159,7 @@ record NodeAdminPort(Supplier<Node> node) implements AdminPort {
     }
     return withLeader(
         timeout,
-        left -> node.get().auth().change(Identity.TRUSTED, hashed.build(), Message.class, left));
+        left -> node().auth().change(Identity.TRUSTED, hashed.build(), Message.class, left));
   }
 
   /** Only a port for clients checks passwords, so its provider hashes them. */
@@ -133,20 +169,22 @@ record NodeAdminPort(Supplier<Node> node) implements AdminPort {
 
   @Override
   public CompletableFuture<LeaderChange> leader(Duration timeout) {
-    ConsensusStatus now = node.get().consensus();
+    ConsensusStatus now = node().consensus();
     return CompletableFuture.completedFuture(
-        new LeaderChange(now.leaderId(), now.term(), now.isLeader()));
+        restarts()
+            ? new LeaderChange(0, now.term(), false)
+            : new LeaderChange(now.leaderId(), now.term(), now.isLeader()));
   }
 
   @Override
   public CompletableFuture<StatusResponse> statusAt(URI endpoint, Duration timeout) {
-    return CompletableFuture.completedFuture(node.get().store().status());
+    return ownStatus();
   }
 
   @Override
   public CompletableFuture<StatusResponse> statusOf(Member member, Duration timeout) {
     return isSelf(member)
-        ? CompletableFuture.completedFuture(node.get().store().status())
+        ? ownStatus()
         : ask(member, PeerRequest.newBuilder().setStatus(PeerNothing.getDefaultInstance()), timeout)
             .thenApply(PeerResponse::getStatus);
   }
@@ -155,23 +193,23 @@ record NodeAdminPort(Supplier<Node> node) implements AdminPort {
   public CompletableFuture<?> moveLeader(
       Member leader, MoveLeaderRequest request, Duration timeout) {
     return isSelf(leader)
-        ? node.get().cluster().moveLeader(request, timeout)
+        ? node().cluster().moveLeader(request, timeout)
         : ask(leader, PeerRequest.newBuilder().setMoveLeader(request.getTargetID()), timeout);
   }
 
   private <T> CompletableFuture<T> withLeader(
       Duration timeout, Function<Duration, CompletableFuture<T>> call) {
-    return ProgramGate.of(node.get()).pass(/* local= */ false, timeout, call);
+    return ProgramGate.of(node()).pass(/* local= */ false, timeout, call);
   }
 
   private boolean isSelf(Member member) {
-    return member.getID() == node.get().consensus().memberId();
+    return member.getID() == node().consensus().memberId();
   }
 
   private CompletableFuture<PeerResponse> ask(
       Member member, PeerRequest.Builder call, Duration timeout) {
     String who = "member " + member.getName() + " at " + member.getPeerURLsList();
-    return node.get()
+    return node()
         .ask(member.getID(), call, timeout)
         .exceptionallyCompose(
             failure -> CompletableFuture.failedFuture(explained(who, Failures.cause(failure))));
@@ -194,7 +232,7 @@ record NodeAdminPort(Supplier<Node> node) implements AdminPort {
     MemberListRequest barrier = MemberListRequest.newBuilder().setLinearizable(true).build();
     try {
       var unused = members(barrier, timeout).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-      node.get().store().writeSnapshot(out).get();
+      node().store().writeSnapshot(out).get();
     } catch (TimeoutException e) {
       throw new UnavailableException(
           ErrorCode.TIMEOUT, "no majority confirmed that this member is current");

@@ -32,6 +32,8 @@ final class NodeFeed implements WatchFeed, WatchReceiver {
   private volatile long nextRevision;
   private volatile boolean withinRevision;
   private volatile boolean closed;
+  // Replaced with each stream.
+  private volatile NodeMonitor.WatchMeter meter = NodeMonitor.WatchMeter.NONE;
 
   NodeFeed(EmbeddedNode embedded, WatchSink sink) {
     this.embedded = embedded;
@@ -58,6 +60,7 @@ final class NodeFeed implements WatchFeed, WatchReceiver {
       end(ErrorCode.STOPPED);
       return;
     }
+    meter = embedded.monitor().watch(create);
     var now =
         new Attached(
             next,
@@ -97,6 +100,7 @@ final class NodeFeed implements WatchFeed, WatchReceiver {
   @Override
   public void close() {
     closed = true;
+    meter.close();
     Attached now = attached;
     if (now != null) {
       now.mayBegin().cancel(false);
@@ -117,6 +121,7 @@ final class NodeFeed implements WatchFeed, WatchReceiver {
     } else if (!response.getCreated() || nextRevision == 0) {
       nextRevision = Math.max(nextRevision, response.getHeader().getRevision() + 1);
     }
+    meter.sent(response);
     sink.send(response);
   }
 
@@ -133,7 +138,9 @@ final class NodeFeed implements WatchFeed, WatchReceiver {
 
   @Override
   public void end(ErrorCode reason) {
-    if (withinRevision || !ProgramGate.of(node).restarts()) {
+    meter.close();
+    // A failed task may end the stream before the node knows whether it starts again.
+    if (withinRevision || (reason != ErrorCode.STOPPED && !ProgramGate.of(node).restarts())) {
       sink.end(reason);
       return;
     }

@@ -1,5 +1,6 @@
 package io.metastore.raft.embedded;
 
+import com.google.protobuf.MessageLite;
 import io.metastore.core.KeyStream;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.message.CompactionRequest;
@@ -55,9 +56,32 @@ record NodePort(EmbeddedNode embedded, AdminPort admin) implements StorePort {
     return ProgramGate.of(embedded.node());
   }
 
-  private <T> CompletableFuture<T> withLeader(
-      Duration timeout, Function<Duration, CompletableFuture<T>> call) {
-    return gate().pass(/* local= */ false, timeout, call);
+  /** Runs a call when the member can answer it, and measures it. */
+  private <T extends MessageLite> CompletableFuture<T> call(
+      String method,
+      MessageLite request,
+      Duration timeout,
+      Function<Duration, CompletableFuture<T>> call) {
+    boolean local =
+        (request instanceof RangeRequest range && range.getSerializable())
+            || (request instanceof TxnRequest txn && Txns.isSerializable(txn));
+    NodeMonitor.RequestMeter meter = embedded.monitor().request(method, request);
+    return measured(
+        meter,
+        gate()
+            .pass(
+                local,
+                timeout,
+                left -> {
+                  meter.admitted();
+                  return call.apply(left);
+                }));
+  }
+
+  private static <T extends MessageLite> CompletableFuture<T> measured(
+      NodeMonitor.RequestMeter meter, CompletableFuture<T> answer) {
+    var unused = answer.whenComplete((response, failure) -> meter.answered(response));
+    return answer;
   }
 
   @Override
@@ -67,7 +91,7 @@ record NodePort(EmbeddedNode embedded, AdminPort admin) implements StorePort {
 
   @Override
   public CompletableFuture<RangeResponse> range(RangeRequest request, Duration timeout) {
-    return gate().pass(request.getSerializable(), timeout, left -> store().range(request, left));
+    return call("Range", request, timeout, left -> store().range(request, left));
   }
 
   @Override
@@ -80,8 +104,8 @@ record NodePort(EmbeddedNode embedded, AdminPort admin) implements StorePort {
       public CompletableFuture<RangeStreamResponse> next() {
         KeyStream keys = begun;
         return keys != null
-            ? keys.next()
-            : gate().pass(request.getSerializable(), timeout, left -> first());
+            ? measured(embedded.monitor().request("RangeStream", request), keys.next())
+            : call("RangeStream", request, timeout, left -> first());
       }
 
       private CompletableFuture<RangeStreamResponse> first() {
@@ -94,65 +118,66 @@ record NodePort(EmbeddedNode embedded, AdminPort admin) implements StorePort {
 
   @Override
   public CompletableFuture<PutResponse> put(PutRequest request, Duration timeout) {
-    return withLeader(timeout, left -> store().put(request, left));
+    return call("Put", request, timeout, left -> store().put(request, left));
   }
 
   @Override
   public CompletableFuture<DeleteRangeResponse> deleteRange(
       DeleteRangeRequest request, Duration timeout) {
-    return withLeader(timeout, left -> store().deleteRange(request, left));
+    return call("DeleteRange", request, timeout, left -> store().deleteRange(request, left));
   }
 
   @Override
   public CompletableFuture<TxnResponse> txn(TxnRequest request, Duration timeout) {
-    return gate().pass(Txns.isSerializable(request), timeout, left -> store().txn(request, left));
+    return call("Txn", request, timeout, left -> store().txn(request, left));
   }
 
   @Override
   public CompletableFuture<OriginsResponse> origins(OriginsRequest request, Duration timeout) {
-    return withLeader(timeout, left -> store().origins(request, left));
+    return call("Origins", request, timeout, left -> store().origins(request, left));
   }
 
   @Override
   public CompletableFuture<RevisionAtResponse> revisionAt(
       RevisionAtRequest request, Duration timeout) {
-    return withLeader(timeout, left -> store().revisionAt(request, left));
+    return call("RevisionAt", request, timeout, left -> store().revisionAt(request, left));
   }
 
   @Override
   public CompletableFuture<CompactionResponse> compact(
       CompactionRequest request, Duration timeout) {
-    return withLeader(timeout, left -> store().compact(request, left));
+    return call("Compact", request, timeout, left -> store().compact(request, left));
   }
 
   @Override
   public CompletableFuture<LeaseGrantResponse> leaseGrant(
       LeaseGrantRequest request, Duration timeout) {
-    return withLeader(timeout, left -> store().leaseGrant(request, left));
+    return call("LeaseGrant", request, timeout, left -> store().leaseGrant(request, left));
   }
 
   @Override
   public CompletableFuture<LeaseRevokeResponse> leaseRevoke(
       LeaseRevokeRequest request, Duration timeout) {
-    return withLeader(timeout, left -> store().leaseRevoke(request, left));
+    return call("LeaseRevoke", request, timeout, left -> store().leaseRevoke(request, left));
   }
 
   @Override
   public CompletableFuture<LeaseKeepAliveResponse> leaseKeepAlive(
       LeaseKeepAliveRequest request, Duration timeout) {
-    return withLeader(timeout, left -> store().leaseKeepAlive(request, left));
+    return call("LeaseKeepAlive", request, timeout, left -> store().leaseKeepAlive(request, left));
   }
 
   @Override
   public CompletableFuture<LeaseTimeToLiveResponse> leaseTimeToLive(
       LeaseTimeToLiveRequest request, Duration timeout) {
-    return withLeader(timeout, left -> store().leaseTimeToLive(request, left));
+    return call(
+        "LeaseTimeToLive", request, timeout, left -> store().leaseTimeToLive(request, left));
   }
 
   @Override
   public CompletableFuture<LeaseLeasesResponse> leaseLeases(
       LeaseLeasesRequest request, Duration timeout) {
-    return withLeader(timeout, left -> store().leaseLeases(request, left));
+    return call("LeaseLeases", request, timeout, left -> store().leaseLeases(request, left));
   }
 
   @Override

@@ -50,7 +50,7 @@ public final class NodeProvider implements EmbeddedProvider {
 
   private static final Duration READY_CHECK_INTERVAL = Duration.ofSeconds(1);
 
-  private static final FrontEnd NO_FRONT_END =
+  static final FrontEnd NO_FRONT_END =
       new FrontEnd() {
         @Override
         public void drain() {}
@@ -146,11 +146,12 @@ public final class NodeProvider implements EmbeddedProvider {
     OpenOptions options = setup.options();
     List<URI> endpoints = planned == null ? List.of() : List.of(planned.url(options));
     NodeOptions ofNode = nodeOptions(setup, engine, directory.path(), endpoints);
-    EmbeddedNode embedded = EmbeddedNode.start(ofNode, () -> start(ofNode, setup, planned));
+    EmbeddedNode embedded =
+        EmbeddedNode.start(ofNode, EmbeddedNode.FIRST_PAUSE, () -> start(ofNode, setup, planned));
     try {
       Metastore store =
           new TypedMetastore(
-              new NodePort(embedded, new NodeAdminPort(embedded::node)),
+              new NodePort(embedded, new NodeAdminPort(embedded)),
               options.requestTimeout(),
               endpoints,
               embedded.failure(),
@@ -163,18 +164,31 @@ public final class NodeProvider implements EmbeddedProvider {
   }
 
   private static EmbeddedNode.Run start(
-      NodeOptions ofNode, EmbeddedSetup setup, @Nullable PlannedFrontEnd planned)
+      NodeOptions given, EmbeddedSetup setup, @Nullable PlannedFrontEnd planned)
       throws StartException, InterruptedException {
     OpenOptions options = setup.options();
     Optional<AutoCluster> automatic = setup.cluster();
+    NodeMonitor monitor =
+        planned == null ? PlannedFrontEnd.monitor() : planned.provider().monitor();
+    NodeOptions ofNode =
+        new NodeOptions(
+            given.member(),
+            given.engine(),
+            given.cluster(),
+            given.tuning(),
+            given.maintenance(),
+            given.serverVersion(),
+            monitor.receiver());
     Node node =
         automatic.isPresent() ? InstanceStart.run(ofNode, automatic.get()) : Node.start(ofNode);
     try {
+      monitor.observe(node, ofNode.maintenance().quotaBytes());
+      setup.finalizeUpgradesAfter().ifPresent(node::finalizeUpgradesAfter);
       if (automatic.isEmpty() && isAlone(node, options.requestTimeout())) {
         awaitReady(node);
       }
       return new EmbeddedNode.Run(
-          node, planned == null ? NO_FRONT_END : planned.open(node, options));
+          node, monitor, planned == null ? NO_FRONT_END : planned.open(node, monitor, options));
     } catch (StartException | InterruptedException | RuntimeException | Error e) {
       node.close();
       throw e;

@@ -15,6 +15,7 @@ import java.net.URI;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.concurrent.ThreadLocalRandom;
+import org.slf4j.LoggerFactory;
 
 /**
  * Port for etcd's clients that opens when its node has started. Its address is fixed before,
@@ -58,6 +59,16 @@ record PlannedFrontEnd(FrontEndProvider provider, InetSocketAddress address) {
     }
   }
 
+  /** Returns a monitor of the installed provider. A node without a port also runs without one. */
+  static NodeMonitor monitor() {
+    try {
+      return installed("a monitor").monitor();
+    } catch (RefusedException | LinkageError e) {
+      LoggerFactory.getLogger(PlannedFrontEnd.class).debug("this member has no metrics", e);
+      return NodeMonitor.NONE;
+    }
+  }
+
   private static InetSocketAddress withFreePort(InetSocketAddress wanted) {
     String reason = "";
     for (int i = 0; i < TRIES_MAX; i++) {
@@ -86,9 +97,10 @@ record PlannedFrontEnd(FrontEndProvider provider, InetSocketAddress address) {
   }
 
   /** Opens the port. */
-  FrontEnd open(Node node, OpenOptions options) throws StartException {
+  FrontEnd open(Node node, NodeMonitor monitor, OpenOptions options) throws StartException {
     return provider.serve(
         node,
+        monitor,
         new FrontEndProvider.Port(address, options.member().tls().map(NodeProvider::tls)),
         options.member().elections().electionTimeout(),
         options.requestTimeout());

@@ -30,6 +30,7 @@ public final class CloseSequence {
   private final Deque<Step> opened = new ArrayDeque<>();
   private @Nullable Exception firstFailure;
   private Level level = Level.INFO;
+  private boolean hangs;
 
   /**
    * Creates an empty sequence.
@@ -95,6 +96,11 @@ public final class CloseSequence {
     run().ifPresent(cause::addSuppressed);
   }
 
+  /** Returns true if a step has missed its deadline. */
+  public boolean hangs() {
+    return hangs;
+  }
+
   private void run(Step step) {
     long started = System.nanoTime();
     Exception failure = null;
@@ -131,6 +137,7 @@ public final class CloseSequence {
 
   private void awaitEnd(String part, TaskScope scope) {
     if (!scope.awaitEnd(stepMax)) {
+      hangs = true;
       scope.cancel();
       throw new IllegalStateException(part + " did not end within " + stepMax.toMillis() + " ms");
     }

@@ -1,6 +1,8 @@
 package io.metastore.protocol.typed;
 
 import io.metastore.api.LeaderChange;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.RefusedException;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.AlarmResponse;
 import io.metastore.core.message.AuthCommand;
@@ -21,6 +23,7 @@ import io.metastore.core.message.MemberRemoveRequest;
 import io.metastore.core.message.MemberUpdateRequest;
 import io.metastore.core.message.MoveLeaderRequest;
 import io.metastore.core.message.StatusResponse;
+import io.metastore.core.message.UpgradeStatus;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
@@ -89,4 +92,16 @@ public interface AdminPort {
 
   /** Returns the permissions of a role. */
   CompletableFuture<AuthRoleGetResponse> role(AuthRoleGetRequest request, Duration timeout);
+
+  /** Returns the cluster version, and what each member supports. */
+  CompletableFuture<UpgradeStatus> upgradeStatus(Duration timeout);
+
+  /** Raises the cluster version as far as all members support it. */
+  CompletableFuture<UpgradeStatus> finalizeUpgrade(Duration timeout);
+
+  /** Returns the metrics of a member in this JVM as text. The default refuses. */
+  default String metrics() {
+    throw new RefusedException(
+        ErrorCode.NOT_CAPABLE, "servers have their metrics at the path /metrics");
+  }
 }

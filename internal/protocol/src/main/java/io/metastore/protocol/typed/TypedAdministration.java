@@ -8,6 +8,7 @@ import io.metastore.api.LeaderChange;
 import io.metastore.api.StatusReport;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.error.RefusedException;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.Member;
@@ -18,7 +19,9 @@ import io.metastore.core.message.MemberRemoveRequest;
 import io.metastore.core.message.MemberUpdateRequest;
 import io.metastore.core.message.MoveLeaderRequest;
 import io.metastore.core.message.StatusResponse;
+import io.metastore.core.message.UpgradeStatus;
 import io.metastore.core.task.TaskScope;
+import io.metastore.protocol.UpgradeObstacle;
 import io.metastore.protocol.file.NewFile;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -33,6 +36,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -287,5 +291,34 @@ record TypedAdministration(AdminCalls calls, Supplier<List<URI>> endpoints, Task
   @Override
   public AccessControl access() {
     return new TypedAccessControl(calls);
+  }
+
+  @Override
+  public int clusterVersion() {
+    return calls.read(port -> port.upgradeStatus(calls.timeout())).getVersion();
+  }
+
+  @Override
+  public int finalizeUpgrade() {
+    // Without this check, a cluster of two releases might be raised to a version between them.
+    requireNoObstacle(calls.read(port -> port.upgradeStatus(calls.timeout())));
+    UpgradeStatus after = calls.write(port -> port.finalizeUpgrade(calls.timeout()));
+    requireNoObstacle(after);
+    return after.getVersion();
+  }
+
+  private static void requireNoObstacle(UpgradeStatus status) {
+    Optional<String> obstacle = UpgradeObstacle.of(status);
+    if (obstacle.isPresent()) {
+      throw new RefusedException(
+          ErrorCode.OTHER,
+          "the cluster version is " + status.getVersion() + ", and " + obstacle.get());
+    }
+  }
+
+  @Override
+  public String metrics() {
+    calls.requireOpen().run();
+    return calls.port().metrics();
   }
 }

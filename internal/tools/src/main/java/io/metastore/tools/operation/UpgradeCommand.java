@@ -2,6 +2,7 @@ package io.metastore.tools.operation;
 
 import io.metastore.client.EtcdMethods;
 import io.metastore.core.message.UpgradeStatus;
+import io.metastore.protocol.UpgradeObstacle;
 import io.metastore.tools.context.AccessFlags;
 import io.metastore.tools.terminal.StandardStreams;
 import java.io.IOException;
@@ -123,7 +124,7 @@ public final class UpgradeCommand implements Runnable {
     }
 
     private static UpgradeStatus unobstructed(UpgradeStatus status) throws IOException {
-      Optional<String> obstacle = new UpgradeReport(status).obstacle();
+      Optional<String> obstacle = UpgradeObstacle.of(status);
       if (obstacle.isPresent()) {
         throw new IOException(
             "the cluster version is " + status.getVersion() + ", and " + obstacle.get());

@@ -3,14 +3,12 @@ package io.metastore.tools.operation;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.metastore.core.message.MemberSupport;
 import io.metastore.core.message.UpgradeStatus;
+import io.metastore.protocol.UpgradeObstacle;
 import io.metastore.protocol.text.JsonText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /** State of an upgrade in words, and as JSON. Immutable. */
 record UpgradeReport(UpgradeStatus status) {
@@ -29,30 +27,13 @@ record UpgradeReport(UpgradeStatus status) {
 
   /** Returns a sentence with the next step. */
   String advice() {
-    return obstacle()
+    return UpgradeObstacle.of(status)
         .map(obstacle -> "The version cannot be raised, because " + obstacle + ".")
         .orElse(
             status.getTarget() > status.getVersion()
                 ? "`metastore upgrade finalize` raises the version to %d. Until then, members can go back."
                     .formatted(status.getTarget())
                 : "This is the newest version that the members support.");
-  }
-
-  /** Returns the members that keep an upgrade from its end, with the remedy; empty if none does. */
-  Optional<String> obstacle() {
-    int newest = members().stream().mapToInt(MemberSupport::getMax).max().orElse(0);
-    String silent = names(member -> member.getMax() == 0);
-    String older = names(member -> member.getMax() != 0 && member.getMax() < newest);
-    List<String> reasons = new ArrayList<>();
-    if (!silent.isEmpty()) {
-      reasons.add("there is no answer from " + silent + ": start or remove each such member");
-    }
-    if (!older.isEmpty()) {
-      reasons.add(
-          "version %d is not supported by %s: restart each such member with the new release"
-              .formatted(newest, older));
-    }
-    return reasons.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", reasons));
   }
 
   /** Returns an object in one line. */
@@ -79,14 +60,6 @@ record UpgradeReport(UpgradeStatus status) {
     return status.getMembersList().stream()
         .sorted(Comparator.comparing(MemberSupport::getName))
         .toList();
-  }
-
-  private String names(Predicate<MemberSupport> which) {
-    // A member that has never started has no name.
-    return members().stream()
-        .filter(which)
-        .map(member -> member.getName().isEmpty() ? id(member) : member.getName())
-        .collect(Collectors.joining(", "));
   }
 
   private static String id(MemberSupport member) {

@@ -1,0 +1,58 @@
+package io.metastore.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.metastore.api.Keys;
+import io.metastore.api.Metastore;
+import io.metastore.api.storage.StorageException;
+import io.metastore.testkit.Await;
+import io.metastore.testkit.network.FreePorts;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Embedded members whose storage fails for a moment. */
+class FailedMemberIT {
+  @TempDir private Path temp;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"sole", "listed", "automatic"})
+  void memberStartsAgainWithItsDataAndItsWatches(String kind) throws Exception {
+    try (Instances all = new Instances(temp)) {
+      if (kind.equals("automatic")) {
+        all.start("a", "b", "c");
+      } else {
+        Map<String, URI> list = new HashMap<>();
+        for (String name : kind.equals("sole") ? List.of("a") : List.of("a", "b", "c")) {
+          list.put(name, URI.create("http://127.0.0.1:" + FreePorts.next()));
+        }
+        list.keySet().forEach(name -> all.openListed(name, list));
+      }
+      Metastore store = all.store("a");
+      long first = Await.answer("a put", () -> store.put("before", "1")).revision();
+      List<Long> seen = new CopyOnWriteArrayList<>();
+      var unused = store.watch(Keys.prefix("after"), event -> seen.add(event.revision()));
+
+      all.node("a").lifecycle.fail(new StorageException("the disk fails"));
+
+      long last =
+          Await.answer(
+                  "a put",
+                  () -> {
+                    assertEquals(Optional.empty(), store.failure());
+                    return store.put("after", "2");
+                  })
+              .revision();
+      assertEquals(
+          first, Await.answer("a get", () -> store.get("before")).orElseThrow().modRevision());
+      Await.until("the event", () -> seen.contains(last));
+    }
+  }
+}

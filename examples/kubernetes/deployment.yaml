@@ -60,6 +60,9 @@ spec:
           env:
             - name: METASTORE_EMBEDDED_DIRECTORY
               value: /data/metastore
+            # Without a limit, the store grows with each write.
+            - name: METASTORE_EMBEDDED_MAINTENANCE_HISTORY
+              value: 1h
             - name: METASTORE_AUTOCLUSTER_ADDRESSES
               value: shop-peers:2380
             - name: METASTORE_AUTOCLUSTER_TOKEN

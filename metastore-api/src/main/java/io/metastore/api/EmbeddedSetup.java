@@ -289,7 +289,8 @@ public final class EmbeddedSetup {
 
   /**
    * Fills the empty directory from a snapshot, so that {@link #open} begins with its data. Call it
-   * for each founder of a new cluster, with the same arguments.
+   * for each founder of a new cluster, with the same arguments. After {@link #inCluster}, one
+   * instance is enough if it starts first.
    *
    * @param revisionBump more revisions than were written after the snapshot, so that clients read
    *     their keys again and fencing tokens keep growing; 0 keeps the revision and the history
@@ -334,6 +335,10 @@ public final class EmbeddedSetup {
     if (values.needsPeers && values.cluster == null && !isNamed(member())) {
       throw new IllegalArgumentException(
           "joining, asReplicaOf, withBootstrap and withPeerListen need a member: call asMember");
+    }
+    if (values.cluster == null && backups().stream().anyMatch(BackupPlan::restoresLostCluster)) {
+      throw new IllegalArgumentException(
+          "an archive restores a lost cluster only with automatic membership");
     }
   }
 

@@ -43,7 +43,6 @@ public final class MetastoreAutoConfiguration {
   @ConditionalOnMissingBean
   Metastore metastore(
       ConfigurableApplicationContext context, ObjectProvider<StoreDecorator> decorators) {
-    EmbeddedNotices.log(context.getEnvironment());
     StoreDecorator decorator = decorators.getIfUnique(() -> store -> store);
     return decorator.decorate(
         EarlyStore.of(context)

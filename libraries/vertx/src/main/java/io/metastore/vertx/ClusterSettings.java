@@ -1,11 +1,11 @@
 package io.metastore.vertx;
 
 import io.metastore.api.AutoCluster;
-import io.metastore.api.ConnectOptions;
 import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
-import io.metastore.api.OpenOptions.Member;
+import io.metastore.api.RemoteSetup;
+import io.metastore.api.TlsSource;
+import io.metastore.api.backup.BackupPlan;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -16,6 +16,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalTime;
+import java.time.format.DateTimeParseException;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -26,6 +28,7 @@ import java.util.Properties;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The properties {@code vertx.metastore.*}, and the store that they describe. A wrong setting is an
@@ -57,7 +60,23 @@ final class ClusterSettings {
               "node")
           .map(AUTO::concat)
           .toList();
-  private static final List<String> EMBEDDED = List.of("directory", "storage");
+  private static final List<String> ARCHIVE =
+      Stream.of(
+              "target",
+              "every-seconds",
+              "daily-at",
+              "log-interval-seconds",
+              "retention-seconds",
+              "restore-lost-cluster")
+          .map("archive."::concat)
+          .toList();
+  private static final List<String> SNAPSHOTS =
+      Stream.of("target", "every-seconds", "daily-at", "keep").map("snapshots."::concat).toList();
+  private static final String FINALIZE = "finalize-upgrades-after-seconds";
+  private static final List<String> EMBEDDED =
+      Stream.of(List.of("directory", "storage", "history-seconds", FINALIZE), ARCHIVE, SNAPSHOTS)
+          .flatMap(List::stream)
+          .toList();
   private static final List<String> TLS = List.of("tls.certificate", "tls.key", "tls.authorities");
   private static final List<String> COMMON =
       List.of("config", "namespace", "ttl-seconds", "join-timeout-seconds");
@@ -86,6 +105,7 @@ final class ClusterSettings {
     values.values().removeIf(String::isEmpty);
     if (!bool(AUTO + "enabled", true)) {
       AUTOMATIC.forEach(values::remove);
+      values.remove("archive.restore-lost-cluster");
       if (!hasAny(REMOTE) && !hasAny(MEMBER)) {
         // A store that runs alone has no port.
         TLS.forEach(values::remove);
@@ -133,58 +153,124 @@ final class ClusterSettings {
     return seconds("join-timeout-seconds", JOIN_TIMEOUT);
   }
 
-  /** Returns the host at which the other members reach an embedded member. */
-  Optional<String> peerHost(Metastore store) {
-    if (hasAny(AUTOMATIC)) {
+  /**
+   * Store of the settings.
+   *
+   * @param setup null for a store on servers
+   */
+  record Opened(Metastore store, @Nullable EmbeddedSetup setup) {
+    /** Returns the host at which the other members reach an embedded member. */
+    Optional<String> peerHost() {
+      if (setup == null) {
+        return Optional.empty();
+      }
+      if (setup.cluster().isEmpty()) {
+        return Optional.of(setup.options().member())
+            .filter(member -> member.peerListen().getPort() != 0)
+            .map(member -> member.peerUrl().getHost());
+      }
       long own = store.status().member().id();
       return store.admin().members().stream()
           .filter(member -> member.id() == own)
           .findFirst()
           .map(member -> member.peerUrls().getFirst().getHost());
     }
-    return hasAny(MEMBER) ? Optional.ofNullable(member().peerUrl().getHost()) : Optional.empty();
   }
 
-  /** Opens or connects the store, which the caller must close. */
-  Metastore open() {
+  /** Opens or connects the store with the program's adjustments. The caller must close it. */
+  Opened open(
+      Function<EmbeddedSetup, EmbeddedSetup> ofEmbedded,
+      Function<RemoteSetup, RemoteSetup> ofRemote) {
     if (!values.containsKey("endpoints") && !values.containsKey("directory")) {
       throw wrong(
           "endpoints", "or " + PREFIX + "directory must be set, for example in " + RESOURCE);
     }
-    Metastore store =
-        values.containsKey("endpoints") ? Metastore.connect(remote()) : embedded().open();
+    EmbeddedSetup setup = values.containsKey("endpoints") ? null : ofEmbedded.apply(embedded());
+    Metastore store = setup == null ? ofRemote.apply(remote()).connect() : setup.open();
     String namespace = values.get("namespace");
-    return namespace == null ? store : store.namespace(namespace);
+    return new Opened(namespace == null ? store : store.namespace(namespace), setup);
   }
 
-  private ConnectOptions remote() {
+  private RemoteSetup remote() {
     refuseBeside("endpoints", EMBEDDED);
     refuseBeside("endpoints", MEMBER);
     refuseBeside("endpoints", AUTOMATIC);
-    ConnectOptions options =
-        ConnectOptions.to(urls("endpoints").map(URI::toString).toArray(String[]::new));
-    if (values.containsKey("tls.authorities")) {
-      options = options.trusting(path("tls.authorities"));
-    }
-    if (hasAny(List.of("tls.certificate", "tls.key"))) {
-      options = options.identifiedBy(path("tls.certificate"), path("tls.key"));
+    RemoteSetup setup =
+        Metastore.remote(urls("endpoints").map(URI::toString).toArray(String[]::new));
+    if (hasAny(TLS)) {
+      setup = setup.withTls(clientTls());
     }
     return hasAny(List.of("username", "password"))
-        ? options.asUser(required("username"), required("password"))
-        : options;
+        ? setup.asUser(required("username"), required("password"))
+        : setup;
   }
 
-  private EmbeddedSetup embedded() {
+  private TlsSource clientTls() {
+    if (!values.containsKey("tls.authorities")) {
+      return TlsSource.ofPem(path("tls.certificate"), path("tls.key"));
+    }
+    return hasAny(List.of("tls.certificate", "tls.key"))
+        ? mutualTls()
+        : TlsSource.trustingPem(path("tls.authorities"));
+  }
+
+  private TlsSource mutualTls() {
+    return TlsSource.ofPem(path("tls.certificate"), path("tls.key"), path("tls.authorities"));
+  }
+
+  EmbeddedSetup embedded() {
     refuseBeside("directory", REMOTE);
-    OpenOptions options =
-        OpenOptions.at(path("directory"))
+    EmbeddedSetup setup =
+        Metastore.embedded(path("directory"))
             .withStorage(values.getOrDefault("storage", "rocksdb"))
-            .keepingHistory(HISTORY);
+            .keepingHistory(seconds("history-seconds", HISTORY));
     if (hasAny(AUTOMATIC)) {
       refuseBeside(AUTO + "*", MEMBER);
-      return EmbeddedSetup.of(options.asMember(secured(Member.alone()))).inCluster(automatic());
+      setup = setup.inCluster(automatic());
+    } else if (hasAny(MEMBER) || hasAny(TLS)) {
+      setup = member(setup);
     }
-    return EmbeddedSetup.of(hasAny(MEMBER) || hasAny(TLS) ? options.asMember(member()) : options);
+    if (hasAny(TLS)) {
+      setup = setup.withTls(mutualTls());
+    }
+    if (hasAny(ARCHIVE)) {
+      setup = setup.backingUp(archive());
+    }
+    if (hasAny(SNAPSHOTS)) {
+      BackupPlan plan = plan("snapshots.", BackupPlan::snapshots);
+      setup =
+          setup.backingUp(
+              with(plan, "snapshots.keep", (old, text) -> old.keeping(Integer.parseInt(text))));
+    }
+    return values.containsKey(FINALIZE) ? setup.finalizingUpgradesAfter(seconds(FINALIZE)) : setup;
+  }
+
+  private BackupPlan archive() {
+    BackupPlan plan = plan("archive.", BackupPlan::archive);
+    plan = plan.withLogInterval(seconds("archive.log-interval-seconds", plan.logInterval()));
+    plan =
+        with(
+            plan,
+            "archive.retention-seconds",
+            (old, text) -> old.keepingFor(Duration.ofSeconds(Integer.parseInt(text))));
+    return bool("archive.restore-lost-cluster", false) ? plan.restoringLostCluster() : plan;
+  }
+
+  private BackupPlan plan(String group, Function<URI, BackupPlan> kind) {
+    BackupPlan plan = kind.apply(parsed(group + "target", BackupPlan::parseTarget));
+    if (values.containsKey(group + "every-seconds")) {
+      refuseBeside(group + "every-seconds", List.of(group + "daily-at"));
+      return plan.every(seconds(group + "every-seconds"));
+    }
+    return with(plan, group + "daily-at", (old, text) -> old.dailyAt(timesOfDay(text)));
+  }
+
+  private static List<LocalTime> timesOfDay(String text) {
+    try {
+      return Stream.of(text.split(",", -1)).map(String::strip).map(LocalTime::parse).toList();
+    } catch (DateTimeParseException e) {
+      throw new IllegalArgumentException(text + " is not of the form 03:00 or 03:00,15:00", e);
+    }
   }
 
   AutoCluster automatic() {
@@ -193,32 +279,31 @@ final class ClusterSettings {
       throw wrong(AUTO + "token", "is blank");
     }
     AutoCluster made =
-        parsed("addresses", text -> AutoCluster.of(token, List.of(text.split(",", -1))));
-    made = with(made, "founders", (old, text) -> old.withFounders(Integer.parseInt(text)));
-    made = with(made, "voters", (old, text) -> old.withVoters(Integer.parseInt(text)));
-    made = with(made, "recovery-code", AutoCluster::withRecoveryCode);
-    made = with(made, "peer-url", (old, text) -> old.withPeerUrl(URI.create(text)));
-    made = with(made, "listen-address", (old, text) -> old.withPeerListen(address(text)));
-    made = with(made, "zone", AutoCluster::withZone);
-    made = with(made, "node", AutoCluster::withNode);
+        parsed(AUTO + "addresses", text -> AutoCluster.of(token, List.of(text.split(",", -1))));
+    made = with(made, AUTO + "founders", (old, text) -> old.withFounders(Integer.parseInt(text)));
+    made = with(made, AUTO + "voters", (old, text) -> old.withVoters(Integer.parseInt(text)));
+    made = with(made, AUTO + "recovery-code", AutoCluster::withRecoveryCode);
+    made = with(made, AUTO + "peer-url", (old, text) -> old.withPeerUrl(URI.create(text)));
+    made = with(made, AUTO + "listen-address", (old, text) -> old.withPeerListen(address(text)));
+    made = with(made, AUTO + "zone", AutoCluster::withZone);
+    made = with(made, AUTO + "node", AutoCluster::withNode);
     return made.withStartTimeout(joinTimeout())
         .withJoinOnly(bool(AUTO + "join-only", false))
         .withReplaceAfter(seconds(AUTO + "replace-after-seconds", made.replaceAfter()));
   }
 
-  private AutoCluster with(
-      AutoCluster made, String name, BiFunction<AutoCluster, String, AutoCluster> set) {
-    return values.containsKey(AUTO + name) ? parsed(name, text -> set.apply(made, text)) : made;
+  private <T> T with(T made, String name, BiFunction<T, String, T> set) {
+    return values.containsKey(name) ? parsed(name, text -> set.apply(made, text)) : made;
   }
 
-  private AutoCluster parsed(String name, Function<String, AutoCluster> parser) {
-    String text = required(AUTO + name).strip();
+  private <T> T parsed(String name, Function<String, T> parser) {
+    String text = required(name).strip();
     try {
       return parser.apply(text);
     } catch (NumberFormatException e) {
-      throw wrong(AUTO + name, "must be a whole number: " + text);
+      throw wrong(name, "must be a whole number: " + text);
     } catch (IllegalArgumentException e) {
-      throw wrong(AUTO + name, "is wrong: " + e.getMessage());
+      throw wrong(name, "is wrong: " + e.getMessage());
     }
   }
 
@@ -231,25 +316,15 @@ final class ClusterSettings {
         text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)));
   }
 
-  private Member member() {
+  private EmbeddedSetup member(EmbeddedSetup setup) {
     String name = required("name");
     String token = values.getOrDefault("token", "metastore");
-    Member member;
     if (hasAny(List.of("join", "peer-url"))) {
       refuseBeside(values.containsKey("join") ? "join" : "peer-url", List.of("members"));
       URI own = url("peer-url", required("peer-url"));
-      member = Member.joining(name, own, token, urls("join").toArray(URI[]::new));
-    } else {
-      member = Member.of(name, founders(name), token);
+      return setup.asMember(name, own, token).joining(urls("join").toArray(URI[]::new));
     }
-    return secured(member);
-  }
-
-  private Member secured(Member member) {
-    return hasAny(TLS)
-        ? member.withTls(
-            new OpenOptions.Tls(path("tls.certificate"), path("tls.key"), path("tls.authorities")))
-        : member;
+    return setup.asMember(name, founders(name), token);
   }
 
   private Map<String, URI> founders(String own) {
@@ -286,11 +361,15 @@ final class ClusterSettings {
   }
 
   private Duration seconds(String name, Duration otherwise) {
-    String text = values.get(name);
-    if (text != null && !text.strip().matches("[1-9]\\d{0,8}")) {
+    return values.containsKey(name) ? seconds(name) : otherwise;
+  }
+
+  private Duration seconds(String name) {
+    String text = required(name);
+    if (!text.strip().matches("[1-9]\\d{0,8}")) {
       throw wrong(name, "must be a positive number of seconds: " + text);
     }
-    return text == null ? otherwise : Duration.ofSeconds(Long.parseLong(text.strip()));
+    return Duration.ofSeconds(Long.parseLong(text.strip()));
   }
 
   private Path path(String name) {

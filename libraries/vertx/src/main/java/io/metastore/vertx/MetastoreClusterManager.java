@@ -1,6 +1,8 @@
 package io.metastore.vertx;
 
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
+import io.metastore.api.RemoteSetup;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.api.error.UnknownOutcomeException;
 import io.vertx.core.Completable;
@@ -24,6 +26,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,11 +53,13 @@ public final class MetastoreClusterManager implements ClusterManager {
   private final Duration givenTtl;
   // Held during a whole join or leave.
   private final ReentrantLock lifecycle = new ReentrantLock();
-  // Guarded by lifecycle: the store that this manager has opened, and so must close.
-  private @Nullable Metastore opened;
-  // Written under lifecycle, like the next field.
+  // Written under lifecycle, like the next two fields.
   private volatile @Nullable JoinedNode node;
   private volatile @Nullable String peerHost;
+  private volatile @Nullable Metastore inUse;
+  // The program sets these two before Vert.x starts.
+  private volatile UnaryOperator<EmbeddedSetup> ofEmbedded = setup -> setup;
+  private volatile UnaryOperator<RemoteSetup> ofRemote = setup -> setup;
   // Vert.x sets the remaining fields while it starts.
   private volatile @Nullable Vertx vertx;
   private volatile @Nullable NodeInfo nodeInfo;
@@ -99,6 +104,47 @@ public final class MetastoreClusterManager implements ClusterManager {
     givenTtl = ttl;
   }
 
+  /**
+   * Sets the function that adjusts the embedded store of the properties before it opens.
+   *
+   * @return this manager
+   * @throws IllegalStateException if the manager was given a store, or Vert.x has started
+   */
+  public MetastoreClusterManager setEmbeddedCustomizer(UnaryOperator<EmbeddedSetup> customizer) {
+    ofEmbedded = checked(customizer);
+    return this;
+  }
+
+  /** Like {@link #setEmbeddedCustomizer}, for properties that name servers. */
+  public MetastoreClusterManager setRemoteCustomizer(UnaryOperator<RemoteSetup> customizer) {
+    ofRemote = checked(customizer);
+    return this;
+  }
+
+  private <T> UnaryOperator<T> checked(UnaryOperator<T> customizer) {
+    Objects.requireNonNull(customizer, "customizer");
+    if (given != null || vertx != null) {
+      throw new IllegalStateException(
+          "a customizer must be set before Vert.x starts, on a manager that opens its own store");
+    }
+    return setup ->
+        Objects.requireNonNull(customizer.apply(setup), "the customizer has returned null");
+  }
+
+  /**
+   * Returns the store of this manager, within the namespace of the properties. Do not close it
+   * while Vert.x runs. Its calls block, so use {@link Metastore#async} on an event loop.
+   *
+   * @throws IllegalStateException before the manager has joined its cluster, or after it has left
+   */
+  public Metastore store() {
+    Metastore store = inUse;
+    if (store == null) {
+      throw new IllegalStateException("the cluster manager has a store only while Vert.x runs");
+    }
+    return store;
+  }
+
   @Override
   public void init(Vertx instance) {
     if (vertx != null) {
@@ -122,16 +168,18 @@ public final class MetastoreClusterManager implements ClusterManager {
     }
     if (given != null) {
       node = enter(instance, given, givenTtl, ClusterSettings.JOIN_TIMEOUT);
+      inUse = given;
       return;
     }
     ClusterSettings settings = ClusterSettings.read();
     Duration ttl = settings.ttl();
     Duration timeout = settings.joinTimeout();
-    Metastore store = settings.open();
+    ClusterSettings.Opened own = settings.open(ofEmbedded, ofRemote);
+    Metastore store = own.store();
     try {
-      peerHost = patiently(timeout, () -> settings.peerHost(store)).orElse(null);
+      peerHost = patiently(timeout, own::peerHost).orElse(null);
       node = enter(instance, store, ttl, timeout);
-      opened = store;
+      inUse = store;
     } catch (RuntimeException | Error e) {
       store.close();
       throw e;
@@ -172,9 +220,9 @@ public final class MetastoreClusterManager implements ClusterManager {
 
   private void exit() {
     JoinedNode leaving = node;
-    Metastore store = opened;
+    Metastore store = given == null ? inUse : null;
     node = null;
-    opened = null;
+    inUse = null;
     try (store) {
       if (leaving != null) {
         leaving.close();

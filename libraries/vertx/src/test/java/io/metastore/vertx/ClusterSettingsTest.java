@@ -1,12 +1,21 @@
 package io.metastore.vertx;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.AutoCluster;
+import io.metastore.api.EmbeddedSetup;
+import io.metastore.api.OpenOptions;
+import io.metastore.api.backup.BackupPlan;
 import java.io.IOException;
 import java.io.StringReader;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +43,43 @@ final class ClusterSettingsTest {
     assertEquals(Optional.of("n"), cluster.node());
     assertEquals(Optional.empty(), read(on + "A.zone=").automatic().zone());
     assertThrows(IllegalArgumentException.class, read(on + "A.join-only=yes")::automatic);
+  }
+
+  @Test
+  void backupsUpgradesAndHistoryReachTheSetup() throws IOException {
+    String text =
+        """
+        archive.target=s3://b/p
+        archive.daily-at=03:00, 15:30
+        archive.log-interval-seconds=5
+        archive.retention-seconds=3600
+        archive.restore-lost-cluster=true
+        snapshots.target=my backups
+        snapshots.every-seconds=60
+        snapshots.keep=2
+        finalize-upgrades-after-seconds=9
+        history-seconds=7
+        """
+            .replaceAll("(?m)^", "vertx.metastore.");
+    EmbeddedSetup setup = read(text).embedded();
+    assertEquals(
+        List.of(
+            BackupPlan.archive(URI.create("s3://b/p"))
+                .dailyAt(List.of(LocalTime.of(3, 0), LocalTime.of(15, 30)))
+                .withLogInterval(Duration.ofSeconds(5))
+                .keepingFor(Duration.ofHours(1))
+                .restoringLostCluster(),
+            BackupPlan.snapshots(Path.of("my backups").toUri())
+                .every(Duration.ofMinutes(1))
+                .keeping(2)),
+        setup.backups());
+    assertEquals(Optional.of(Duration.ofSeconds(9)), setup.finalizeUpgradesAfter());
+    assertEquals(Duration.ofSeconds(7), setup.options().maintenance().history());
+    assertFalse(
+        read(text + "A.enabled=false").embedded().backups().getFirst().restoresLostCluster());
+    assertEquals(
+        OpenOptions.at(Path.of("d")).keepingHistory(Duration.ofMinutes(10)),
+        read("").embedded().options());
   }
 
   @ParameterizedTest

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.ConnectOptions;
 import io.metastore.api.Metastore;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.error.RefusedException;
 import io.metastore.junit.TestCertificates;
 import io.metastore.junit.TestStore;
 import io.metastore.testkit.Await;
@@ -56,6 +58,13 @@ final class SettingsIT {
     VertxOptions options = new VertxOptions();
     options.getEventBusOptions().setHost("127.0.0.1");
     return await(Vertx.clusteredVertx(options));
+  }
+
+  private static Vertx start(MetastoreClusterManager manager, String... settings) {
+    System.getProperties().putAll(properties(settings));
+    VertxOptions options = new VertxOptions();
+    options.getEventBusOptions().setHost("127.0.0.1");
+    return await(Vertx.builder().with(options).withClusterManager(manager).buildClustered());
   }
 
   private static long incrementAndClose(Vertx vertx) {
@@ -139,10 +148,33 @@ final class SettingsIT {
       access.enable();
       Properties settings =
           properties("endpoints=" + test.endpoint(), "username=root", "password=secret");
-      try (Metastore store = new ClusterSettings(settings).open()) {
+      try (Metastore store =
+          new ClusterSettings(settings).open(same -> same, same -> same).store()) {
         assertFalse(Await.answer("a read", () -> store.get("key")).isPresent());
       }
+
+      var manager =
+          new MetastoreClusterManager()
+              .setRemoteCustomizer(
+                  setup -> setup.withCredentials(() -> new ConnectOptions.User("root", "secret")));
+      assertEquals(1, incrementAndClose(start(manager, "endpoints=" + test.endpoint())));
     }
+  }
+
+  @Test
+  void programAdjustsAndUsesTheStore() {
+    var manager =
+        new MetastoreClusterManager().setEmbeddedCustomizer(setup -> setup.withKeyLimit(200));
+    assertThrows(IllegalStateException.class, manager::store);
+    Vertx vertx = start(manager, "directory=" + folder);
+    try {
+      manager.store().put("k".repeat(200), "");
+      assertThrows(RefusedException.class, () -> manager.store().put("k".repeat(201), ""));
+      assertThrows(IllegalStateException.class, () -> manager.setEmbeddedCustomizer(same -> same));
+    } finally {
+      await(vertx.close());
+    }
+    assertThrows(IllegalStateException.class, manager::store);
   }
 
   @Test
@@ -173,6 +205,12 @@ final class SettingsIT {
           directory=d name=a members=http://127.0.0.1:1        | members must have each member once
           directory=d name=b members=a=http://127.0.0.1:1      | name is not in
           directory=d name=a join=http://127.0.0.1:1           | peer-url is not set
+          directory=d archive.every-seconds=5                  | archive.target is not set
+          directory=d archive.target=s3:b                      | archive.target is wrong
+          directory=d archive.target=b archive.daily-at=3      | archive.daily-at is wrong
+          directory=d snapshots.target=b snapshots.keep=0      | snapshots.keep is wrong
+          directory=d archive.target=b archive.daily-at=03:00 archive.every-seconds=5 | archive.daily-at cannot be set together
+          endpoints=http://127.0.0.1:1 archive.target=b        | archive.target cannot be set together
           directory=d auto-cluster.enabled=no                  | auto-cluster.enabled must be true or false
           directory=d auto-cluster.voters=3                    | auto-cluster.token is not set
           directory=d auto-cluster.token=t                     | auto-cluster.addresses is not set

@@ -1,6 +1,9 @@
 package io.metastore.api.backup;
 
 import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -61,6 +64,28 @@ public final class BackupPlan {
   public static BackupPlan snapshots(URI target) {
     return new BackupPlan(
         target, Duration.ofHours(1), List.of(), Duration.ZERO, Duration.ZERO, 24, false);
+  }
+
+  /**
+   * Returns the address of a target that a user has typed: a path, which may begin with {@code
+   * file:}, or a URL such as {@code s3://bucket/prefix}. No error repeats the text, which may
+   * contain a secret.
+   */
+  public static URI parseTarget(String text) {
+    String fault = "a target is a plain path or s3://bucket/prefix, without quotes or credentials";
+    String typed = text.strip().replaceFirst("^file:(//)?", "");
+    require(!typed.isEmpty() && !typed.matches("(?s)([\"'~]|s3//).*"), fault);
+    try {
+      // One letter before a colon is a drive of Windows.
+      if (!typed.matches("(?s)\\p{Alpha}[\\p{Alnum}+.-]+:.*")) {
+        return Path.of(typed).toUri();
+      }
+      URI url = new URI(typed);
+      require(url.getRawAuthority() != null && !typed.contains("@"), fault);
+      return url;
+    } catch (URISyntaxException | InvalidPathException e) {
+      throw new IllegalArgumentException(fault);
+    }
   }
 
   /** Returns this plan with another time between two snapshots. */

@@ -2,7 +2,6 @@ package io.metastore.spring.store;
 
 import io.metastore.api.AutoCluster;
 import io.metastore.api.EmbeddedSetup;
-import io.metastore.api.OpenOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,11 +121,10 @@ record AutoClusterBinding(AutoClusterProperties shared, AutoInstanceProperties o
     return !binder.bind(name, String.class).orElseGet(() -> "").isBlank();
   }
 
-  EmbeddedSetup setup(OpenOptions options) {
+  EmbeddedSetup apply(EmbeddedSetup setup) {
     Duration election = Objects.requireNonNullElse(shared.electionTimeout(), Duration.ofSeconds(1));
-    OpenOptions.Member member =
-        EmbeddedSettings.electing(options.member(), GROUP + ".election-timeout", election);
-    return EmbeddedSetup.of(options.asMember(member)).inCluster(cluster());
+    return EmbeddedSettings.electing(setup, GROUP + ".election-timeout", election)
+        .inCluster(cluster());
   }
 
   AutoCluster cluster() {

@@ -1,12 +1,12 @@
 package io.metastore.spring.store;
 
+import io.metastore.api.EmbeddedSetup;
+import io.metastore.api.Metastore;
 import io.metastore.api.OpenOptions;
-import io.metastore.api.OpenOptions.Member;
 import io.metastore.api.TlsSource;
 import io.metastore.spring.store.MetastoreProperties.Embedded;
 import io.metastore.spring.store.MetastoreProperties.Embedded.Cluster;
 import io.metastore.spring.store.MetastoreProperties.Tls;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -26,37 +26,37 @@ final class EmbeddedSettings {
   private EmbeddedSettings() {}
 
   static OpenOptions options(Embedded embedded, Tls tls, @Nullable TlsSource bundle) {
-    OpenOptions options =
-        OpenOptions.inMemory().withStorage(embedded.storage(), embedded.storageSettings());
+    EmbeddedSetup setup =
+        Metastore.inMemory()
+            .keepingAllHistory()
+            .withStorage(embedded.storage(), embedded.storageSettings());
     if (embedded.directory() != null) {
-      options =
-          options.withDirectory(
+      setup =
+          setup.withDirectory(
               new PropertyValue(EMBEDDED + "directory", embedded.directory()).path());
     } else if (!embedded.storage().equals("memory")) {
       throw StoreOpener.missing(EMBEDDED + "directory", "the storage " + embedded.storage());
     }
     if (embedded.memory() != null) {
       try {
-        options = options.withMemory(embedded.memory().toBytes());
+        setup = setup.withMemory(embedded.memory().toBytes());
       } catch (IllegalArgumentException e) {
         throw new SetupException(
             EMBEDDED + "memory: " + e.getMessage() + ".", "Set it to a size such as 64MB.");
       }
     }
     if (embedded.clientAddress() != null) {
-      options =
-          options.servingClients(
+      setup =
+          setup.servingClients(
               new PropertyValue(EMBEDDED + "client-address", embedded.clientAddress()).address());
     }
     if (embedded.cluster() != null) {
-      options = options.asMember(member(embedded.cluster(), StoreOpener.isSet(tls)));
+      setup = member(setup, embedded.cluster(), StoreOpener.isSet(tls));
     }
     if (StoreOpener.isSet(tls)) {
-      Member member = options.member();
-      options =
-          options.asMember(bundle != null ? member.withTls(bundle) : member.withTls(files(tls)));
+      setup = setup.withTls(bundle != null ? bundle : files(tls));
     }
-    return limited(options, embedded.maintenance());
+    return limited(setup, embedded.maintenance()).options();
   }
 
   static void requirePort(Embedded embedded) {
@@ -67,24 +67,24 @@ final class EmbeddedSettings {
     }
   }
 
-  private static OpenOptions.Tls files(Tls tls) {
+  private static TlsSource files(Tls tls) {
     if (tls.certificate() == null || tls.key() == null || tls.authorities() == null) {
       throw StoreOpener.missing(
           "metastore.tls." + (tls.authorities() == null ? "authorities" : "certificate"),
           "an embedded store with TLS");
     }
-    return new OpenOptions.Tls(
+    return TlsSource.ofPem(
         StoreOpener.file("certificate", tls.certificate()),
         StoreOpener.file("key", tls.key()),
         StoreOpener.file("authorities", tls.authorities()));
   }
 
-  private static OpenOptions limited(OpenOptions options, Embedded.Maintenance limits) {
+  private static EmbeddedSetup limited(EmbeddedSetup setup, Embedded.Maintenance limits) {
     String group = EMBEDDED + "maintenance.";
     if (limits.history() != null && limits.revisions() != null) {
       throw both(group + "history", group + "revisions");
     }
-    OpenOptions limited = options;
+    EmbeddedSetup limited = setup;
     if (limits.history() != null) {
       limited =
           limited.keepingHistory(
@@ -110,42 +110,31 @@ final class EmbeddedSettings {
     return value;
   }
 
-  private static Member member(Cluster cluster, boolean tls) {
+  private static EmbeddedSetup member(EmbeddedSetup setup, Cluster cluster, boolean tls) {
     String name = cluster.name();
     if (name == null) {
       throw StoreOpener.missing(CLUSTER + "name", "a member of a cluster");
     }
     String scheme = tls ? "https" : "http";
-    Member member =
-        cluster.join().isEmpty() ? founder(name, cluster, scheme) : joiner(name, cluster, scheme);
+    EmbeddedSetup member =
+        cluster.join().isEmpty()
+            ? founder(setup, name, cluster, scheme)
+            : joiner(setup, name, cluster, scheme);
     if (cluster.listenAddress() != null) {
       member =
-          listening(
-              member,
+          member.withPeerListen(
               new PropertyValue(CLUSTER + "listen-address", cluster.listenAddress()).address());
     }
     return electing(member, CLUSTER + "election-timeout", cluster.electionTimeout());
   }
 
-  static Member electing(Member member, String property, Duration timeout) {
+  static EmbeddedSetup electing(EmbeddedSetup member, String property, Duration timeout) {
     Duration election = PropertyValue.atLeast(property, timeout, Duration.ofMillis(100));
     return member.withElections(election.dividedBy(HEARTBEATS_PER_ELECTION), election);
   }
 
-  private static Member listening(Member member, InetSocketAddress address) {
-    return new Member(
-        member.name(),
-        member.peerUrl(),
-        address,
-        member.initialCluster(),
-        member.clusterToken(),
-        member.elections(),
-        member.tls(),
-        member.peerTransport(),
-        member.bootstrap());
-  }
-
-  private static Member founder(String name, Cluster cluster, String scheme) {
+  private static EmbeddedSetup founder(
+      EmbeddedSetup setup, String name, Cluster cluster, String scheme) {
     if (cluster.members().isEmpty()) {
       throw StoreOpener.missing(MEMBERS, "a member without " + JOIN);
     }
@@ -171,10 +160,11 @@ final class EmbeddedSettings {
               "is not in " + MEMBERS,
               "Use one of " + members.keySet() + ", or set " + JOIN + " instead of the members.");
     }
-    return Member.of(name, members, cluster.token());
+    return setup.asMember(name, members, cluster.token());
   }
 
-  private static Member joiner(String name, Cluster cluster, String scheme) {
+  private static EmbeddedSetup joiner(
+      EmbeddedSetup setup, String name, Cluster cluster, String scheme) {
     if (!cluster.members().isEmpty()) {
       throw both(MEMBERS, JOIN);
     }
@@ -185,7 +175,7 @@ final class EmbeddedSettings {
     List<URI> others = StoreOpener.urls(JOIN, cluster.join());
     StoreOpener.requireScheme(PEER_URL, List.of(own), scheme);
     StoreOpener.requireScheme(JOIN, others, scheme);
-    return Member.joining(name, own, cluster.token(), others.toArray(URI[]::new));
+    return setup.asMember(name, own, cluster.token()).joining(others.toArray(URI[]::new));
   }
 
   static SetupException both(String first, String second) {

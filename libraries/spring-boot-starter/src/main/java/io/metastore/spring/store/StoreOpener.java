@@ -1,8 +1,9 @@
 package io.metastore.spring.store;
 
-import io.metastore.api.ConnectOptions;
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
 import io.metastore.api.OpenOptions;
+import io.metastore.api.RemoteSetup;
 import io.metastore.api.TlsSource;
 import io.metastore.api.error.RefusedException;
 import io.metastore.spring.store.MetastoreProperties.Remote;
@@ -10,16 +11,23 @@ import io.metastore.spring.store.MetastoreProperties.Tls;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.io.support.SpringFactoriesLoader;
 
 /** Opener of the store that the properties describe. */
 public final class StoreOpener {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreOpener.class);
   private static final String ENDPOINTS = "metastore.remote.endpoints";
 
   private StoreOpener() {}
@@ -33,7 +41,8 @@ public final class StoreOpener {
    * Opens or connects the store, which the caller must close. It waits for a quorum only with
    * {@code metastore.auto-cluster.*}, until this instance is ready.
    *
-   * @param context application that has the SSL bundles
+   * @param context application that has the SSL bundles, the further properties and each {@link
+   *     StoreCustomizer}
    * @throws SetupException if the properties are incomplete or contradictory, or if the store
    *     cannot be opened
    */
@@ -45,9 +54,8 @@ public final class StoreOpener {
       return openNew(properties, context);
     }
     if (TestEnvironment.replacesCluster(context.getEnvironment())) {
-      LoggerFactory.getLogger(StoreOpener.class)
-          .info(
-              "This test gets an empty store in memory. Set metastore.test.join-cluster=true to use the configured cluster");
+      LOG.info(
+          "This test gets an empty store in memory. Set metastore.test.join-cluster=true to use the configured cluster");
     }
     return SharedStores.open(properties.embedded(), () -> openNew(properties, context));
   }
@@ -56,7 +64,8 @@ public final class StoreOpener {
       MetastoreProperties properties, ConfigurableApplicationContext context) {
     Remote remote = properties.remote();
     MetastoreProperties.Embedded embedded = properties.embedded();
-    if (remote != null && embedded != null) {
+    if (remote != null
+        && (embedded != null || OperationSettings.areSet(context.getEnvironment()))) {
       throw new SetupException(
           "Both metastore.remote.* and metastore.embedded.* are set.",
           "Keep only one of them. A profile can unset a property with an empty value.");
@@ -77,17 +86,17 @@ public final class StoreOpener {
       TlsSource bundle =
           tls.bundle() == null ? null : TlsBundle.source(context, tls.bundle(), embedded != null);
       if (remote != null) {
-        return Metastore.connect(options(remote, tls, bundle).withRequestTimeout(timeout));
+        RemoteSetup setup = setup(remote, tls, bundle).withRequestTimeout(timeout);
+        return customized(setup, context, StoreCustomizer::remote).connect();
       }
       if (embedded != null) {
         if (isSet(tls) && automatic.isEmpty()) {
           EmbeddedSettings.requirePort(embedded);
         }
-        OpenOptions options =
-            EmbeddedSettings.options(embedded, tls, bundle).withRequestTimeout(timeout);
-        return automatic.isEmpty()
-            ? Metastore.open(options)
-            : automatic.get().setup(options).open();
+        EmbeddedSetup setup =
+            EmbeddedSetup.of(EmbeddedSettings.options(embedded, tls, bundle))
+                .withRequestTimeout(timeout);
+        return openEmbedded(automatic.isEmpty() ? setup : automatic.get().apply(setup), context);
       }
     } catch (RefusedException | IllegalArgumentException e) {
       throw new SetupException(
@@ -104,6 +113,57 @@ public final class StoreOpener {
             + " for servers, or metastore.enabled=false.");
   }
 
+  private static Metastore openEmbedded(
+      EmbeddedSetup plain, ConfigurableApplicationContext context) {
+    EmbeddedSetup setup = OperationSettings.apply(plain, context.getEnvironment());
+    if (!TestEnvironment.replacesCluster(context.getEnvironment())) {
+      setup = customized(setup, context, StoreCustomizer::embedded);
+    }
+    OpenOptions options = setup.options();
+    if (setup.cluster().isEmpty() && options.member().peerListen().getPort() == 0) {
+      LOG.info(
+          "The embedded store is in no cluster. Other instances of this application do not share its keys and locks");
+    }
+    if (options.maintenance().history().isZero() && options.maintenance().revisions() == 0) {
+      LOG.warn(
+          "The embedded store keeps all former values, so it grows with each write and each lock. Set metastore.embedded.maintenance.history, for example to 1h");
+    }
+    return setup.open();
+  }
+
+  private static <T> T customized(
+      T plain, ConfigurableApplicationContext context, BiFunction<StoreCustomizer, T, T> step) {
+    List<StoreCustomizer> all =
+        new ArrayList<>(
+            SpringFactoriesLoader.loadFactories(StoreCustomizer.class, context.getClassLoader()));
+    if (context.isActive()) {
+      context.getBeanProvider(StoreCustomizer.class).orderedStream().forEach(all::add);
+    } else {
+      context.addBeanFactoryPostProcessor(StoreOpener::refuseLateCustomizers);
+    }
+    T setup = plain;
+    for (StoreCustomizer customizer : all) {
+      setup =
+          Objects.requireNonNull(
+              step.apply(customizer, setup),
+              customizer.getClass().getName() + " has returned null");
+    }
+    return setup;
+  }
+
+  private static void refuseLateCustomizers(ListableBeanFactory beans) {
+    String[] names = beans.getBeanNamesForType(StoreCustomizer.class, true, false);
+    if (names.length > 0) {
+      throw new SetupException(
+          "The bean "
+              + names[0]
+              + " cannot adjust the store, which spring.config.import opens before all beans.",
+          "Remove the bean, and list its class under "
+              + StoreCustomizer.class.getName()
+              + " in META-INF/spring.factories.");
+    }
+  }
+
   /**
    * Returns the time to live of locks.
    *
@@ -114,7 +174,7 @@ public final class StoreOpener {
         "metastore.locks.ttl", properties.locks().ttl(), Duration.ofSeconds(1));
   }
 
-  private static ConnectOptions options(Remote remote, Tls tls, @Nullable TlsSource bundle) {
+  private static RemoteSetup setup(Remote remote, Tls tls, @Nullable TlsSource bundle) {
     if (remote.endpoints().isEmpty()) {
       throw missing(ENDPOINTS, "metastore.remote.*");
     }
@@ -125,24 +185,29 @@ public final class StoreOpener {
         remote.password());
     List<URI> endpoints = urls(ENDPOINTS, remote.endpoints());
     requireScheme(ENDPOINTS, endpoints, isSet(tls) ? "https" : endpoints.getFirst().getScheme());
-    ConnectOptions options =
-        ConnectOptions.to(endpoints.stream().map(URI::toString).toArray(String[]::new));
+    RemoteSetup setup =
+        Metastore.remote(endpoints.stream().map(URI::toString).toArray(String[]::new));
     if (remote.followMembers()) {
-      options = options.followingMembers();
+      setup = setup.followingMembers();
     }
     if (bundle != null) {
-      options = options.withTls(bundle);
+      setup = setup.withTls(bundle);
     }
-    if (tls.authorities() != null) {
-      options = options.trusting(file("authorities", tls.authorities()));
-    }
+    Path authorities = tls.authorities() == null ? null : file("authorities", tls.authorities());
     if (tls.certificate() != null && tls.key() != null) {
-      options =
-          options.identifiedBy(file("certificate", tls.certificate()), file("key", tls.key()));
+      Path certificate = file("certificate", tls.certificate());
+      Path key = file("key", tls.key());
+      setup =
+          setup.withTls(
+              authorities == null
+                  ? TlsSource.ofPem(certificate, key)
+                  : TlsSource.ofPem(certificate, key, authorities));
+    } else if (authorities != null) {
+      setup = setup.withTls(TlsSource.trustingPem(authorities));
     }
     return remote.username() == null || remote.password() == null
-        ? options
-        : options.asUser(remote.username(), remote.password());
+        ? setup
+        : setup.asUser(remote.username(), remote.password());
   }
 
   static boolean isSet(Tls tls) {

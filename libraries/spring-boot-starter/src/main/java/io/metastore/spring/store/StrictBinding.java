@@ -45,6 +45,7 @@ final class StrictBinding implements BindHandler, PlaceholdersResolver {
           AutoInstanceProperties.class,
           DiscoveryProperties.class,
           InstanceProperties.class,
+          OperationProperties.class,
           ShedLockProperties.class,
           TestRunProperties.class);
 

@@ -28,6 +28,8 @@ public final class TestEnvironment {
   private static final List<ConfigurationPropertyName> OF_MEMBER =
       Stream.of(
               "metastore.auto-cluster",
+              "metastore.embedded.archive",
+              "metastore.embedded.snapshots",
               "metastore.embedded.cluster",
               "metastore.embedded.client-address",
               "metastore.embedded.directory",

@@ -8,11 +8,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.AutoCluster;
 import io.metastore.api.Bootstrap;
+import io.metastore.api.EmbeddedSetup;
+import io.metastore.api.Metastore;
 import io.metastore.api.OpenOptions;
+import io.metastore.api.backup.BackupPlan;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalTime;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -105,6 +110,15 @@ final class BadPropertiesTest {
           C.name=a;C.members=a=https://127.0.0.1:1 | does not begin with http://
           C.name=a;C.members=a=http://127.0.0.1:1;C.join=http://127.0.0.1:2 | Both metastore.embedded.cluster.members
           C.name=a;C.join=http://127.0.0.1:2 | metastore.embedded.cluster.peer-url is not set
+          E.archive.target=b;R.endpoints=http://127.0.0.1:1 | Both metastore.remote.* and metastore.embedded.*
+          E.directory=d;E.archive.every=1h | metastore.embedded.archive.target is not set
+          E.directory=d;E.archive.target=s3://key:SECRET@b | metastore.embedded.archive.target: a target is
+          E.directory=d;E.archive.target=b;E.archive.retention=7 | retention: '7ms' is too short
+          E.directory=d;E.archive.target=b;E.archive.daily-at=870 | in YAML with quotes
+          E.directory=d;E.archive.target=b;E.archive.daily-at=03:00;E.archive.every=1h | Both metastore.embedded.archive.every
+          E.directory=d;E.archive.target=b;E.archive.restore-lost-cluster=true | only with automatic membership
+          E.directory=d;E.snapshots.target=b;E.snapshots.keep=0 | metastore.embedded.snapshots.keep: '0'
+          E.directory=d;E.finalize-upgrades-after=7 | finalize-upgrades-after: '7ms' is too short
           A.enabled=perhaps | Set it to true or false
           A.token=SECRET | metastore.embedded.directory is not set
           A.token=SECRET;R.endpoints=http://127.0.0.1:1 | Both metastore.auto-cluster.* and metastore.remote.*
@@ -164,6 +178,43 @@ final class BadPropertiesTest {
     assertEquals(Optional.empty(), automatic("E.directory=d;A.addresses=", name, "a:1"));
     assertEquals(
         Optional.empty(), automatic("E.directory=d", "METASTORE_AUTO_CLUSTER_PORT", "tcp://a:1"));
+  }
+
+  @Test
+  void backupsAndUpgradesReachTheSetupButNotTheStoreOfATest() {
+    StandardEnvironment environment = new StandardEnvironment();
+    environment
+        .getPropertySources()
+        .addFirst(
+            source(
+                "AUTO;E.archive.target=s3://b/p;E.archive.daily-at=03:00, 15:30;"
+                    + "E.archive.log-interval=5s;E.archive.retention=1h;"
+                    + "E.archive.restore-lost-cluster=true;E.snapshots.target=my backups;"
+                    + "E.snapshots.every=1m;E.snapshots.keep=2;E.finalize-upgrades-after=9s"));
+    EmbeddedSetup setup = OperationSettings.apply(Metastore.inMemory(), environment);
+    assertEquals(
+        List.of(
+            BackupPlan.archive(URI.create("s3://b/p"))
+                .dailyAt(List.of(LocalTime.of(3, 0), LocalTime.of(15, 30)))
+                .withLogInterval(Duration.ofSeconds(5))
+                .keepingFor(Duration.ofHours(1))
+                .restoringLostCluster(),
+            BackupPlan.snapshots(Path.of("my backups").toUri())
+                .every(Duration.ofMinutes(1))
+                .keeping(2)),
+        setup.backups());
+    assertEquals(Optional.of(Duration.ofSeconds(9)), setup.finalizeUpgradesAfter());
+
+    TestEnvironment.mark(environment);
+    assertEquals(List.of(), OperationSettings.apply(Metastore.inMemory(), environment).backups());
+  }
+
+  @Test
+  void defaultsAreThoseOfTheRecord() {
+    MetastoreProperties read = read("E.directory=d");
+    assertEquals(
+        OpenOptions.at(Path.of("d")),
+        EmbeddedSettings.options(Objects.requireNonNull(read.embedded()), read.tls(), null));
   }
 
   @Test

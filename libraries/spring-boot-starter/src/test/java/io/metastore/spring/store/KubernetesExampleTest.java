@@ -4,11 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.AutoCluster;
-import io.metastore.api.OpenOptions;
+import io.metastore.api.EmbeddedSetup;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,7 +30,9 @@ final class KubernetesExampleTest {
     List<PropertySource<?>> parts = new YamlPropertySourceLoader().load("manifest", file);
     PropertySource<?> service = parts.get(0);
     PropertySource<?> deployment = parts.get(1);
-    AutoCluster cluster = settings(deployment);
+    EmbeddedSetup setup = settings(deployment);
+    AutoCluster cluster = setup.cluster().orElseThrow();
+    assertTrue(setup.options().maintenance().history().isPositive());
 
     String address = text(service, "metadata.name") + ":" + text(service, "spec.ports[0].port");
     assertEquals(List.of(address), cluster.addresses());
@@ -52,7 +55,7 @@ final class KubernetesExampleTest {
     assertEquals(Optional.of("spec.nodeName"), cluster.node());
   }
 
-  private static AutoCluster settings(PropertySource<?> deployment) {
+  private static EmbeddedSetup settings(PropertySource<?> deployment) {
     Map<String, Object> variables = new HashMap<>();
     String list = POD + "containers[0].env[";
     for (int i = 0; deployment.containsProperty(list + i + "].name"); i++) {
@@ -67,9 +70,12 @@ final class KubernetesExampleTest {
     environment
         .getPropertySources()
         .replace(name, new SystemEnvironmentPropertySource(name, variables));
-    return AutoClusterBinding.of(environment, MetastoreProperties.of(environment))
-        .flatMap(settings -> settings.setup(OpenOptions.inMemory()).cluster())
-        .orElseThrow();
+    MetastoreProperties read = MetastoreProperties.of(environment);
+    EmbeddedSetup alone =
+        EmbeddedSetup.of(
+            EmbeddedSettings.options(Objects.requireNonNull(read.embedded()), read.tls(), null));
+    return OperationSettings.apply(
+        AutoClusterBinding.of(environment, read).orElseThrow().apply(alone), environment);
   }
 
   private static String text(PropertySource<?> part, String path) {

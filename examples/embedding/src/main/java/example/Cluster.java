@@ -2,14 +2,12 @@ package example;
 
 import io.metastore.api.Administration;
 import io.metastore.api.ClusterMember;
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
-import io.metastore.api.OpenOptions.Member;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 
 /** Program that grows a cluster and restores it. The arguments are a new folder and two URLs. */
@@ -22,8 +20,8 @@ public final class Cluster {
     URI first = URI.create(arguments[1]);
     URI second = URI.create(arguments[2]);
 
-    try (Metastore a = open(folder, Member.of("a", Map.of("a", first), "my-cluster"));
-        Metastore b = open(folder, Member.joining("b", second, "my-cluster", first))) {
+    try (Metastore a = member(folder, "a", first).open();
+        Metastore b = member(folder, "b", second).joining(first).open()) {
       a.put("/greeting", "hello");
       Administration admin = b.admin();
       while (admin.members().stream().anyMatch(ClusterMember::learner)) {
@@ -46,9 +44,9 @@ public final class Cluster {
       admin.saveSnapshot(snapshot);
     }
 
-    OpenOptions copy = OpenOptions.at(folder.resolve("copy"));
-    Administration.restoreSnapshot(snapshot, copy);
-    try (Metastore restored = Metastore.open(copy)) {
+    EmbeddedSetup copy = Metastore.embedded(folder.resolve("copy"));
+    copy.restoreSnapshot(snapshot, 0);
+    try (Metastore restored = copy.open()) {
       System.out.println("users " + restored.admin().access().users());
       restored
           .async()
@@ -58,10 +56,9 @@ public final class Cluster {
     }
   }
 
-  private static Metastore open(Path folder, Member member) {
-    return Metastore.open(
-        OpenOptions.at(folder.resolve(member.name()))
-            .asMember(member)
-            .withRequestTimeout(Duration.ofSeconds(30)));
+  private static EmbeddedSetup member(Path folder, String name, URI url) {
+    return Metastore.embedded(folder.resolve(name))
+        .asMember(name, url, "my-cluster")
+        .withRequestTimeout(Duration.ofSeconds(30));
   }
 }

@@ -6,7 +6,6 @@ import io.metastore.api.Keys;
 import io.metastore.api.Lease;
 import io.metastore.api.Lock;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.api.Put;
 import io.metastore.api.Range;
 import io.metastore.api.Txn;
@@ -32,8 +31,8 @@ public final class Jobs {
 
   private static Metastore open(String[] arguments) {
     return arguments[0].startsWith("http")
-        ? Metastore.connect(arguments)
-        : Metastore.open(OpenOptions.at(Path.of(arguments[0])));
+        ? Metastore.remote(arguments).connect()
+        : Metastore.embedded(Path.of(arguments[0])).open();
   }
 
   static void run(Metastore store) {

@@ -5,7 +5,6 @@ import io.metastore.api.FairSemaphore;
 import io.metastore.api.InstanceRegistry;
 import io.metastore.api.Lock;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.api.PrefixCache;
 import io.metastore.api.Put;
 import io.metastore.api.Txn;
@@ -19,7 +18,7 @@ public final class Recipes {
   private Recipes() {}
 
   public static void main(String[] arguments) throws InterruptedException {
-    try (Metastore store = Metastore.open(OpenOptions.at(Path.of(arguments[0])))) {
+    try (Metastore store = Metastore.embedded(Path.of(arguments[0])).open()) {
       try (PrefixCache config = store.cache("/config/")) {
         config.addListener(change -> System.out.println("changed keys: " + change.events().size()));
         long revision = store.put("/config/limit", "10").revision();

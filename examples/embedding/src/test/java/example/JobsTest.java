@@ -14,7 +14,7 @@ class JobsTest {
     Jobs.run(client);
     store.members().getFirst().restart();
     // Any client of the etcd v3 API works too.
-    try (Metastore other = Metastore.connect(store.endpoint())) {
+    try (Metastore other = Metastore.remote(store.endpoint()).connect()) {
       assertEquals("done", other.get("/jobs/1").orElseThrow().valueText());
       assertEquals("done", other.get("/jobs/2").orElseThrow().valueText());
     }

@@ -15,7 +15,7 @@ class StoreTest {
     assertEquals("example.tests", getClass().getModule().getName());
     assertTrue(TestStore.class.getModule().isNamed());
     client.put("/key", "value");
-    try (Metastore other = Metastore.connect(store.endpoint())) {
+    try (Metastore other = Metastore.remote(store.endpoint()).connect()) {
       assertEquals("value", other.get("/key").orElseThrow().valueText());
     }
   }

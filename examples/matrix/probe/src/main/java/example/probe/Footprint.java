@@ -1,7 +1,6 @@
 package example.probe;
 
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +13,7 @@ public final class Footprint {
   public static void main(String[] arguments) throws IOException {
     long start = System.nanoTime();
     try (Metastore store =
-        Metastore.open(OpenOptions.at(Path.of(arguments[1])).withStorage(arguments[0]))) {
+        Metastore.embedded(Path.of(arguments[1])).withStorage(arguments[0]).open()) {
       long millis = (System.nanoTime() - start) / 1_000_000;
       store.put("a", "b");
       System.gc();

@@ -1,10 +1,9 @@
 package example.probe;
 
-import io.metastore.api.ConnectOptions;
+import io.metastore.api.EmbeddedSetup;
 import io.metastore.api.Keys;
 import io.metastore.api.Lock;
 import io.metastore.api.Metastore;
-import io.metastore.api.OpenOptions;
 import io.metastore.api.Put;
 import io.metastore.api.Txn;
 import io.metastore.api.Watch;
@@ -38,18 +37,18 @@ public final class Probe {
   }
 
   private static void open(String engine) {
-    OpenOptions options =
-        OpenOptions.at(Path.of("data"))
+    EmbeddedSetup setup =
+        Metastore.embedded(Path.of("data"))
             .withStorage(engine)
             .servingClients(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-    try (Metastore store = Metastore.open(options)) {
+    try (Metastore store = setup.open()) {
       use(store.withTimeout(TIMEOUT));
       connect(store.endpoints().getFirst().toString());
     }
   }
 
   private static void connect(String url) {
-    try (Metastore store = Metastore.connect(ConnectOptions.to(url).withRequestTimeout(TIMEOUT))) {
+    try (Metastore store = Metastore.remote(url).withRequestTimeout(TIMEOUT).connect()) {
       use(store);
     }
   }

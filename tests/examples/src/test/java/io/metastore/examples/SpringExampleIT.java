@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.Test;
 final class SpringExampleIT {
   private static final Guide GUIDE = new Guide("docs/spring.md");
   private static final Pattern REPORT = Pattern.compile("report (\\d+): ");
+
+  private static Path folder;
 
   private record Instance(int number, int clientPort, Process process, Path output) {
     String log() {
@@ -49,24 +52,46 @@ final class SpringExampleIT {
     }
   }
 
-  @Test
-  void jobRunsOnOneInstanceThroughAChangeAKillAndAnEmptyDisk() throws Exception {
+  @BeforeAll
+  static void build() throws Exception {
     Installed.require(Path.of("/usr/bin/curl"), "curl");
     // Not a temporary folder: the repository links to files of this file system.
     Path base = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "spring-");
     LayeredRepository.create(base.resolve("repository"));
     ExampleProject project = ExampleProject.copy("spring-boot", base.resolve("reports"));
-    Path folder = project.folder();
+    ExampleProject.copy("tls", base.resolve("tls"));
+    folder = project.folder();
     GUIDE.run(folder, "mvn package");
     assertEquals(1, project.testsPassed());
+  }
 
+  @Test
+  void productionProfileRenewsItsCertificate() throws Exception {
+    Installed.require(Path.of("/usr/bin/openssl"), "openssl");
+    for (String step : List.of("authority.sh", "issue.sh", "mkdir")) {
+      GUIDE.run(folder, step);
+    }
     for (int number = 1; number <= 3; number++) {
-      start(folder, number, FreePorts.next());
+      start(GUIDE.command("=production").replace("=1", "=" + number), number, FreePorts.next());
+    }
+    awaitAll("Started ReportsApplication");
+
+    GUIDE.run(folder, "issue.sh");
+    awaitAll("files for TLS have changed");
+    String put =
+        GUIDE.command(":23791/kv/hello").replace("23791", "" + running.getFirst().clientPort());
+    Program.run(folder, "sh", "-c", put + " --retry 20 --retry-all-errors");
+  }
+
+  @Test
+  void jobRunsOnOneInstanceThroughAChangeAKillAndAnEmptyDisk() throws Exception {
+    for (int number = 1; number <= 3; number++) {
+      start(number, FreePorts.next());
     }
     awaitAll("Started ReportsApplication");
     awaitReport("Sales");
 
-    change(folder, running.getFirst(), "Stock");
+    change(running.getFirst(), "Stock");
     awaitAll("has changed: [report.title]");
     Instance leader = awaitReport("Stock");
 
@@ -75,12 +100,12 @@ final class SpringExampleIT {
     String name = "app" + leader.number();
     Program.run(folder, "sh", "-c", GUIDE.command("rm -r").replace("app1", name));
     assertFalse(Files.exists(folder.resolve("data").resolve(name)));
-    Instance replacement = start(folder, leader.number(), leader.clientPort());
+    Instance replacement = start(leader.number(), leader.clientPort());
     awaitReport("Stock");
     awaitAll("Started ReportsApplication");
     assertTrue(replacement.log().contains("has 1 properties"), replacement::log);
 
-    change(folder, replacement, "Orders");
+    change(replacement, "Orders");
     awaitReport("Orders");
     List<String> seconds =
         all.stream()
@@ -91,9 +116,13 @@ final class SpringExampleIT {
     all.forEach(instance -> assertFalse(instance.log().contains("raft.server."), instance::log));
   }
 
-  private Instance start(Path folder, int number, int clientPort) throws IOException {
-    Path output = folder.resolve("run-" + all.size() + ".log");
-    String command = "exec " + GUIDE.command("--instance=" + number);
+  private Instance start(int number, int clientPort) throws IOException {
+    return start(GUIDE.command("--instance=" + number), number, clientPort);
+  }
+
+  private Instance start(String line, int number, int clientPort) throws IOException {
+    Path output = Files.createTempFile(folder, "run-", ".log");
+    String command = "exec " + line;
     ProcessBuilder builder = Program.prepare(folder, output, List.of("sh", "-c", command));
     builder.environment().put("METASTORE_AUTOCLUSTER_ADDRESSES", addresses);
     builder.environment().put("METASTORE_EMBEDDED_CLIENTADDRESS", "127.0.0.1:" + clientPort);
@@ -104,7 +133,7 @@ final class SpringExampleIT {
     return instance;
   }
 
-  private static void change(Path folder, Instance through, String title) throws Exception {
+  private static void change(Instance through, String title) throws Exception {
     String command = GUIDE.command("report.title");
     assertTrue(command.contains(":23791/"), command);
     String moved = command.replace("23791", "" + through.clientPort()).replace("Stock", title);

@@ -88,7 +88,7 @@ class DocumentedProgramsTest {
 
   @Test
   void springExampleIsInItsGuideAndHasTheBootOfThisBuild() throws IOException {
-    assertEquals(2, blocks("docs/spring.md").size());
+    assertEquals(3, blocks("docs/spring.md").size());
     String boot =
         versions(Path.of("examples/spring-boot/pom.xml")).get("spring-boot-starter-parent");
     assertTrue(tree.read(Path.of("pom.xml")).contains("<spring-boot-4.version>" + boot + "<"));

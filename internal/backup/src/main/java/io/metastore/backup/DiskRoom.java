@@ -49,6 +49,11 @@ public final class DiskRoom {
     }
   }
 
+  /** Returns the number of bytes that could be taken now. */
+  public long freeBytes() {
+    return Math.max(0, bytesAboveReserve() - marginBytes);
+  }
+
   /** Returns true if a member of this process uses the disk. */
   public boolean isShared() {
     return DiskReserve.bytesOn(device) > 0;

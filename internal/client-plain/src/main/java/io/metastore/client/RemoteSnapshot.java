@@ -34,7 +34,7 @@ public record RemoteSnapshot(ConnectOptions member, boolean ownFormat) {
      * Called after each piece.
      *
      * @param received number of bytes so far
-     * @param remaining number of bytes to come
+     * @param remaining number of bytes to come; 1 if the member does not know it
      */
     void received(long received, long remaining);
   }

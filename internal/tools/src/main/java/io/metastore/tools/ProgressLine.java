@@ -76,6 +76,10 @@ public final class ProgressLine implements RemoteSnapshot.Progress, AutoCloseabl
 
   static String text(long received, long remaining, long nanos) {
     double rate = received / (nanos / 1e9);
+    if (remaining == 1) {
+      // The member does not know the size.
+      return "%.0f MB, %.0f MB/s".formatted(received / MEGABYTE, rate / MEGABYTE);
+    }
     return "%d %% of %.0f MB, %.0f MB/s, %.0f s left"
         .formatted(
             received * 100 / (received + remaining),

@@ -1,12 +1,10 @@
 package io.metastore.app.cluster;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
-import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.metastore.app.ServerProcess;
 import io.metastore.app.grpc.stub.KVGrpc;
@@ -64,14 +62,11 @@ final class BackupDiskIT {
 
         disk.fillUpTo(SCARCE_BYTES);
 
-        assertThrows(StatusRuntimeException.class, snapshot(channel)::next);
         server.awaitLine("no snapshot saved");
-        server.awaitLine("a backup is aborted");
-        assertThrows(StatusRuntimeException.class, () -> slow.forEachRemaining(piece -> {}));
-        put(channel, new byte[1]);
-
-        disk.free();
+        // Snapshots for clients take no room.
+        slow.forEachRemaining(piece -> {});
         snapshot(channel).forEachRemaining(piece -> {});
+        put(channel, new byte[1]);
       } finally {
         channel.shutdownNow();
       }

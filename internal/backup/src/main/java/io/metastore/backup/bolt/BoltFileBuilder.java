@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 
 /**
  * Builder of a bbolt file from entries in any order.
@@ -37,20 +38,41 @@ public final class BoltFileBuilder implements Closeable {
    * @param key not empty, and different from all others of the bucket
    */
   public void put(String bucket, byte[] key, byte[] value) throws IOException {
+    entries(bucket, key).add(key, value.length, value);
+  }
+
+  /**
+   * Adds an entry whose value is fetched when its page is made, and takes no room until then.
+   *
+   * @param reference shorter than the value
+   */
+  public void putReference(String bucket, byte[] key, int valueBytes, byte[] reference)
+      throws IOException {
+    if (reference.length >= valueBytes) {
+      throw new IllegalArgumentException(reference.length + " bytes refer to " + valueBytes);
+    }
+    entries(bucket, key).add(key, valueBytes, reference);
+  }
+
+  private EntrySorter entries(String bucket, byte[] key) {
     EntrySorter entries = buckets.get(bucket);
     if (entries == null || key.length == 0) {
       throw new IllegalArgumentException("no bucket " + bucket + ", or an empty key");
     }
-    entries.add(key, value);
+    return entries;
   }
 
-  /** Returns the file. Nothing may be added afterwards. The builder must stay open meanwhile. */
-  public BoltFileStream open() throws IOException {
+  /**
+   * Returns the file. Nothing may be added afterwards. The builder must stay open meanwhile.
+   *
+   * @param values returns the value for a key and its reference
+   */
+  public BoltFileStream open(BinaryOperator<byte[]> values) throws IOException {
     for (EntrySorter entries : buckets.values()) {
       entries.finish();
     }
     PageOutput counter = new PageOutput();
-    PageSequence pages = new PageSequence(buckets, counter, false);
+    PageSequence pages = new PageSequence(buckets, counter, null);
     while (pages.advance()) {
       // The counter has all that is needed.
     }
@@ -60,7 +82,7 @@ public final class BoltFileBuilder implements Closeable {
     }
     return new BoltFileStream(
         counter.pages() * BoltFormat.PAGE_BYTES,
-        new PageSequence(buckets, encoder, true),
+        new PageSequence(buckets, encoder, values),
         encoder.encoded());
   }
 

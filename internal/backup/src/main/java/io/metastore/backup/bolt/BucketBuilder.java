@@ -18,6 +18,12 @@ final class BucketBuilder {
   /** Smallest number of elements in a branch page: bbolt merges smaller ones with others. */
   private static final int CHILDREN_MIN = 2;
 
+  /**
+   * A leaf grows beyond one page while more than this part of it would be empty. Otherwise values
+   * of 4 KiB would take two pages each.
+   */
+  private static final int EMPTY_PART = 8;
+
   /** Unfinished page of one level. */
   private static final class Level {
     private final List<Element> elements = new ArrayList<>();
@@ -26,6 +32,10 @@ final class BucketBuilder {
     void add(Element element) {
       elements.add(element);
       bytes += element.bytes();
+    }
+
+    boolean isWellFilled() {
+      return Math.floorMod(-bytes, BoltFormat.PAGE_BYTES) <= bytes / EMPTY_PART;
     }
 
     boolean hasRoomFor(Element element) {
@@ -53,7 +63,9 @@ final class BucketBuilder {
     Level level = levels.get(index);
     if (!level.hasRoomFor(element) && !level.elements.isEmpty()) {
       if (index == 0) {
-        writePage(index);
+        if (level.isWellFilled()) {
+          writePage(index);
+        }
       } else if (level.elements.size() > CHILDREN_MIN) {
         // The last element moves to the next page, which then has enough even if it is the last.
         Element moved = level.elements.removeLast();

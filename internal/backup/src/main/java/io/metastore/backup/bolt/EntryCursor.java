@@ -13,6 +13,6 @@ interface EntryCursor {
   /** Returns the size of the current value, which is not read for it. */
   int valueBytes();
 
-  /** Reads the value of the current entry. May be called once. */
+  /** Reads the value of the current entry, or the shorter reference to it. May be called once. */
   byte[] value() throws IOException;
 }

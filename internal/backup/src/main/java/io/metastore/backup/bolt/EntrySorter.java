@@ -36,7 +36,7 @@ final class EntrySorter implements Closeable {
 
   /** Entry in memory. Nothing compares entries, so the arrays are not wrapped. */
   @SuppressWarnings("ArrayRecordComponent")
-  private record Entry(byte[] key, byte[] value) {}
+  private record Entry(byte[] key, int valueBytes, byte[] value) {}
 
   private final Path directory;
   private final long memoryMax;
@@ -57,9 +57,13 @@ final class EntrySorter implements Closeable {
     this.memoryMax = memoryMax;
   }
 
-  /** Adds an entry. The arrays must not be changed afterwards. */
-  void add(byte[] key, byte[] value) throws IOException {
-    memory.add(new Entry(key, value));
+  /**
+   * Adds an entry. The arrays must not be changed afterwards.
+   *
+   * @param value the value, or a shorter reference to it
+   */
+  void add(byte[] key, int valueBytes, byte[] value) throws IOException {
+    memory.add(new Entry(key, valueBytes, value));
     memoryBytes += ENTRY_OVERHEAD_BYTES + key.length + value.length;
     if (memoryBytes > memoryMax) {
       writeRun();
@@ -89,6 +93,7 @@ final class EntrySorter implements Closeable {
     DataOutputStream out = new DataOutputStream(new BufferedOutputStream(to, WRITE_BUFFER_BYTES));
     for (Entry entry : memory) {
       out.writeInt(entry.key().length);
+      out.writeInt(entry.valueBytes());
       out.writeInt(entry.value().length);
       out.write(entry.key());
       out.write(entry.value());
@@ -143,7 +148,7 @@ final class EntrySorter implements Closeable {
 
     @Override
     public int valueBytes() {
-      return memory.get(index).value().length;
+      return memory.get(index).valueBytes();
     }
 
     @Override

@@ -7,12 +7,13 @@ import java.nio.channels.FileChannel;
 
 /**
  * Run of an {@link EntrySorter}: sorted entries in a part of its file. An entry consists of the
- * lengths of key and value, four bytes each, the key and the value.
+ * lengths of the key, the value and what is stored for the value, four bytes each, the key and
+ * those stored bytes.
  *
  * <p>Several runs read one file, each with a buffer of its own. Belongs to one thread.
  */
 final class FileRun implements EntryCursor {
-  private static final int HEADER_BYTES = 2 * Integer.BYTES;
+  private static final int HEADER_BYTES = 3 * Integer.BYTES;
 
   private final FileChannel file;
   private final long end;
@@ -22,6 +23,7 @@ final class FileRun implements EntryCursor {
   private long position;
   private byte[] key = {};
   private int valueBytes;
+  private int storedBytes;
   private boolean valueRead = true;
 
   FileRun(FileChannel file, long start, long end, int bufferBytes) {
@@ -34,7 +36,7 @@ final class FileRun implements EntryCursor {
   @Override
   public boolean next() throws IOException {
     if (!valueRead) {
-      skip(valueBytes);
+      skip(storedBytes);
     }
     if (position == end && !buffer.hasRemaining()) {
       return false;
@@ -43,6 +45,7 @@ final class FileRun implements EntryCursor {
     ByteBuffer lengths = ByteBuffer.wrap(header);
     key = new byte[lengths.getInt()];
     valueBytes = lengths.getInt();
+    storedBytes = lengths.getInt();
     fill(key);
     valueRead = false;
     return true;
@@ -60,7 +63,7 @@ final class FileRun implements EntryCursor {
 
   @Override
   public byte[] value() throws IOException {
-    byte[] value = new byte[valueBytes];
+    byte[] value = new byte[storedBytes];
     fill(value);
     valueRead = true;
     return value;

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PageSequence {
   private final PageOutput output;
-  private final boolean values;
+  private final @Nullable BinaryOperator<byte[]> values;
   private final Iterator<Map.Entry<String, EntrySorter>> buckets;
   private final BucketBuilder root;
   private @Nullable Bucket bucket;
@@ -36,7 +37,7 @@ final class PageSequence {
     }
 
     /** Adds the next entry to the tree. Returns false if there is none. */
-    boolean advance(boolean values) throws IOException {
+    boolean advance(@Nullable BinaryOperator<byte[]> values) throws IOException {
       if (!entries.next()) {
         return false;
       }
@@ -46,8 +47,17 @@ final class PageSequence {
             "bucket " + new String(name, StandardCharsets.UTF_8) + " has two entries with one key");
       }
       last = key;
-      tree.add(
-          values ? Element.entry(key, entries.value()) : Element.sized(key, entries.valueBytes()));
+      int size = entries.valueBytes();
+      if (values == null) {
+        tree.add(Element.sized(key, size));
+        return true;
+      }
+      byte[] stored = entries.value();
+      byte[] value = stored.length == size ? stored : values.apply(key, stored);
+      if (value.length != size) {
+        throw new IllegalStateException("a value has " + value.length + " bytes, not " + size);
+      }
+      tree.add(Element.entry(key, value));
       return true;
     }
   }
@@ -57,9 +67,13 @@ final class PageSequence {
    *
    * @param buckets contents of the file, by name
    * @param output receives the pages
-   * @param values false if only the sizes of the values are needed
+   * @param values returns the value for a key and a reference; null if only the sizes of the values
+   *     are needed
    */
-  PageSequence(SortedMap<String, EntrySorter> buckets, PageOutput output, boolean values) {
+  PageSequence(
+      SortedMap<String, EntrySorter> buckets,
+      PageOutput output,
+      @Nullable BinaryOperator<byte[]> values) {
     this.buckets = buckets.entrySet().iterator();
     this.output = output;
     this.values = values;

@@ -3,6 +3,7 @@ package io.metastore.backup.etcd;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryShare;
 import io.metastore.backup.BackupSink;
+import io.metastore.backup.DiskRoom;
 import io.metastore.backup.bolt.BoltFileBuilder;
 import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.BackupHeader;
@@ -16,11 +17,13 @@ import io.metastore.core.message.User;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writer of a backup in etcd's format. etcd orders versions by revision and MetaStore by key, so
  * all of them are sorted first. If they do not fit in memory, this needs temporary files as large
- * as the backup.
+ * as the backup. If the versions can be read again, only their keys and sizes need that room.
  *
  * <p>Belongs to one thread at a time. Closing it removes the temporary files.
  */
@@ -33,7 +36,26 @@ public final class EtcdFileBuilder implements BackupSink, Closeable {
 
   private static final byte[] NOTHING = {};
 
+  /** Size up to which sorting a version is faster than reading it again. */
+  private static final int SMALL_BYTES_MAX = 2 << 10;
+
+  /** Part of the disk's free room that small versions may take. */
+  private static final int PART_OF_ROOM = 4;
+
+  /** Estimate of the room that a version needs without its value. */
+  private static final int REFERENCE_BYTES = 100;
+
+  /** Store from which the versions of a backup can be read again, in any order. */
+  @FunctionalInterface
+  public interface Versions {
+    /** Returns a version of the backup that is no delete. */
+    KeyValue read(byte[] key, long revision, int subRevision);
+  }
+
   private final BoltFileBuilder file;
+  private final @Nullable Versions versions;
+  // Room that is left for small versions.
+  private long spareBytes;
 
   /**
    * Starts a file, in a command that has the JVM to itself.
@@ -46,6 +68,20 @@ public final class EtcdFileBuilder implements BackupSink, Closeable {
 
   /** Starts a file with another limit for the entries in memory. */
   public EtcdFileBuilder(BackupHeader header, Path temporary, long memoryMax) throws IOException {
+    this(header, temporary, memoryMax, null);
+  }
+
+  /**
+   * Starts a file that needs no copy of the values.
+   *
+   * @param versions used until the file is read to its end; null to copy all values
+   */
+  public EtcdFileBuilder(
+      BackupHeader header, Path temporary, long memoryMax, @Nullable Versions versions)
+      throws IOException {
+    this.versions = versions;
+    spareBytes =
+        new DiskRoom(temporary).freeBytes() / PART_OF_ROOM - header.getKeys() * REFERENCE_BYTES;
     file = new BoltFileBuilder(EtcdSchema.BUCKETS, temporary, memoryMax);
     putMeta(header);
     putAuth(header);
@@ -120,8 +156,21 @@ public final class EtcdFileBuilder implements BackupSink, Closeable {
     // Of a deleted key, etcd stores the name only.
     KeyValue stored =
         version.getDeleted() ? KeyValue.newBuilder().setKey(key.getKey()).build() : key;
-    file.put(
-        EtcdSchema.KEYS, EtcdSchema.revision(revision, version.getDeleted()), stored.toByteArray());
+    byte[] place = EtcdSchema.revision(revision, version.getDeleted());
+    int size = stored.getSerializedSize();
+    if (versions == null || version.getDeleted() || size <= Math.min(SMALL_BYTES_MAX, spareBytes)) {
+      spareBytes -= size;
+      file.put(EtcdSchema.KEYS, place, stored.toByteArray());
+    } else {
+      file.putReference(EtcdSchema.KEYS, place, size, key.getKey().toByteArray());
+    }
+  }
+
+  private byte[] readAgain(byte[] place, byte[] key) {
+    EtcdRevision revision = EtcdSchema.revision(place);
+    return Objects.requireNonNull(versions)
+        .read(key, revision.main(), revision.sub())
+        .toByteArray();
   }
 
   /**
@@ -129,7 +178,7 @@ public final class EtcdFileBuilder implements BackupSink, Closeable {
    * open while the file is read.
    */
   public EtcdFileStream open() throws IOException {
-    return new EtcdFileStream(file.open());
+    return new EtcdFileStream(file.open(this::readAgain));
   }
 
   @Override

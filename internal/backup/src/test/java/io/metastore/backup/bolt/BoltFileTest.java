@@ -56,7 +56,7 @@ final class BoltFileTest {
       fill(builder, Objects.requireNonNull(expected.get("small")), "small", 10);
       fill(builder, Objects.requireNonNull(expected.get("large")), "large", 10);
       fill(builder, Objects.requireNonNull(expected.get("long keys")), "long keys", 5_000);
-      try (BoltFileStream stream = builder.open()) {
+      try (BoltFileStream stream = builder.open((key, reference) -> reference)) {
         size = stream.size();
         Files.copy(stream, path);
       }

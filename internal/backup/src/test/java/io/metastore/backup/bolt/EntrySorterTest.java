@@ -3,10 +3,13 @@ package io.metastore.backup.bolt;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.backup.DiskReserve;
 import io.metastore.testkit.storage.Seed;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -17,9 +20,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Isolated // a reserve holds for the whole process
 final class EntrySorterTest {
   @TempDir Path folder;
 
@@ -33,7 +38,7 @@ final class EntrySorterTest {
         byte[] key = bytes(random, 1 + random.nextInt(20));
         byte[] value = bytes(random, random.nextInt(random.nextInt(50) == 0 ? 300_000 : 50));
         if (expected.putIfAbsent(key, value) == null) {
-          sorter.add(key, value);
+          sorter.add(key, value.length, value);
         }
       }
       sorter.finish();
@@ -63,9 +68,21 @@ final class EntrySorterTest {
   }
 
   @Test
+  void temporaryFileGivesWayToTheReserveOfAMember() throws IOException {
+    try (EntrySorter sorter = new EntrySorter(folder, 1);
+        EntrySorter later = new EntrySorter(folder, 1);
+        DiskReserve reserve = DiskReserve.open(folder)) {
+      sorter.add(new byte[] {1}, 1, new byte[] {1});
+      reserve.keep(folder.toFile().getTotalSpace());
+      assertThrows(ClosedChannelException.class, sorter::read);
+      assertThrows(IOException.class, () -> later.add(new byte[] {1}, 1, new byte[] {1}));
+    }
+  }
+
+  @Test
   void temporaryFileHasNoNameOnceItIsOpen() throws IOException {
     try (EntrySorter sorter = new EntrySorter(folder, 1)) {
-      sorter.add(new byte[] {1}, new byte[] {1});
+      sorter.add(new byte[] {1}, 1, new byte[] {1});
       try (Stream<Path> files = Files.list(folder)) {
         assertEquals(0, files.count());
       }

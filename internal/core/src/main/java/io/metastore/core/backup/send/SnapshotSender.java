@@ -6,7 +6,9 @@ import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryPool;
 import io.metastore.api.memory.MemoryShare;
 import io.metastore.api.memory.Reservation;
+import io.metastore.backup.BackupSource;
 import io.metastore.backup.etcd.EtcdFileBuilder;
+import io.metastore.backup.etcd.EtcdFileStream;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.core.backup.store.StoreSource;
 import io.metastore.core.consensus.Backlog;
@@ -17,7 +19,10 @@ import io.metastore.core.mvcc.PublishedView;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -26,14 +31,17 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Source of snapshots for clients. It makes a few at a time, because each may need as much room on
- * the disk as the store.
+ * Source of snapshots for clients. It makes a few at a time, because each takes a thread and holds
+ * a view of the store.
  *
  * <p>Thread-safe.
  */
 public final class SnapshotSender implements AutoCloseable {
   /** Largest number of open snapshots. */
   static final int SNAPSHOTS_MAX = 4;
+
+  /** Longest wait for a client to take the next piece. */
+  private static final Duration STALL_MAX = Duration.ofMinutes(1);
 
   /** While memory is scarce, a sort gets this fraction of its usual memory. */
   private static final int SORT_DIVISOR_MAX = 8;
@@ -45,6 +53,7 @@ public final class SnapshotSender implements AutoCloseable {
   private final NodeMetrics metrics;
   private final ExecutorService threads;
   private final Semaphore free = new Semaphore(SNAPSHOTS_MAX);
+  private final Set<RunningSnapshot> running = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
   /** Creates the sender of a member that has the JVM to itself. */
@@ -115,7 +124,7 @@ public final class SnapshotSender implements AutoCloseable {
 
   /** Returns the room that open snapshots take, each with one piece of its contents. */
   public Backlog backlog() {
-    long piece = RunningSnapshot.PIECE_BYTES;
+    long piece = PieceOutput.PIECE_BYTES;
     return new Backlog(
         "client_snapshots",
         (SNAPSHOTS_MAX - free.availablePermits()) * piece,
@@ -134,7 +143,48 @@ public final class SnapshotSender implements AutoCloseable {
    *     one
    */
   public SnapshotStream open(SnapshotRequest request, String version) {
-    return free.tryAcquire() ? new RunningSnapshot(this, request, version) : new Refused();
+    return open(request, version, STALL_MAX);
+  }
+
+  SnapshotStream open(SnapshotRequest request, String version, Duration stallMax) {
+    if (!free.tryAcquire()) {
+      return new Refused();
+    }
+    RunningSnapshot snapshot = new RunningSnapshot(this, request, version, stallMax);
+    running.add(snapshot);
+    return snapshot;
+  }
+
+  /**
+   * Writes the snapshot that a client has requested, and returns its revision.
+   *
+   * @param check throws if the snapshot is no longer wanted
+   */
+  long send(SnapshotRequest request, PieceOutput out, Runnable check) throws IOException {
+    check.run();
+    try (PublishedView view = views.get()) {
+      StoreSource store = contents(view);
+      BackupSource source =
+          new CheckedSource(request.getMetastoreOrigins() ? store : store.withoutOrigins(), check);
+      if (request.getMetastoreFormat()) {
+        BackupFile.write(source, out);
+      } else {
+        sendForEtcd(source, new StoredVersions(view.view()), out);
+      }
+      return view.state().revision();
+    }
+  }
+
+  private void sendForEtcd(BackupSource source, StoredVersions versions, PieceOutput out)
+      throws IOException {
+    try (Reservation memory = sortMemory();
+        EtcdFileBuilder builder =
+            new EtcdFileBuilder(source.header(), temporary, memory.bytes(), versions)) {
+      source.copyTo(builder);
+      EtcdFileStream file = builder.open();
+      out.announce(file.fileBytes());
+      long unused = file.transferTo(out);
+    }
   }
 
   /**
@@ -153,39 +203,24 @@ public final class SnapshotSender implements AutoCloseable {
     try {
       execute(
           () -> {
-            try (PublishedView view = acquire()) {
-              BackupFile.write(new CheckedSource(contents(view), pacing(this::requireOpen)), out);
+            try (PublishedView view = views.get()) {
+              BackupFile.write(new CheckedSource(contents(view), this::requireOpen), out);
             } catch (IOException | RuntimeException e) {
               written.completeExceptionally(e);
               return;
             } finally {
-              ended();
+              free.release();
             }
             written.complete(null);
           });
     } catch (RejectedExecutionException e) {
-      ended();
+      free.release();
       written.completeExceptionally(MetastoreException.of(ErrorCode.STOPPED));
     }
     return written;
   }
 
-  /** Returns a check for each record of a copy that also leaves the processor to writes. */
-  Runnable pacing(Runnable check) {
-    SnapshotPace pace = new SnapshotPace(this::newestRevision);
-    return () -> {
-      check.run();
-      pace.copied();
-    };
-  }
-
-  private long newestRevision() {
-    try (PublishedView newest = acquire()) {
-      return newest.state().revision();
-    }
-  }
-
-  private void requireOpen() {
+  void requireOpen() {
     if (closed) {
       throw MetastoreException.of(ErrorCode.STOPPED);
     }
@@ -205,28 +240,20 @@ public final class SnapshotSender implements AutoCloseable {
     }
   }
 
-  PublishedView acquire() {
-    return views.get();
-  }
-
   /**
    * Returns the contents of a view.
    *
    * @throws MetastoreException if the store does not have all of its data yet
    */
-  StoreSource contents(PublishedView view) {
+  private StoreSource contents(PublishedView view) {
     if (view.state().isPartial()) {
       throw MetastoreException.of(ErrorCode.MIRROR_INCOMPLETE);
     }
     return new StoreSource(view, clusterId.getAsLong());
   }
 
-  Path temporary() {
-    return temporary;
-  }
-
   /** Takes the memory for one sort. A sort works with less memory too, only more slowly. */
-  Reservation sortMemory() {
+  private Reservation sortMemory() {
     long wanted = sorts.bytesMax() / SNAPSHOTS_MAX;
     Reservation memory = sorts.reservation();
     memory.resize(Math.clamp(sorts.capacity() - sorts.bytes(), wanted / SORT_DIVISOR_MAX, wanted));
@@ -235,10 +262,6 @@ public final class SnapshotSender implements AutoCloseable {
 
   NodeMetrics metrics() {
     return metrics;
-  }
-
-  boolean isClosed() {
-    return closed;
   }
 
   /**
@@ -251,7 +274,8 @@ public final class SnapshotSender implements AutoCloseable {
   }
 
   /** Called when an open snapshot has ended. */
-  void ended() {
+  void ended(RunningSnapshot snapshot) {
+    running.remove(snapshot);
     free.release();
   }
 
@@ -259,6 +283,7 @@ public final class SnapshotSender implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
+    running.forEach(RunningSnapshot::close);
     threads.close();
   }
 }

@@ -14,10 +14,10 @@ public interface SnapshotStream extends AutoCloseable {
   /**
    * Reads the next piece. Call it when the previous piece has arrived, and not after the last one.
    *
-   * @return the piece; the first one takes as long as the store is large. {@link #isLast} tells the
-   *     last one. Fails with a {@link io.metastore.api.error.MetastoreException}, or with a {@link
-   *     io.metastore.api.storage.StorageException} if the store cannot be read or there is no room
-   *     for temporary files
+   * @return the piece; the first one may take as long as the store is large. {@link #isLast} tells
+   *     the last one. Fails with a {@link io.metastore.api.error.MetastoreException}, or with a
+   *     {@link io.metastore.api.storage.StorageException} if the store cannot be read, there is no
+   *     room for temporary files, or the previous piece came over a minute ago
    */
   CompletableFuture<SnapshotResponse> next();
 
@@ -30,7 +30,7 @@ public interface SnapshotStream extends AutoCloseable {
         && (piece.getVersion().isEmpty() || piece.getBlob().size() == EtcdFileStream.HASH_BYTES);
   }
 
-  /** Removes the temporary files. Does not block. Closing twice is harmless. */
+  /** Ends the snapshot. Does not block. Closing twice is harmless. */
   @Override
   void close();
 }

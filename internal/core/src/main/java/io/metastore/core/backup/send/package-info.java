@@ -3,7 +3,8 @@
  * pieces.
  *
  * <p>{@link io.metastore.core.backup.send.SnapshotSender} has threads of its own, so that neither
- * commits nor reads wait for a snapshot. A client that is slow, or has left, costs no thread.
+ * commits nor reads wait for a snapshot. A snapshot is read from the store while the client
+ * receives it.
  */
 @NullMarked
 package io.metastore.core.backup.send;

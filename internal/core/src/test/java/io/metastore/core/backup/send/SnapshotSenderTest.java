@@ -4,32 +4,53 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.memory.MemoryPool;
+import io.metastore.backup.BackupSink;
+import io.metastore.backup.BackupSource;
+import io.metastore.backup.etcd.EtcdFile;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.core.CountingEngine;
 import io.metastore.core.Engines;
 import io.metastore.core.apply.PublishedStore;
+import io.metastore.core.backup.store.StoreSource;
+import io.metastore.core.backup.store.StoreWriter;
 import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.core.message.BackupHeader;
+import io.metastore.core.message.BackupLease;
+import io.metastore.core.message.BackupVersion;
+import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.SnapshotResponse;
+import io.metastore.core.mvcc.PublishedView;
 import io.metastore.testkit.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class SnapshotSenderTest {
   private static final int HASH_BYTES = 32;
+  private static final int REVISION = 201;
+  private static final int VALUE_BYTES = 4096;
   private static final SnapshotRequest ETCD = SnapshotRequest.getDefaultInstance();
 
   @TempDir Path folder;
@@ -40,8 +61,47 @@ final class SnapshotSenderTest {
   @BeforeEach
   void open() throws IOException {
     engine = new CountingEngine(Engines.open(folder.resolve("store")));
+    fill();
     store = PublishedStore.open(engine);
-    sender = new SnapshotSender("test", store::acquire, () -> 1, folder, NodeMetrics.NONE);
+    // The values exceed the memory, and no temporary file can be made.
+    sender =
+        new SnapshotSender(
+            "test",
+            this::ownView,
+            () -> 1,
+            folder.resolve("absent"),
+            MemoryPool.of(256 << 10),
+            NodeMetrics.NONE);
+  }
+
+  private PublishedView ownView() {
+    return new PublishedView(store.state(), engine.view());
+  }
+
+  /** Writes two versions of each key, against the order of the keys. */
+  private void fill() throws IOException {
+    Random random = new Random(1);
+    BackupHeader header =
+        BackupHeader.newBuilder()
+            .setRevision(REVISION)
+            .setCompactedRevision(-1)
+            .setPurgedRevision(-1)
+            .build();
+    try (StoreWriter writer = new StoreWriter(engine, header)) {
+      for (int revision = 2; revision <= REVISION; revision++) {
+        byte[] value = new byte[VALUE_BYTES];
+        random.nextBytes(value);
+        KeyValue.Builder key =
+            KeyValue.newBuilder()
+                .setKey(ByteString.copyFromUtf8("key" + (999 - revision / 2)))
+                .setCreateRevision(revision - revision % 2)
+                .setModRevision(revision)
+                .setVersion(1 + revision % 2)
+                .setValue(ByteString.copyFrom(value));
+        writer.version(BackupVersion.newBuilder().setKeyValue(key).build());
+      }
+      var unused = writer.finish();
+    }
   }
 
   @AfterEach
@@ -70,11 +130,12 @@ final class SnapshotSenderTest {
     }
   }
 
-  @Test
-  void ownFormatIsSentWithoutAHash() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void allVersionsAreSentWithoutACopyOnTheDisk(boolean ownFormat) throws Exception {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    SnapshotRequest own = SnapshotRequest.newBuilder().setMetastoreFormat(true).build();
-    try (SnapshotStream snapshot = sender.open(own)) {
+    SnapshotRequest request = SnapshotRequest.newBuilder().setMetastoreFormat(ownFormat).build();
+    try (SnapshotStream snapshot = sender.open(request)) {
       SnapshotResponse piece;
       do {
         piece = snapshot.next().join();
@@ -82,14 +143,37 @@ final class SnapshotSenderTest {
       } while (!SnapshotStream.isLast(piece));
     }
     Path file = Files.write(folder.resolve("snapshot"), bytes.toByteArray());
-    assertEquals(1, BackupFile.open(file).header().getRevision());
+    try (PublishedView view = store.acquire();
+        EtcdFile etcd = ownFormat ? null : EtcdFile.open(file, true)) {
+      BackupSource sent = etcd == null ? BackupFile.open(file) : etcd;
+      assertEquals(REVISION, sent.header().getRevision());
+      assertEquals(versions(new StoreSource(view, 1)), versions(sent));
+    }
+    assertTrue(bytes.size() < 1.3 * REVISION * VALUE_BYTES, "pages are well filled");
+  }
+
+  private static Set<BackupVersion> versions(BackupSource source) throws IOException {
+    Set<BackupVersion> versions = new HashSet<>();
+    source.copyTo(
+        new BackupSink() {
+          @Override
+          public void lease(BackupLease lease) {}
+
+          @Override
+          public void version(BackupVersion version) {
+            versions.add(version);
+          }
+        });
+    return versions;
   }
 
   @Test
-  void slowClientHoldsNoView() {
-    try (SnapshotStream snapshot = sender.open(ETCD)) {
+  void stalledClientLosesItsView() {
+    try (SnapshotStream snapshot = sender.open(ETCD, "3.6.0", Duration.ZERO)) {
       var unused = snapshot.next().join();
-      assertEquals(1, engine.openViews(), "only the published view is open");
+      Await.until("only the published view is open", () -> engine.openViews() == 1);
+      Throwable failure = assertThrows(CompletionException.class, snapshot.next()::join);
+      assertTrue(failure.toString().contains("stalled"), failure::toString);
     }
   }
 

@@ -29,6 +29,7 @@
     <module>libraries/testkit</module>
     <module>metastore-store-memory</module>
     <module>metastore-store-rocksdb</module>
+    <module>libraries/backup-s3</module>
     <module>internal/protocol</module>
     <module>internal/backup</module>
     <module>internal/core</module>
@@ -85,6 +86,7 @@
     <relocation.phase>package</relocation.phase>
 
     <assertj.version>3.27.7</assertj.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <checkstyle.version>13.11.0</checkstyle.version>
     <corretto-crypto.version>2.5.0</corretto-crypto.version>
     <errorprone.version>2.52.0</errorprone.version>
@@ -308,7 +310,7 @@
           <version>3.5.0</version>
         </plugin>
         <plugin>
-          <!-- For libraries/client and libraries/embedded (ADR 60). -->
+          <!-- For libraries/client, libraries/embedded and libraries/backup-s3 (ADR 60). -->
           <artifactId>maven-shade-plugin</artifactId>
           <version>3.6.2</version>
           <executions>

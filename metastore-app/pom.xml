@@ -58,6 +58,14 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <!-- For the distribution too. -->
+      <groupId>io.metastore</groupId>
+      <artifactId>metastore-backup-s3</artifactId>
+      <version>${project.version}</version>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <!-- Declared here, so that Maven prefers it to the older version of gRPC's pom. -->
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>

@@ -36,6 +36,11 @@
       </dependency>
       <dependency>
         <groupId>io.metastore</groupId>
+        <artifactId>metastore-backup-s3</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.metastore</groupId>
         <artifactId>metastore-bench</artifactId>
         <version>${project.version}</version>
       </dependency>

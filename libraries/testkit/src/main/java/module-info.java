@@ -21,6 +21,8 @@ module io.metastore.testkit {
   exports io.metastore.testkit.network;
   exports io.metastore.testkit.storage;
   exports io.metastore.testkit.watch;
+  exports io.metastore.testkit.bucket to
+      io.metastore.app;
   exports io.metastore.testkit.rotation to
       io.metastore.app,
       io.metastore.raft;

@@ -1,0 +1,134 @@
+package io.metastore.s3;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.UnknownHostException;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
+import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
+import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+
+/** Sends requests with the SDK, and turns its failures into plain messages. Thread-safe. */
+final class BucketClient {
+  private final BucketAddress address;
+
+  // Made by the first request. It owns no thread or socket, so a second one does no harm.
+  private volatile @Nullable S3Client sdk;
+
+  BucketClient(BucketAddress address) {
+    this.address = address;
+  }
+
+  /**
+   * Sends a request. The SDK repeats it after a failure that may pass.
+   *
+   * @param verb what the request does with the file, for messages
+   * @throws NoSuchFileException if the answer is {@code NoSuchKey}
+   */
+  <T> T send(String verb, String name, Function<S3Client, T> request) throws IOException {
+    return send(verb, name, SideCall.UNLIMITED, request);
+  }
+
+  <T> T send(String verb, String name, Duration timeout, Function<S3Client, T> request)
+      throws IOException {
+    try {
+      // Not the caller's thread, because the SDK's search for credentials ignores interrupts. Not a
+      // virtual one, because loading the SDK and hashing would keep a carrier from the writes.
+      return SideCall.run(Thread.ofPlatform().daemon(), timeout, () -> request.apply(sdk()));
+    } catch (IOException | RuntimeException e) {
+      throw failure(verb, name, e);
+    }
+  }
+
+  /** Returns the exception for the caller. It has no cause, whose message might quote a header. */
+  IOException failure(String verb, String name, Exception cause) {
+    if (cause instanceof AwsServiceException refusal
+        && "NoSuchKey".equals(refusal.awsErrorDetails().errorCode())) {
+      return new NoSuchFileException(address.locate(name));
+    }
+    String failed = "cannot " + verb + " " + address.locate(name) + ": ";
+    return Thread.currentThread().isInterrupted()
+        ? new InterruptedIOException(failed + "interrupted")
+        : new IOException(failed + reason(cause));
+  }
+
+  private static String reason(Throwable failure) {
+    if (failure instanceof AwsServiceException refusal) {
+      AwsErrorDetails details = refusal.awsErrorDetails();
+      return "HTTP "
+          + refusal.statusCode()
+          + (details.errorCode() == null ? "" : " " + details.errorCode())
+          + (details.errorMessage() == null ? "" : ": " + details.errorMessage())
+          + details
+              .sdkHttpResponse()
+              .firstMatchingHeader("x-amz-bucket-region")
+              .map(region -> " (the bucket's region is " + region + ")")
+              .orElse("");
+    }
+    if (failure instanceof UnknownHostException) {
+      return "unknown host " + failure.getMessage();
+    }
+    if (failure.getCause() != null) {
+      return reason(failure.getCause());
+    }
+    String message =
+        failure instanceof Error || failure.getMessage() == null
+            ? failure.toString()
+            : failure.getMessage();
+    // The JDK quotes a header that has a line break, such as a wrongly pasted token.
+    return message.replaceFirst(
+        "(?s)Illegal character.*header value.*", "the credentials contain a line break");
+  }
+
+  private S3Client sdk() {
+    S3Client client = sdk;
+    if (client == null) {
+      client = build();
+      sdk = client;
+    }
+    return client;
+  }
+
+  private S3Client build() {
+    boolean hasEndpoint =
+        address.endpoint() != null
+            || Stream.of("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL")
+                .anyMatch(name -> !System.getenv().getOrDefault(name, "").isBlank());
+    S3ClientBuilder builder =
+        S3Client.builder()
+            .httpClient(new InterruptibleHttp())
+            .endpointOverride(address.endpoint())
+            .forcePathStyle(Objects.requireNonNullElse(address.pathStyle(), hasEndpoint))
+            // Other vendors refuse the SDK's trailing checksums, or store them as data. All know
+            // MD5.
+            .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+            .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+            // After "Expect: 100-continue", HttpURLConnection drops the reason of a refusal.
+            .serviceConfiguration(
+                s3 -> s3.chunkedEncodingEnabled(false).expectContinueEnabled(false));
+    if (address.region() != null) {
+      builder.region(Region.of(address.region()));
+    } else if (hasEndpoint) {
+      // The machine's metadata says nothing about another vendor's regions.
+      builder.region(
+          new AwsRegionProviderChain(
+                  new SystemSettingsRegionProvider(),
+                  new AwsProfileRegionProvider(),
+                  () -> Region.US_EAST_1)
+              .getRegion());
+    }
+    return builder.build();
+  }
+}

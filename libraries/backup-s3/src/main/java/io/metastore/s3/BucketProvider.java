@@ -1,0 +1,21 @@
+package io.metastore.s3;
+
+import io.metastore.api.backup.BackupTarget;
+import io.metastore.api.backup.BackupTargetProvider;
+import java.net.URI;
+
+/** Opens addresses of the form {@code s3://bucket/prefix?endpoint=&region=&path-style=}. */
+public final class BucketProvider implements BackupTargetProvider {
+  /** Called by {@link java.util.ServiceLoader}. */
+  public BucketProvider() {}
+
+  @Override
+  public String scheme() {
+    return "s3";
+  }
+
+  @Override
+  public BackupTarget open(URI address) {
+    return new BucketTarget(BucketAddress.parse(address));
+  }
+}

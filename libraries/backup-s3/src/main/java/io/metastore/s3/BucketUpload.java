@@ -1,0 +1,199 @@
+package io.metastore.s3;
+
+import io.metastore.api.backup.BackupTarget;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
+
+/**
+ * Upload of a file whose size is not known. One part at a time is on the heap, so that the SDK can
+ * send it again.
+ *
+ * <p>S3 takes 10 000 parts of at least 5 MiB. The first 4000 have 8 MiB, and the size then doubles
+ * after each 2000, which makes 250 GiB. It grows so late because Cloudflare R2 takes only equal
+ * parts.
+ */
+final class BucketUpload extends BackupTarget.Upload {
+  static final int PARTS_MAX = 10_000;
+
+  /** A part consists of blocks, because a small heap may have no room for one large array. */
+  private static final int BLOCK_BYTES = 64 * 1024;
+
+  /** Short, because a member that stops waits for it. */
+  private static final Duration ABORT_TIMEOUT = Duration.ofSeconds(2);
+
+  private final BucketClient client;
+  private final String name;
+  private final String bucket;
+  private final String key;
+
+  // All guarded by the one writer.
+  private final List<ByteBuffer> blocks = new ArrayList<>();
+  private final List<CompletedPart> parts = new ArrayList<>();
+  private int bufferedBytes;
+  private @Nullable String uploadId;
+  private boolean ended;
+
+  BucketUpload(BucketClient client, BucketAddress address, String name) {
+    this.client = client;
+    this.name = name;
+    this.bucket = address.bucket();
+    this.key = address.key(name);
+  }
+
+  /** Returns the size of the part that follows a number of parts. */
+  static int partBytes(int earlier) {
+    return (8 * 1024 * 1024) << Math.max(0, earlier / 2000 - 1);
+  }
+
+  @Override
+  public void write(int value) throws IOException {
+    write(new byte[] {(byte) value}, 0, 1);
+  }
+
+  @Override
+  public void write(byte[] bytes, int offset, int length) throws IOException {
+    Objects.checkFromIndexSize(offset, length, bytes.length);
+    begin();
+    int done = 0;
+    while (done < length) {
+      if (bufferedBytes == partBytes(parts.size())) {
+        if (parts.size() + 1 == PARTS_MAX) {
+          throw client.failure("write", name, new IOException("the file exceeds 250 GiB"));
+        }
+        sendPart();
+      }
+      if (bufferedBytes == blocks.size() * BLOCK_BYTES) {
+        blocks.add(ByteBuffer.allocate(BLOCK_BYTES));
+      }
+      ByteBuffer block = blocks.get(bufferedBytes / BLOCK_BYTES);
+      int count = Math.min(length - done, block.remaining());
+      block.put(bytes, offset + done, count);
+      bufferedBytes += count;
+      done += count;
+    }
+    ended = false;
+  }
+
+  @Override
+  public void complete() throws IOException {
+    begin();
+    // A server that refuses a large request closes the connection before we read its reason. An
+    // upload in parts begins with a small request.
+    if (blocks.size() <= 1) {
+      client.send(
+          "write",
+          name,
+          s3 -> s3.putObject(put -> put.bucket(bucket).key(key).contentMD5(md5()), body()));
+      return;
+    }
+    sendPart();
+    client.send(
+        "write",
+        name,
+        s3 ->
+            s3.completeMultipartUpload(
+                end ->
+                    end.bucket(bucket)
+                        .key(key)
+                        .uploadId(uploadId)
+                        .multipartUpload(all -> all.parts(parts))));
+    uploadId = null;
+  }
+
+  /** Marks the upload as ended until a write succeeds, so that no file with a gap is completed. */
+  private void begin() throws IOException {
+    if (ended) {
+      throw client.failure("write", name, new IOException("the upload has ended"));
+    }
+    ended = true;
+  }
+
+  private void sendPart() throws IOException {
+    if (uploadId == null) {
+      uploadId =
+          client.send(
+              "write",
+              name,
+              s3 -> s3.createMultipartUpload(create -> create.bucket(bucket).key(key)).uploadId());
+    }
+    String id = uploadId;
+    int number = parts.size() + 1;
+    String tag =
+        client.send(
+            "write",
+            name,
+            s3 ->
+                s3.uploadPart(
+                        part ->
+                            part.bucket(bucket)
+                                .key(key)
+                                .uploadId(id)
+                                .partNumber(number)
+                                .contentMD5(md5()),
+                        body())
+                    .eTag());
+    parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
+    blocks.forEach(ByteBuffer::clear);
+    bufferedBytes = 0;
+  }
+
+  private RequestBody body() {
+    return RequestBody.fromContentProvider(
+        this::buffered, bufferedBytes, "application/octet-stream");
+  }
+
+  private InputStream buffered() {
+    return new SequenceInputStream(
+        Collections.enumeration(
+            blocks.stream()
+                .map(block -> new ByteArrayInputStream(block.array(), 0, block.position()))
+                .toList()));
+  }
+
+  private String md5() {
+    try {
+      MessageDigest digest = MessageDigest.getInstance("MD5");
+      blocks.forEach(block -> digest.update(block.array(), 0, block.position()));
+      return Base64.getEncoder().encodeToString(digest.digest());
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    ended = true;
+    String id = uploadId;
+    uploadId = null;
+    if (id == null) {
+      return;
+    }
+    // Also after an interrupt, because the bucket would keep the parts and charge for them.
+    boolean interrupted = Thread.interrupted();
+    try {
+      client.send(
+          "discard the parts of",
+          name,
+          ABORT_TIMEOUT,
+          s3 -> s3.abortMultipartUpload(abort -> abort.bucket(bucket).key(key).uploadId(id)));
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+}

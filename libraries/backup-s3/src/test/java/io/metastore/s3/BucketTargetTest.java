@@ -1,0 +1,166 @@
+package io.metastore.s3;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.metastore.api.backup.BackupTarget;
+import io.metastore.testkit.Await;
+import io.metastore.testkit.TestThread;
+import io.metastore.testkit.bucket.S3Server;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * The target against answers that a real server does not give on request. The test is the server.
+ */
+@Tag("long")
+class BucketTargetTest {
+  private static final String HALF = "200 OK\nETag: a\nContent-Length: 6\n\nabc";
+
+  private final ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+  private final BackupTarget target =
+      new BucketProvider()
+          .open(URI.create("s3://bucket/p?endpoint=http://127.0.0.1:" + server.getLocalPort()));
+
+  BucketTargetTest() throws IOException {
+    S3Server.useKey();
+    server.setSoTimeout(60_000);
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    server.close();
+  }
+
+  @Test
+  void thePartsHoldTheDocumentedSize() {
+    assertEquals(
+        250L << 30,
+        IntStream.range(0, BucketUpload.PARTS_MAX).mapToLong(BucketUpload::partBytes).sum());
+    assertEquals(64 << 20, BucketUpload.partBytes(BucketUpload.PARTS_MAX - 1));
+  }
+
+  @Test
+  void aThrottledPutIsRepeatedInTheFormThatAllVendorsKnow() throws Exception {
+    FutureTask<String> put =
+        start(
+            () -> {
+              try (BackupTarget.Upload upload = target.write("file")) {
+                upload.write('a');
+                upload.complete();
+              }
+              return "";
+            });
+    answer("503 Slow Down\n\n<Error><Code>SlowDown</Code></Error>");
+    String request = answer("200 OK\nContent-Length: 0\n\n");
+    put.get();
+    assertTrue(
+        request.contains("Content-MD5: DMF1ucDxtqgxw5niaXcmYQ==") && request.endsWith("\r\n\r\na"),
+        request);
+    assertFalse(request.matches("(?si).*(expect:|checksum|chunked).*"), request);
+  }
+
+  @Test
+  void aTruncatedDownloadGoesOn() throws Exception {
+    FutureTask<String> read = start(this::read);
+    answer(HALF);
+    assertTrue(
+        answer("206 Part\nETag: a\nContent-Range: bytes 3-5/6\n\ndef").contains("Range: bytes=3-"));
+    assertEquals("abcdef", read.get());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "200 OK\nETag: a\n\nabcdef",
+        "206 Part\nETag: b\nContent-Range: bytes 3-5/6\n\nxyz",
+        "206 Part\nETag: a\nContent-Range: bytes 3-5/6\n\n"
+      })
+  void aTruncatedDownloadFailsWithoutItsRest(String second) throws Exception {
+    FutureTask<String> read = start(this::read);
+    answer(HALF);
+    answer(second);
+    assertFails("cannot read s3://bucket/p/file: ", read);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"", "<html><p>Welcome</p></html>", "<R><IsTruncated>true</IsTruncated></R>"})
+  void anotherAnswerIsNoEmptyListing(String body) throws Exception {
+    FutureTask<String> list = start(() -> target.list("").toString());
+    answer("200 OK\n\n" + body);
+    assertFails("not a listing", list);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "HTTP/1.1 " + HALF})
+  void anInterruptEndsTheWaitForASilentServer(String beforeSilence) throws Exception {
+    FutureTask<String> read = new FutureTask<>(this::read);
+    Thread reader = TestThread.start(read);
+    try (Socket socket = server.accept()) {
+      receive(socket);
+      socket.getOutputStream().write(beforeSilence.getBytes(StandardCharsets.UTF_8));
+      Await.until(
+          "the reader waits",
+          () ->
+              beforeSilence.isEmpty()
+                  || Arrays.toString(reader.getStackTrace()).contains("onSocket"));
+      reader.interrupt();
+      assertFails("InterruptedIOException", read);
+    }
+  }
+
+  private String read() throws IOException {
+    try (InputStream in = target.read("file")) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  private static FutureTask<String> start(Callable<String> call) {
+    FutureTask<String> task = new FutureTask<>(call);
+    TestThread.start(task);
+    return task;
+  }
+
+  /** The deadline is below the client's own timeout. */
+  private static void assertFails(String reason, FutureTask<String> task) {
+    String message =
+        assertThrows(ExecutionException.class, () -> task.get(25, TimeUnit.SECONDS)).toString();
+    assertTrue(message.contains(reason), message);
+  }
+
+  /** Answers the next request, and returns it. */
+  private String answer(String response) throws IOException {
+    try (Socket socket = server.accept()) {
+      String request = receive(socket);
+      socket.getOutputStream().write(("HTTP/1.0 " + response).getBytes(StandardCharsets.UTF_8));
+      return request;
+    }
+  }
+
+  private static String receive(Socket socket) throws IOException {
+    StringBuilder request = new StringBuilder();
+    while (!request.toString().matches("(?s)GET.*\r\n\r\n|PUT.*\r\n\r\n.")) {
+      request.appendCodePoint(socket.getInputStream().read());
+    }
+    return request.toString();
+  }
+}

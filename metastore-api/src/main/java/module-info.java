@@ -15,6 +15,7 @@ module io.metastore.api {
       io.metastore.app,
       io.metastore.backup,
       io.metastore.client,
+      io.metastore.core,
       io.metastore.embedded,
       io.metastore.junit,
       io.metastore.protocol,

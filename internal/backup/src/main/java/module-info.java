@@ -32,4 +32,11 @@ module io.metastore.backup {
       io.metastore.app,
       io.metastore.raft,
       io.metastore.tools;
+  exports io.metastore.backup.location to
+      io.metastore.app,
+      io.metastore.core,
+      io.metastore.raft,
+      io.metastore.tools;
+
+  uses io.metastore.api.backup.BackupTargetProvider;
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.metastore.app.cluster.SmallDisk;
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.ArchiveSeries.Coverage;
+import io.metastore.backup.location.Location;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
@@ -32,7 +33,7 @@ final class ArchiveIT {
 
   private static Optional<Coverage> newest(Path archive) {
     try {
-      List<ArchiveSeries> all = ArchiveSeries.in(archive);
+      List<ArchiveSeries> all = ArchiveSeries.in(Location.of(archive));
       return all.isEmpty() ? Optional.empty() : all.getLast().coverage();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -81,7 +82,10 @@ final class ArchiveIT {
         put(server, "wrong");
         archived(files, Instant.now());
       }
-      assertEquals(1, ArchiveSeries.in(files).size(), "the log had everything that was missing");
+      assertEquals(
+          1,
+          ArchiveSeries.in(Location.of(files)).size(),
+          "the log had everything that was missing");
       Command verify = Command.inThisJvm("snapshot", "verify", files);
       assertEquals(0, verify.exitCode(), verify::toString);
       assertTrue(verify.output().contains(" to revision "), verify::toString);

@@ -1,6 +1,7 @@
 package io.metastore.raft;
 
 import io.metastore.api.AutoCluster;
+import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.memory.MemoryBudget;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Running member of a cluster: consensus, state machine and storage engine, without a port for
@@ -40,8 +42,7 @@ public interface Node extends AutoCloseable {
    * @throws InterruptedException if interrupted meanwhile; nothing is left running
    */
   static Node start(NodeOptions options) throws StartException, InterruptedException {
-    RatisClassPathCheck.check();
-    return NodeStart.run(options, null);
+    return startWith(options, null, List.of());
   }
 
   /**
@@ -55,8 +56,19 @@ public interface Node extends AutoCloseable {
    */
   static Node startInstance(NodeOptions options, AutoCluster settings)
       throws StartException, InterruptedException {
+    return startWith(options, Objects.requireNonNull(settings, "settings"), List.of());
+  }
+
+  /**
+   * Starts a member that saves backups by itself.
+   *
+   * @param automatic the settings of {@link #startInstance}; null to start as {@link #start} does
+   */
+  static Node startWith(
+      NodeOptions options, @Nullable AutoCluster automatic, List<BackupPlan> backups)
+      throws StartException, InterruptedException {
     RatisClassPathCheck.check();
-    return NodeStart.run(options, Objects.requireNonNull(settings, "settings"));
+    return NodeStart.run(options, automatic, backups);
   }
 
   /** Returns true if a directory has the data of a member. */

@@ -1,6 +1,7 @@
 package io.metastore.raft;
 
 import io.metastore.api.AutoCluster;
+import io.metastore.api.backup.BackupPlan;
 import io.metastore.raft.autopilot.Entrance;
 import io.metastore.raft.autopilot.InstanceAddress;
 import io.metastore.raft.autopilot.WayBack;
@@ -18,6 +19,7 @@ import io.metastore.raft.transport.LocalPeer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,7 @@ record NodeStart(
     LocalPeer stranger,
     DataDirectory directory,
     @Nullable AutoCluster automatic,
+    Backups backups,
     CloseSequence closing) {
   // Far longer than any step takes, even on an overloaded machine. A longer step hangs.
   private static final Duration CLOSE_STEP_MAX = Duration.ofSeconds(10);
@@ -44,9 +47,9 @@ record NodeStart(
    *
    * @throws StartException if the options or the data cannot be used; nothing is left running
    */
-  static RaftNode run(NodeOptions options, @Nullable AutoCluster automatic)
+  static RaftNode run(NodeOptions options, @Nullable AutoCluster automatic, List<BackupPlan> plans)
       throws StartException, InterruptedException {
-    NodeStart start = prepare(options, automatic);
+    NodeStart start = prepare(options, automatic, Backups.of(plans, options, automatic != null));
     try {
       RaftNode node = new RaftNode(start);
       node.run(new ClusterProbe(start.stranger), start.closing);
@@ -61,7 +64,7 @@ record NodeStart(
     }
   }
 
-  private static NodeStart prepare(NodeOptions given, @Nullable AutoCluster wanted)
+  private static NodeStart prepare(NodeOptions given, @Nullable AutoCluster wanted, Backups backups)
       throws StartException, InterruptedException {
     Map<String, AutoCloseable> reserved = new HashMap<>();
     NodeOptions chosen =
@@ -77,9 +80,14 @@ record NodeStart(
       DataDirectory.Identity identity =
           automatic == null
               ? StartingDirectory.identity(options, stranger)
-              : new Entrance(options, automatic, stranger).identity();
+              : new Entrance(
+                      options,
+                      automatic,
+                      stranger,
+                      backups.archive().filter(BackupPlan::restoresLostCluster).orElse(null))
+                  .identity();
       DataDirectory directory = StartingDirectory.open(options, identity, stranger, opened);
-      return new NodeStart(options, stranger, directory, automatic, closing);
+      return new NodeStart(options, stranger, directory, automatic, backups, closing);
     } catch (StartException | InterruptedException | RuntimeException | Error e) {
       closing.abandon(e);
       throw e;

@@ -71,6 +71,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
   private final ClientServices clients;
   private final StateMachine stateMachine;
   private final OwnReport report;
+  private final Backups backups;
   // Null with a fixed list of members, unless the member has just returned to it.
   private final @Nullable Autopilot autopilot;
   final ProgramGate programGate;
@@ -89,6 +90,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
   RaftNode(NodeStart start) throws IOException, StartException {
     options = start.options();
     directory = start.directory();
+    backups = start.backups();
     CloseSequence closing = start.closing();
     String name = options.member().name();
     memory = new MemoryBudget(options.tuning().memoryBytes());
@@ -106,9 +108,10 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
     closing.add("timer", timerScope);
     timer = ScopeTimer.start(timerScope);
 
-    replication =
-        new Replication(options, directory, start.localPeer(), memory, disks, views, timer);
-    upkeep = new StoreUpkeep(options, directory, memory, engine, views, readers.replies);
+    replication = new Replication(start, memory, disks, views, timer);
+    upkeep =
+        new StoreUpkeep(
+            options, directory, memory, engine, views, readers.replies, replication.clock());
     clients =
         new ClientServices(
             options, memory, views, readers, replication, upkeep.maintenance(), timer);
@@ -153,6 +156,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
               scope, applyLoop, retention, clients.store(), replication.log(), isInstance());
           guards.start(scope, engine, upkeep.flusher(), replacement, lifecycle::fail);
           replication.membership().startProbing(scope, probe);
+          backups.start(this, options, directory.identity().clusterId());
           if (autopilot != null) {
             autopilot.start(scope, lifecycle::fail);
           }

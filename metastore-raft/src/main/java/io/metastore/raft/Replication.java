@@ -1,5 +1,6 @@
 package io.metastore.raft;
 
+import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryShare;
@@ -34,7 +35,6 @@ import io.metastore.raft.log.ReadBarrier;
 import io.metastore.raft.maintenance.LogDemand;
 import io.metastore.raft.membership.ClusterLog;
 import io.metastore.raft.membership.Membership;
-import io.metastore.raft.options.ArchiveOptions;
 import io.metastore.raft.options.ClusterEntry;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.PeerUrls;
@@ -102,22 +102,16 @@ final class Replication {
   private final Membership membership;
   private final @Nullable Archiver archiver;
 
-  /**
-   * Creates the parts without starting them.
-   *
-   * @param localPeer this member's end of connections to others
-   */
+  /** Creates the parts without starting them. */
   Replication(
-      NodeOptions options,
-      DataDirectory directory,
-      LocalPeer localPeer,
+      NodeStart start,
       MemoryBudget memory,
       MemberDisks disks,
       PublishedStore views,
       ScopeTimer timer) {
-    this.options = options;
-    this.directory = directory;
-    this.localPeer = localPeer;
+    this.options = start.options();
+    this.directory = start.directory();
+    this.localPeer = start.localPeer();
     this.disks = disks;
     this.views = views;
     this.timer = timer;
@@ -154,7 +148,7 @@ final class Replication {
     ClusterLog cluster = new RatisMembership(ratis);
     membership =
         new Membership(options, directory.identity(), cluster, consensus, views, peers, timer);
-    archiver = options.maintenance().archive().map(this::newArchiver).orElse(null);
+    archiver = start.backups().archive().map(this::newArchiver).orElse(null);
   }
 
   /** Returns true if this member knows of no other voter or learner. */
@@ -173,7 +167,7 @@ final class Replication {
         log, stage, origin, DRAIN_MAX, options.tuning().leaderMissedWithin(), options.metrics());
   }
 
-  private Archiver newArchiver(ArchiveOptions archive) {
+  private Archiver newArchiver(BackupPlan archive) {
     return new Archiver(
         archive,
         new Archiver.Source(
@@ -335,6 +329,10 @@ final class Replication {
   /** Returns the sizes of the proposals and entries that wait in memory. */
   List<Backlog> backlogs() {
     return List.of(proposer.backlog(), stage.backlog(), ratis.backlog());
+  }
+
+  InstantSource clock() {
+    return clock;
   }
 
   Optional<Archiver> archiver() {

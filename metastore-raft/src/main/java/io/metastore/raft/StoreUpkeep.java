@@ -8,6 +8,7 @@ import io.metastore.core.apply.PublicationListener;
 import io.metastore.core.apply.PublishedStore;
 import io.metastore.core.apply.StateMachine;
 import io.metastore.core.backup.send.SnapshotSender;
+import io.metastore.core.backup.store.StoreCheckpoints;
 import io.metastore.core.compact.Compactor;
 import io.metastore.core.count.CountIndex;
 import io.metastore.core.count.CountIndexer;
@@ -34,6 +35,7 @@ import io.metastore.raft.snapshot.SnapshotInstaller;
 import io.metastore.raft.snapshot.StoreReplacement;
 import io.metastore.raft.snapshot.StoreSnapshots;
 import java.io.IOException;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -55,6 +57,7 @@ final class StoreUpkeep {
   private final Flusher flusher;
   private final Compactor compactor;
   private final CountIndexer countIndexer;
+  private final StoreCheckpoints checkpoints;
   private final SnapshotSender clientSnapshots;
   private final StoreSnapshots peerSnapshots;
   private final ContentSize contents;
@@ -66,7 +69,8 @@ final class StoreUpkeep {
       MemoryBudget memory,
       ReplaceableEngine engine,
       PublishedStore views,
-      LargeReplies replies) {
+      LargeReplies replies,
+      InstantSource clock) {
     this.options = options;
     this.folders = directory.folders();
     this.replica = directory.identity().replica();
@@ -76,6 +80,13 @@ final class StoreUpkeep {
     flusher = new Flusher(engine, views);
     compactor = new Compactor(views::acquire, System::nanoTime, CountIndex::allowsPurge);
     countIndexer = new CountIndexer(views::acquire, System::nanoTime, CountLimits.of(memory));
+    checkpoints =
+        new StoreCheckpoints(
+            options.engine().provider(),
+            engine,
+            directory.path(),
+            directory.identity().clusterId(),
+            clock);
     clientSnapshots =
         new SnapshotSender(
             options.member().name(),
@@ -174,6 +185,10 @@ final class StoreUpkeep {
 
   Flusher flusher() {
     return flusher;
+  }
+
+  StoreCheckpoints checkpoints() {
+    return checkpoints;
   }
 
   SnapshotSender clientSnapshots() {

@@ -147,7 +147,8 @@ class MemberRestoreIT {
               restore.dataDirectory(),
               restore.engine(),
               restore.cluster(),
-              Optional.of(logs));
+              Optional.of(logs),
+              InstalledEngines::find);
       assertThrows(BackupException.class, () -> elsewhere.run(new Damaged(() -> {}), 0));
       elsewhere.run(backup, 0);
       Files.move(restore.dataDirectory(), temp.resolve("old"));

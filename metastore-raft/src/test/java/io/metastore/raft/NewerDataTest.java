@@ -11,6 +11,7 @@ import io.metastore.api.storage.WriteBatch;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.RestorePoint;
+import io.metastore.backup.location.Location;
 import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.options.NodeOptions;
@@ -70,7 +71,7 @@ final class NewerDataTest {
     NodeOptions options = fixture.alone(1, temp.resolve("data"));
     MemberRestore restore =
         new MemberRestore("n1", temp.resolve("data"), options.engine(), options.cluster());
-    ArchiveSeries series = ArchiveSeries.in(archive).getLast();
+    ArchiveSeries series = ArchiveSeries.in(Location.of(archive)).getLast();
     BackupException refusal =
         assertThrows(BackupException.class, () -> restore.run(series, RestorePoint.NEWEST, 0));
     String message = String.valueOf(refusal.getMessage());

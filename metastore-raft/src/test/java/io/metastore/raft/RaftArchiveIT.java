@@ -10,6 +10,7 @@ import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.ArchiveSeries.Coverage;
 import io.metastore.backup.archive.RestorePoint;
 import io.metastore.backup.archive.SeriesCheck;
+import io.metastore.backup.location.Location;
 import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.options.ArchiveOptions;
 import io.metastore.raft.options.EngineOptions;
@@ -45,12 +46,12 @@ class RaftArchiveIT {
     until(
         "revision " + revision + " is archived",
         () -> newest().filter(all -> all.to().getRevision() >= revision).isPresent());
-    return ArchiveSeries.in(archive).getLast();
+    return ArchiveSeries.in(Location.of(archive)).getLast();
   }
 
   private Optional<Coverage> newest() {
     try {
-      List<ArchiveSeries> all = ArchiveSeries.in(archive);
+      List<ArchiveSeries> all = ArchiveSeries.in(Location.of(archive));
       return all.isEmpty() ? Optional.empty() : all.getLast().coverage();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -58,7 +59,7 @@ class RaftArchiveIT {
   }
 
   private void assertIntact(int series) throws IOException {
-    List<ArchiveSeries> all = ArchiveSeries.in(archive);
+    List<ArchiveSeries> all = ArchiveSeries.in(Location.of(archive));
     assertEquals(series, all.size(), all::toString);
     for (ArchiveSeries one : all) {
       assertEquals(List.of(), SeriesCheck.of(one).faults());
@@ -100,7 +101,7 @@ class RaftArchiveIT {
       archived(last);
     }
     assertIntact(1);
-    ArchiveSeries series = ArchiveSeries.in(archive).getFirst();
+    ArchiveSeries series = ArchiveSeries.in(Location.of(archive)).getFirst();
     try (TestCluster restored = new TestCluster(temp.resolve("restored"), "memory")) {
       for (String name : List.of("n1", "n2", "n3")) {
         restored.reserve(name);
@@ -197,7 +198,7 @@ class RaftArchiveIT {
       }
     }
     assertIntact(2);
-    List<ArchiveSeries> both = ArchiveSeries.in(archive);
+    List<ArchiveSeries> both = ArchiveSeries.in(Location.of(archive));
     assertEquals(both.getFirst().clusterId(), both.getLast().clusterId());
     assertTrue(
         both.getFirst().coverage().orElseThrow().to().getRevision()
@@ -206,7 +207,7 @@ class RaftArchiveIT {
 
   private int series() {
     try {
-      return ArchiveSeries.in(archive).size();
+      return ArchiveSeries.in(Location.of(archive)).size();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

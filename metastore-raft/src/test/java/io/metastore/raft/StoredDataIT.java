@@ -12,6 +12,7 @@ import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.RestorePoint;
 import io.metastore.backup.etcd.EtcdFile;
 import io.metastore.backup.file.BackupFile;
+import io.metastore.backup.location.Location;
 import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.HashKVRequest;
@@ -203,7 +204,7 @@ final class StoredDataIT {
     try (EtcdFile file = EtcdFile.open(backups.resolve("etcd.snapshot"), true)) {
       restore(fixture, "etcd").run(file, 0);
     }
-    ArchiveSeries series = ArchiveSeries.in(backups.resolve("archive")).getLast();
+    ArchiveSeries series = ArchiveSeries.in(Location.of(backups.resolve("archive"))).getLast();
     restore(fixture, "archive").run(series, RestorePoint.NEWEST, 0);
     for (String source : List.of("own", "etcd", "archive")) {
       try (Node node = Nodes.startReady(fixture.alone(1, temp.resolve(source)))) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.RestorePoint;
+import io.metastore.backup.location.Location;
 import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.testkit.Await;
@@ -65,7 +66,7 @@ final class StoredInstancesIT {
     Path data = Files.createTempDirectory(temp, "restored");
     NodeOptions options = Fixture.all().getLast().alone(1, data);
     new MemberRestore("n1", data, options.engine(), options.cluster())
-        .run(ArchiveSeries.in(temp.resolve("archive")).getLast(), point, 0);
+        .run(ArchiveSeries.in(Location.of(temp.resolve("archive"))).getLast(), point, 0);
     return Nodes.startReady(options);
   }
 }

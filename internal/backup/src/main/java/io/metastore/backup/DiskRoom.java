@@ -39,7 +39,7 @@ public final class DiskRoom {
    *
    * @throws IOException if they would leave too little room
    */
-  public void take(int bytes) throws IOException {
+  public void take(long bytes) throws IOException {
     written += bytes;
     if (marginBytes > 0 && written > nextLook) {
       nextLook = written + marginBytes / LOOKS_PER_MARGIN;

@@ -122,7 +122,8 @@ record MemberCalls(ClusterConnection store, ConnectOptions options) {
   private static void copy(RemoteMember sender, OutputStream out) throws IOException {
     SnapshotCheck check = new SnapshotCheck();
     try {
-      Iterator<SnapshotResponse> pieces = RemoteSnapshot.pieces(sender, true);
+      Iterator<SnapshotResponse> pieces =
+          RemoteSnapshot.pieces(sender, true, /* checkpoint= */ false);
       while (pieces.hasNext()) {
         SnapshotResponse piece = pieces.next();
         check.add(piece);

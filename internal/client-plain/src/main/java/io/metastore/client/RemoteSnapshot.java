@@ -73,8 +73,13 @@ public record RemoteSnapshot(ConnectOptions member, boolean ownFormat) {
     }
   }
 
-  /** Requests a snapshot. The iterator blocks, and throws a {@link StatusRuntimeException}. */
-  static Iterator<SnapshotResponse> pieces(RemoteMember sender, boolean ownFormat) {
+  /**
+   * Requests a snapshot. The iterator blocks, and throws a {@link StatusRuntimeException}.
+   *
+   * @param checkpoint true to accept the files of the member's engine, which a restore then needs
+   */
+  static Iterator<SnapshotResponse> pieces(
+      RemoteMember sender, boolean ownFormat, boolean checkpoint) {
     return ClientCalls.blockingServerStreamingCall(
         sender.channel(),
         EtcdMethods.SNAPSHOT,
@@ -82,6 +87,7 @@ public record RemoteSnapshot(ConnectOptions member, boolean ownFormat) {
         SnapshotRequest.newBuilder()
             .setMetastoreFormat(ownFormat)
             .setMetastoreOrigins(ownFormat)
+            .setMetastoreCheckpoint(checkpoint)
             .build());
   }
 
@@ -93,7 +99,7 @@ public record RemoteSnapshot(ConnectOptions member, boolean ownFormat) {
   public void copyTo(OutputStream out, Progress progress) throws IOException {
     try (RemoteMember sender = RemoteMember.open(member.endpoints().getFirst(), member)) {
       sender.logIn();
-      Iterator<SnapshotResponse> pieces = pieces(sender, ownFormat);
+      Iterator<SnapshotResponse> pieces = pieces(sender, ownFormat, /* checkpoint= */ ownFormat);
       long received = 0;
       while (pieces.hasNext()) {
         SnapshotResponse piece = pieces.next();

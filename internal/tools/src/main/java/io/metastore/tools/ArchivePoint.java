@@ -1,13 +1,15 @@
 package io.metastore.tools;
 
+import io.metastore.api.backup.BackupPlan;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.ArchiveSeries.Coverage;
 import io.metastore.backup.archive.RestorePoint;
+import io.metastore.backup.location.Location;
 import io.metastore.core.message.LogPosition;
 import io.metastore.protocol.history.TypedTime;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.net.URI;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -43,12 +45,30 @@ public final class ArchivePoint {
   }
 
   /**
+   * Opens what a user has typed, unless it is a path.
+   *
+   * @throws ParameterException if it is a URL that cannot be used
+   */
+  public static Optional<Location> remote(CommandSpec spec, String text) {
+    try {
+      if (!text.contains("://")) {
+        return Optional.empty();
+      }
+      URI url = BackupPlan.parseTarget(text);
+      return Optional.of(
+          url.getRawPath().endsWith(".snapshot") ? Location.ofFile(url) : Location.of(url));
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /**
    * Returns the newest series of an archive that has a point.
    *
    * @throws ParameterException if there is none; the message says what there is
    * @throws BackupException if the point is the end, and another series may have a later one
    */
-  public static ArchiveSeries series(CommandSpec spec, Path archive, RestorePoint point)
+  public static ArchiveSeries series(CommandSpec spec, Location archive, RestorePoint point)
       throws IOException {
     StringJoiner known = new StringJoiner("; ");
     known.setEmptyValue("there is no complete snapshot in it");

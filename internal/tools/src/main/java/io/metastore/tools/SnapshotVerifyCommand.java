@@ -3,6 +3,7 @@ package io.metastore.tools;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.SeriesCheck;
+import io.metastore.backup.location.Location;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -26,8 +27,10 @@ public final class SnapshotVerifyCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(paramLabel = "<directory>", description = "Archive, or one series in it.")
-  private Path archive = Path.of("");
+  @Parameters(
+      paramLabel = "<directory>",
+      description = "Archive, or one series in it. May be s3://bucket/prefix.")
+  private String address = "";
 
   /** Creates the command, which prints to a stream. */
   public SnapshotVerifyCommand(PrintStream out) {
@@ -36,6 +39,8 @@ public final class SnapshotVerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    Location archive =
+        ArchivePoint.remote(spec, address).orElseGet(() -> Location.of(Path.of(address)));
     List<ArchiveSeries> all = ArchiveSeries.in(archive);
     if (all.isEmpty()) {
       throw new BackupException(archive + " has no series: it is not an archive, or is empty");

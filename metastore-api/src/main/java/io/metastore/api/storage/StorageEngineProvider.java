@@ -50,4 +50,16 @@ public interface StorageEngineProvider {
    *     be written; the directory then contains no store
    */
   void restore(Path checkpoint, Path directory);
+
+  /**
+   * Returns true if a checkpoint, its {@link #restore} on the same disk, and opening the result
+   * take little space and memory, whatever the size of the store. Hard links achieve that.
+   *
+   * <p>Backups then consist of the checkpoint's files. So every later version of the engine must
+   * restore these files, and open the result without settings. By default, a backup copies the
+   * records.
+   */
+  default boolean hasCheapCheckpoints() {
+    return false;
+  }
 }

@@ -12,6 +12,16 @@ public record OwnActions(AuditLog log) implements NodeMetrics {
   }
 
   @Override
+  public void snapshotSaved(String file) {
+    log.add(new AuditLine("Snapshot", Outcome.OK).with("file", file));
+  }
+
+  @Override
+  public void snapshotFailed(String reason) {
+    log.add(new AuditLine("Snapshot", Outcome.FAILED).with("error", reason));
+  }
+
+  @Override
   public void membersChanged(MemberCommand change, boolean certain) {
     Outcome outcome = certain ? Outcome.OK : Outcome.UNKNOWN;
     log.add(

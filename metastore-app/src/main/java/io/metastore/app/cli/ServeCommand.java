@@ -204,10 +204,7 @@ final class ServeCommand implements Callable<Integer> {
     Server.NodeStarter nodes =
         options -> {
           // The node is first, so that it votes and replicates during the warm-up.
-          Node node =
-              automatic.isPresent()
-                  ? Node.startInstance(options, automatic.get())
-                  : Node.start(options);
+          Node node = Node.startWith(options, automatic.orElse(null), config.engine().backups());
           warmUp.initializeClasses(usesTls);
           return node;
         };

@@ -1,6 +1,5 @@
 package io.metastore.app.cli;
 
-import io.metastore.tools.SnapshotStatusCommand;
 import io.metastore.tools.SnapshotVerifyCommand;
 import io.metastore.tools.terminal.StandardStreams;
 import java.io.PrintStream;

@@ -10,6 +10,8 @@ import io.metastore.app.config.value.Setting;
 import io.metastore.app.plugin.StorageEngines;
 import io.metastore.backup.archive.RestorePoint;
 import io.metastore.backup.etcd.EtcdDirectory;
+import io.metastore.backup.file.BackupFile;
+import io.metastore.backup.location.Location;
 import io.metastore.backup.snapshot.SnapshotFile;
 import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.options.EngineOptions;
@@ -22,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -73,8 +76,9 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "<file>",
       description =
-          "Snapshot of MetaStore or of etcd, the data directory of a stopped etcd, or the directory of an archive.")
-  private Path file = Path.of("");
+          "Snapshot of MetaStore or of etcd, the data directory of a stopped etcd, or the directory of an archive."
+              + " An archive or a scheduled snapshot may be in a bucket: s3://bucket/prefix")
+  private String source = "";
 
   @Option(
       names = "--until",
@@ -135,13 +139,16 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
           "--bump-revision must be above 0, and must be given together with --mark-compacted");
     }
     RestorePoint until = point == null ? RestorePoint.NEWEST : ArchivePoint.parse(spec, point);
-    boolean ofEtcd = EtcdDirectory.isOne(file);
+    Optional<Location> remote = ArchivePoint.remote(spec, source);
+    Path file = Path.of(remote.isEmpty() ? source : "");
+    boolean isArchive = remote.map(url -> url.path().isEmpty()).orElse(Files.isDirectory(file));
+    boolean ofEtcd = remote.isEmpty() && EtcdDirectory.isOne(file);
     if (etcdWal != null && !ofEtcd) {
       throw new ParameterException(
           spec.commandLine(),
           "--etcd-wal-dir needs the data directory of etcd, with member/snap/db");
     }
-    if (!until.equals(RestorePoint.NEWEST) && (ofEtcd || !Files.isDirectory(file))) {
+    if (!until.equals(RestorePoint.NEWEST) && (ofEtcd || !isArchive)) {
       throw new ParameterException(
           spec.commandLine(),
           "--until needs the directory of an archive, not " + (ofEtcd ? "that of etcd" : "a file"));
@@ -156,15 +163,19 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
                 engines.named(config.engine().name(), config.spelled("storage")),
                 config.engine().settings()),
             config.cluster(),
-            config.engine().log().directory());
+            config.engine().log().directory(),
+            engines::engines);
     AuditLog audit = AuditLog.OFF;
     AuditLine.Outcome outcome = AuditLine.Outcome.FAILED;
     try {
       audit = AuditWriter.open(config, new PrometheusRegistry());
       if (ofEtcd) {
-        takeOver(restore);
-      } else if (Files.isDirectory(file)) {
-        print(restore, restore.run(ArchivePoint.series(spec, file, until), until, bump));
+        takeOver(restore, file);
+      } else if (isArchive) {
+        Location archive = remote.orElseGet(() -> Location.of(file));
+        print(restore, restore.run(ArchivePoint.series(spec, archive, until), until, bump));
+      } else if (remote.isPresent()) {
+        print(restore, restore.run(BackupFile.open(remote.get()), bump));
       } else {
         try (SnapshotFile snapshot = SnapshotFile.open(file, !skipHashCheck)) {
           print(restore, restore.run(snapshot.contents(), bump));
@@ -179,12 +190,12 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
       audit.add(
           new AuditLine("SnapshotRestore", outcome)
               .with("system_user", System.getProperty("user.name", ""))
-              .with("file", file.toAbsolutePath()));
+              .with("file", remote.orElseGet(() -> Location.of(file.toAbsolutePath()))));
       audit.close();
     }
   }
 
-  private void takeOver(MemberRestore restore) throws IOException, StartException {
+  private void takeOver(MemberRestore restore, Path file) throws IOException, StartException {
     try (EtcdDirectory etcd =
         etcdWal == null ? EtcdDirectory.open(file) : EtcdDirectory.open(file, etcdWal)) {
       print(restore, restore.run(etcd.contents(), bump));

@@ -5,11 +5,12 @@ import io.metastore.app.config.ConfigException;
 import io.metastore.app.config.ServerConfig;
 import io.metastore.app.plugin.StorageEngines;
 import io.metastore.backup.BackupSource;
+import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.snapshot.SnapshotFile;
 import io.metastore.backup.snapshot.SnapshotFormat;
-import io.metastore.backup.snapshot.SnapshotStatus;
 import io.metastore.client.RemoteSnapshot;
 import io.metastore.protocol.file.NewFile;
+import io.metastore.raft.backup.LoadedStore;
 import io.metastore.raft.backup.StoppedMember;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.StartException;
@@ -68,7 +69,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
       defaultValue = "metastore",
       converter = SnapshotFormats.class,
       description =
-          "metastore, which is compressed, or etcd, for etcd's tools. Both can be restored."
+          "metastore, which is faster and smaller, or etcd, for etcd's tools. Both can be restored."
               + " Default: metastore")
   private SnapshotFormat format = SnapshotFormat.METASTORE;
 
@@ -108,7 +109,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
       } else {
         copyStopped(saved);
       }
-      SnapshotStatus status = complete(saved);
+      Map<String, Object> status = complete(saved);
       if (json) {
         SnapshotFigures.printJson(status, out);
       } else {
@@ -171,11 +172,20 @@ final class SnapshotSaveCommand implements Callable<Integer> {
     }
   }
 
+  /** Reading the records of a checkpoint takes longer than saving it. Only JSON needs them. */
+  private Map<String, Object> check(SnapshotFile snapshot) throws IOException, StartException {
+    if (!json && snapshot.contents() instanceof BackupFile backup && backup.isCheckpoint()) {
+      backup.verify();
+      return SnapshotFigures.ofHeader(snapshot);
+    }
+    return SnapshotFigures.of(LoadedStore.status(snapshot, StorageEngines::ofDistribution));
+  }
+
   /** Checks the file and gives it its name, in the requested format. */
-  private SnapshotStatus complete(NewFile saved) throws IOException {
+  private Map<String, Object> complete(NewFile saved) throws IOException, StartException {
     try (SnapshotFile snapshot = SnapshotFile.open(saved.temporary(), true)) {
       if (snapshot.format() == format) {
-        SnapshotStatus status = SnapshotStatus.of(snapshot);
+        Map<String, Object> status = check(snapshot);
         saved.complete();
         return status;
       }

@@ -1,6 +1,7 @@
 package io.metastore.app.config;
 
 import io.metastore.api.AutoCluster;
+import io.metastore.api.backup.BackupPlan;
 import io.metastore.app.config.value.CompactionMode;
 import io.metastore.app.config.value.CompactionRetention;
 import io.metastore.app.config.value.LogFormat;
@@ -72,14 +73,14 @@ public record ServerConfig(
    *
    * @param settings the engine's own settings
    * @param pluginsDirectory absolute path; empty for the folder of the distribution
-   * @param snapshots snapshots that the server saves by itself; empty for none
+   * @param backups backups that the server saves by itself
    */
   public record EngineSettings(
       String name,
       Map<String, String> settings,
       Optional<Path> pluginsDirectory,
       RaftLogOptions log,
-      Optional<SnapshotOptions> snapshots) {}
+      List<BackupPlan> backups) {}
 
   /**
    * Service for clients.
@@ -205,7 +206,7 @@ public record ServerConfig(
             MemoryLimit.engineSettings(found, MemoryLimit.heapBytes()),
             pluginsDirectory(found),
             raftLog(found),
-            SnapshotSettings.options(found)),
+            BackupSettings.plans(found)),
         new MembershipSettings(
             cluster(found, peers),
             automatic,

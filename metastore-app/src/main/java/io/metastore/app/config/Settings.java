@@ -364,8 +364,7 @@ public final class Settings {
               AutoClusterSettings.ALL,
               RaftLogSettings.ALL,
               CorruptionSettings.ALL,
-              SnapshotSettings.ALL,
-              MaintenanceSettings.ALL,
+              BackupSettings.ALL,
               AuthSettings.ALL,
               AuditSettings.ALL,
               LoggingSettings.ALL)

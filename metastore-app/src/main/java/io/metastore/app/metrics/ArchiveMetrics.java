@@ -1,5 +1,6 @@
 package io.metastore.app.metrics;
 
+import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 
@@ -9,6 +10,7 @@ final class ArchiveMetrics {
 
   private final Gauge complete;
   private final Gauge failing;
+  private final Counter damaged;
   private final Gauge snapshotTime;
   private final Gauge snapshotBytes;
 
@@ -23,6 +25,12 @@ final class ArchiveMetrics {
             registry,
             "metastore_archive_failing",
             "1 if this member cannot write to the archive. 0 if it can, or need not.");
+    damaged =
+        Counter.builder()
+            .name("metastore_archive_damaged_files_total")
+            .help("Number of times that this member has found a damaged file in the archive.")
+            .withoutExemplars()
+            .register(registry);
     snapshotTime =
         gauge(
             registry,
@@ -37,6 +45,10 @@ final class ArchiveMetrics {
 
   void complete(long timeMillis) {
     complete.set(timeMillis / MILLIS_PER_SECOND);
+  }
+
+  void damaged() {
+    damaged.inc();
   }
 
   void failing(boolean fails) {

@@ -3,49 +3,58 @@ package io.metastore.app.metrics;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.Optional;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 
-/** Metrics of the snapshots that a server saves by itself. Stateless. */
-public final class BackupMetrics {
+/** Metrics of the snapshots that a member saves by itself. Thread-safe. */
+final class BackupMetrics {
   private static final double MILLIS_PER_SECOND = 1000;
 
-  private BackupMetrics() {}
+  private final PrometheusRegistry registry;
+  private final AtomicBoolean registered = new AtomicBoolean();
+  private final AtomicLong failures = new AtomicLong();
+  // Of the newest snapshot; 0 without one. One thread writes them.
+  private volatile long bytes;
+  private volatile long timeMillis;
 
-  /**
-   * Registers the metrics.
-   *
-   * @param time returns when the newest backup was begun; empty if there is none
-   * @param bytes returns its size, 0 if there is none
-   * @param failures returns the number of failed backups
-   */
-  public static void register(
-      PrometheusRegistry registry,
-      Supplier<Optional<Instant>> time,
-      LongSupplier bytes,
-      LongSupplier failures) {
+  BackupMetrics(PrometheusRegistry registry) {
+    this.registry = registry;
+  }
+
+  /** The metrics appear with the first call, so a member without a schedule raises no alert. */
+  void newest(long newBytes, long newTimeMillis) {
+    bytes = newBytes;
+    timeMillis = newTimeMillis;
+    if (registered.compareAndSet(false, true)) {
+      register();
+    }
+  }
+
+  void failed() {
+    long unused = failures.incrementAndGet();
+  }
+
+  private void register() {
     GaugeWithCallback.builder()
         .name("metastore_backup_age_seconds")
         .help("Age of the newest snapshot that this member has saved by itself; +Inf if none.")
-        .callback(
-            out -> out.call(time.get().map(BackupMetrics::age).orElse(Double.POSITIVE_INFINITY)))
+        .callback(out -> out.call(age()))
         .register(registry);
     GaugeWithCallback.builder()
         .name("metastore_backup_size_bytes")
         .help("Size of the newest snapshot that this member has saved by itself.")
-        .callback(out -> out.call((double) bytes.getAsLong()))
+        .callback(out -> out.call((double) bytes))
         .register(registry);
     CounterWithCallback.builder()
         .name("metastore_backup_failures_total")
         .help("Number of snapshots that this member could not save.")
-        .callback(out -> out.call((double) failures.getAsLong()))
+        .callback(out -> out.call((double) failures.get()))
         .register(registry);
   }
 
-  private static double age(Instant time) {
-    return Duration.between(time, Instant.now()).toMillis() / MILLIS_PER_SECOND;
+  private double age() {
+    return timeMillis == 0
+        ? Double.POSITIVE_INFINITY
+        : Math.max(0, System.currentTimeMillis() - timeMillis) / MILLIS_PER_SECOND;
   }
 }

@@ -56,6 +56,7 @@ public final class ServerMetrics implements NodeMetrics {
   private final Gauge snapshotBytes;
   private final Gauge snapshotTime;
   private final ArchiveMetrics archive;
+  private final BackupMetrics backups;
   private final NodeMetrics audit;
   private final Counter storesDiffering;
 
@@ -77,6 +78,7 @@ public final class ServerMetrics implements NodeMetrics {
     this.audit = audit;
     this.registry = registry;
     archive = new ArchiveMetrics(registry);
+    backups = new BackupMetrics(registry);
     proposerBatch =
         histogram("metastore_proposer_batch_size", "Proposals in one log entry.", COUNTS);
     proposalsFailed =
@@ -395,5 +397,26 @@ public final class ServerMetrics implements NodeMetrics {
   @Override
   public void archiveFailing(boolean failing) {
     archive.failing(failing);
+  }
+
+  @Override
+  public void archiveDamaged() {
+    archive.damaged();
+  }
+
+  @Override
+  public void newestSnapshot(long bytes, long timeMillis) {
+    backups.newest(bytes, timeMillis);
+  }
+
+  @Override
+  public void snapshotSaved(String file) {
+    audit.snapshotSaved(file);
+  }
+
+  @Override
+  public void snapshotFailed(String reason) {
+    backups.failed();
+    audit.snapshotFailed(reason);
   }
 }

@@ -29,9 +29,17 @@ public final class StorageEngines {
     if (plugins.isPresent() && !Files.isDirectory(plugins.get())) {
       throw new StartException(config.spelled("plugins-dir") + ": there is no such folder");
     }
+    return in(plugins.or(Plugins::ofDistribution).map(Plugins::in).orElse(List.of()));
+  }
+
+  /** Finds the engines for a command that has no settings of a server. */
+  public static InstalledEngines ofDistribution() {
+    return in(Plugins.ofDistribution().map(Plugins::in).orElse(List.of())).installed;
+  }
+
+  private static StorageEngines in(List<Plugins.Found> plugins) {
     InstalledEngines installed = InstalledEngines.find();
-    for (Plugins.Found found :
-        plugins.or(Plugins::ofDistribution).map(Plugins::in).orElse(List.of())) {
+    for (Plugins.Found found : plugins) {
       installed =
           switch (found) {
             case Plugins.Broken(Path folder, String reason) ->
@@ -46,6 +54,11 @@ public final class StorageEngines {
   /** Returns one line for each plug-in that cannot be used. */
   public List<String> warnings() {
     return installed.warnings();
+  }
+
+  /** Returns the engines as the library knows them. */
+  public InstalledEngines engines() {
+    return installed;
   }
 
   /** Returns all engines, sorted by name. */

@@ -9,7 +9,6 @@ import io.metastore.app.audit.AuditWriter;
 import io.metastore.app.audit.OwnActions;
 import io.metastore.app.config.ServerConfig;
 import io.metastore.app.config.value.MetricsDetail;
-import io.metastore.app.metrics.BackupMetrics;
 import io.metastore.app.metrics.CertificateGauge;
 import io.metastore.app.metrics.ProcessGauges;
 import io.metastore.app.metrics.ServerMetrics;
@@ -17,7 +16,6 @@ import io.metastore.app.port.AddressCheck;
 import io.metastore.app.port.ListenAddress;
 import io.metastore.app.port.PortAddresses;
 import io.metastore.app.port.PortSecurity;
-import io.metastore.app.snapshot.ScheduledSnapshots;
 import io.metastore.app.version.Versions;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.Node;
@@ -29,12 +27,10 @@ import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,22 +62,18 @@ public final class Server implements AutoCloseable {
   private final Node node;
   private final ClientFront frontEnd;
   private final AuditLog audit;
-  private final @Nullable ScheduledSnapshots snapshots;
+
   private final AtomicBoolean closing = new AtomicBoolean();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private final CompletableFuture<Void> terminated;
 
-  private Server(
-      String name,
-      Node node,
-      ClientFront frontEnd,
-      @Nullable ScheduledSnapshots snapshots,
-      AuditLog audit) {
+  private Server(String name, Node node, ClientFront frontEnd, AuditLog audit) {
+
     this.audit = audit;
     this.name = name;
     this.node = node;
     this.frontEnd = frontEnd;
-    this.snapshots = snapshots;
+
     this.terminated = node.terminated().thenCompose(done -> closed);
   }
 
@@ -168,13 +160,8 @@ public final class Server implements AutoCloseable {
                     audit),
                 limits(config, drain),
                 config.service().auth());
-        Server server =
-            new Server(
-                member.name(),
-                node,
-                frontEnd,
-                snapshots(config, node, registry, audit).orElse(null),
-                audit);
+        Server server = new Server(member.name(), node, frontEnd, audit);
+
         if (config.cluster().forceNew()) {
           audit.add(new AuditLine("ForceNewCluster", AuditLine.Outcome.OK));
         }
@@ -199,31 +186,6 @@ public final class Server implements AutoCloseable {
         config.tuning().limits().requestBytesMax(),
         config.service().connections(),
         config.service().http());
-  }
-
-  private static Optional<ScheduledSnapshots> snapshots(
-      ServerConfig config, Node node, PrometheusRegistry registry, AuditLog audit) {
-    Optional<ScheduledSnapshots> snapshots =
-        config
-            .engine()
-            .snapshots()
-            .map(
-                options ->
-                    ScheduledSnapshots.start(
-                        config.member().name(),
-                        name -> ScheduledSnapshots.hasDeparted(node, name),
-                        options,
-                        node.store(),
-                        InstantSource.system(),
-                        audit));
-    snapshots.ifPresent(
-        saved ->
-            BackupMetrics.register(
-                registry,
-                () -> saved.newest().map(ScheduledSnapshots.Newest::time),
-                () -> saved.newest().map(ScheduledSnapshots.Newest::bytes).orElse(0L),
-                saved::failures));
-    return snapshots;
   }
 
   /** Logs the memory budget, that the ports are open, and later that the member is ready. */
@@ -327,9 +289,7 @@ public final class Server implements AutoCloseable {
     }
     try {
       LogLine.info(LOG).addKeyValue("name", name).log("stopping");
-      if (snapshots != null) {
-        snapshots.close();
-      }
+
       frontEnd.drain();
       LogLine.info(LOG).addKeyValue("name", name).log("client port drained");
       try {

@@ -14,6 +14,7 @@ import io.metastore.backup.BackupSink;
 import io.metastore.backup.BackupSource;
 import io.metastore.backup.archive.SeriesWriter;
 import io.metastore.backup.file.BackupFile;
+import io.metastore.backup.location.Location;
 import io.metastore.backup.snapshot.SnapshotFile;
 import io.metastore.backup.snapshot.SnapshotFormat;
 import io.metastore.core.message.BackupHeader;
@@ -272,8 +273,8 @@ final class SnapshotCommandTest {
             .setRevision(revision)
             .setTimeMillis(beganMillis)
             .build();
-    try (SeriesWriter writer = SeriesWriter.begin(archive, 1, 1, start)) {
-      return writer.series().folder();
+    try (SeriesWriter writer = SeriesWriter.begin(Location.of(archive), 1, 1, start, archive)) {
+      return archive.resolve(writer.series().name());
     }
   }
 

@@ -6,9 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.backup.BackupPlan;
 import io.metastore.app.config.value.LogLevel;
-import io.metastore.app.config.value.SnapshotSchedule;
-import io.metastore.raft.options.ArchiveOptions;
 import io.metastore.raft.options.ClusterOptions;
 import io.metastore.raft.options.DivergenceOptions;
 import io.metastore.raft.options.MaintenanceOptions;
@@ -99,14 +98,12 @@ final class ServerConfigTest {
 
   @Test
   void anArchiveIsKeptOnlyWithADirectory() throws Exception {
-    assertEquals(Optional.empty(), config(Map.of()).maintenance().archive());
     assertEquals(
-        new ArchiveOptions(
-            Path.of("/archive"), Duration.ofDays(2), Duration.ofMinutes(1), Duration.ofDays(1)),
-        config(Map.of(), "archive-dir=/archive", "archive-retention=48h")
-            .maintenance()
-            .archive()
-            .orElseThrow());
+        List.of(BackupPlan.archive(Path.of("/archive").toUri()).keepingFor(Duration.ofDays(2))),
+        config(Map.of(), "archive-dir=/archive", "archive-retention=48h").engine().backups());
+    assertEquals(List.of(), config(Map.of(), "archive-retention=48h").engine().backups());
+    assertTrue(refusal(Map.of(), "archive-restore=true").endsWith("needs --archive-dir"));
+    assertFalse(refusal(Map.of(), "archive-dir=s3://key:secret@bucket").contains("secret"));
     assertTrue(refusal(Map.of(), "archive-interval=1ms", "archive-dir=/a").contains("1000ms"));
   }
 
@@ -467,12 +464,10 @@ final class ServerConfigTest {
 
   @Test
   void snapshotsNeedADirectory() throws Exception {
-    assertEquals(Optional.empty(), config(Map.of()).engine().snapshots());
+    assertEquals(List.of(), config(Map.of()).engine().backups());
     assertEquals(
-        Optional.of(
-            new SnapshotOptions(
-                Path.of("/b"), new SnapshotSchedule.Every(Duration.ofHours(6)), 24)),
-        config(Map.of(), "snapshot-dir=/b", "snapshot-schedule=6h").engine().snapshots());
+        List.of(BackupPlan.snapshots(Path.of("/b").toUri()).every(Duration.ofHours(6))),
+        config(Map.of(), "snapshot-dir=/b", "snapshot-schedule=6h").engine().backups());
     assertEquals(
         "--snapshot-schedule=6h: needs --snapshot-dir, a directory for them",
         refusal(Map.of(), "snapshot-schedule=6h"));

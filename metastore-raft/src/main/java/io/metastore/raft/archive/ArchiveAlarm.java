@@ -5,6 +5,7 @@ import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.options.FileErrors;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
@@ -29,6 +30,9 @@ final class ArchiveAlarm {
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock.
   private final Set<Work> failing = EnumSet.noneOf(Work.class);
+
+  // Guarded by lock. Beginning of the present failures, on the clock of System.nanoTime().
+  private long sinceNanos;
 
   /** Creates an alarm of the member with this name. */
   ArchiveAlarm(String name, NodeMetrics metrics) {
@@ -67,10 +71,32 @@ final class ArchiveAlarm {
     }
   }
 
+  boolean isFailing(Work work) {
+    lock.lock();
+    try {
+      return failing.contains(work);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Returns the time since the archive could last be written in whole; zero if it can now. */
+  Duration failingFor() {
+    lock.lock();
+    try {
+      return Duration.ofNanos(failing.isEmpty() ? 0 : System.nanoTime() - sinceNanos);
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** Returns true if this is a change. */
   private boolean set(Work work, boolean fails) {
     lock.lock();
     try {
+      if (failing.isEmpty()) {
+        sinceNanos = System.nanoTime();
+      }
       boolean changed = fails ? failing.add(work) : failing.remove(work);
       if (changed) {
         metrics.archiveFailing(!failing.isEmpty());

@@ -1,142 +1,144 @@
 package io.metastore.raft.archive;
 
-import io.metastore.api.error.MetastoreException;
-import io.metastore.api.storage.StorageException;
+import io.metastore.backup.BackupException;
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.SeriesRetention;
-import io.metastore.core.backup.store.SnapshotCopy;
+import io.metastore.backup.archive.SeriesSnapshots;
+import io.metastore.backup.file.CheckpointBackup;
+import io.metastore.backup.location.Location;
+import io.metastore.core.backup.store.StoreCheckpoints;
+import io.metastore.core.backup.store.StoreSource;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.mvcc.PublishedView;
-import io.metastore.core.task.Pace;
-import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
-import io.metastore.raft.archive.Archiver.Source;
-import io.metastore.raft.options.ArchiveOptions;
+import io.metastore.raft.options.FileErrors;
 import java.io.IOException;
-import java.time.InstantSource;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Task that writes snapshots into the archive, and removes old files. Thread-safe. */
-final class ArchiveSnapshots {
+/** Layout of the snapshots in an archive: they go into the series that has this member's log. */
+final class ArchiveSnapshots implements SnapshotLayout {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveSnapshots.class);
 
-  /** Length of the pause after a failure, as a multiple of the time of a failed snapshot. */
-  private static final int PAUSE_FACTOR = 9;
-
-  private final ArchiveOptions options;
-  private final Source member;
-  private final InstantSource clock;
+  private final Location archive;
+  private final Duration retention;
+  private final Archiver.Source member;
+  private final Supplier<Optional<ArchiveSeries>> written;
+  private final StoreCheckpoints checkpoints;
   private final NodeMetrics metrics;
   private final ArchiveAlarm alarm;
-  private final Pace retries;
-  private final BlockingQueue<ArchiveSeries> due = new ArrayBlockingQueue<>(1);
-  // True from a request until the snapshot is written or has failed.
-  private final AtomicBoolean busy = new AtomicBoolean();
-  // Of the thread that requests: the newest snapshot when it last looked.
-  private long newestMillis;
-  private @Nullable ArchiveSeries requested;
 
+  // The series that the last call of folder() has found.
+  private @Nullable ArchiveSeries series;
+
+  /**
+   * Creates the layout.
+   *
+   * @param written returns the series to which this member writes the log
+   */
   ArchiveSnapshots(
-      ArchiveOptions options,
-      Source member,
-      InstantSource clock,
+      Location archive,
+      Duration retention,
+      Archiver.Source member,
+      Supplier<Optional<ArchiveSeries>> written,
+      StoreCheckpoints checkpoints,
       NodeMetrics metrics,
       ArchiveAlarm alarm) {
-    this.options = options;
+    this.archive = archive;
+    this.retention = retention;
     this.member = member;
-    this.clock = clock;
+    this.written = written;
+    this.checkpoints = checkpoints;
     this.metrics = metrics;
     this.alarm = alarm;
-    this.retries = new Pace(PAUSE_FACTOR, options.interval());
   }
 
-  /**
-   * Has a snapshot written if the newest one of a series is too old, and none is being written.
-   * Returns at once. A store that differs from those of other members must not become a snapshot.
-   */
-  void requestIfDue(ArchiveSeries series) throws IOException {
-    if (busy.get()
-        || member.views().isDistrusted()
-        || (series.equals(requested) && !isOld(newestMillis))) {
-      return;
-    }
-    requested = series;
-    newestMillis = series.newestSnapshotMillis().orElse(0L);
-    if (isOld(newestMillis)) {
-      busy.set(true);
-      due.add(series);
-    }
+  @Override
+  public Optional<Location> folder() {
+    series = written.get().orElse(null);
+    return Optional.ofNullable(series).map(ArchiveSeries::folder);
   }
 
-  private boolean isOld(long millis) {
+  @Override
+  public Optional<Instant> newest(Instant now) throws IOException {
     // A snapshot from the future was written with a wrong clock.
-    return Math.abs(clock.millis() - millis) >= options.snapshotInterval().toMillis();
+    return Objects.requireNonNull(series)
+        .newestSnapshotMillis()
+        .map(Instant::ofEpochMilli)
+        .filter(time -> time.isBefore(now.plus(Duration.ofMinutes(1))));
   }
 
-  /**
-   * Writes the requested snapshots until it is interrupted.
-   *
-   * @param idle called in each interval without a request
-   */
-  void run(Runnable idle) throws InterruptedException {
-    while (true) {
-      ArchiveSeries series = due.poll(options.interval().toNanos(), TimeUnit.NANOSECONDS);
-      if (series == null) {
-        idle.run();
-        continue;
+  @Override
+  public void save(Instant now) throws IOException {
+    long started = System.nanoTime();
+    var snapshots = new SeriesSnapshots(Objects.requireNonNull(series), member.memberId());
+    SeriesSnapshots.Sizes sizes;
+    if (checkpoints.areUsable()) {
+      try (CheckpointBackup checkpoint = checkpoints.take()) {
+        sizes = snapshots.add(checkpoint, this::damaged);
       }
-      long started = System.nanoTime();
-      try {
-        write(series, started);
-        alarm.succeeded(ArchiveAlarm.Work.SNAPSHOT);
-      } catch (MetastoreException e) {
-        // The member closes.
-        return;
-      } catch (StorageException e) {
-        fail(new IOException("the store cannot be read: " + e.getMessage(), e), started);
-      } catch (IOException e) {
-        fail(e, started);
-      } finally {
-        busy.set(false);
+    } else {
+      try (PublishedView view = member.views().acquire()) {
+        long timeMillis = now.plusNanos(System.nanoTime() - started).toEpochMilli();
+        sizes = snapshots.add(new StoreSource(view, member.clusterId()).forArchive(timeMillis));
       }
     }
-  }
-
-  private void fail(IOException e, long started) throws InterruptedException {
-    if (Thread.interrupted()) {
-      throw new InterruptedException();
-    }
-    alarm.failed(ArchiveAlarm.Work.SNAPSHOT, e);
-    TaskScope.pause(retries.pauseNanos(System.nanoTime() - started));
-  }
-
-  private void write(ArchiveSeries series, long started) throws IOException {
-    long time = clock.millis();
-    long bytes;
-    try (SnapshotCopy copy = copy()) {
-      copy.saveIn(series, member.memberId());
-      bytes = copy.bytes();
-    }
-    metrics.archiveSnapshotWritten(bytes, time);
-    int removed = SeriesRetention.removeOld(options.directory(), series, options.retention());
+    metrics.archiveSnapshotWritten(sizes.bytes(), now.toEpochMilli());
+    alarm.succeeded(ArchiveAlarm.Work.SNAPSHOT);
     LogLine.info(LOG)
         .addKeyValue("name", member.name())
-        .addKeyValue("series", series.name())
-        .addKeyValue("bytes", bytes)
-        .addKeyValue("old-files-removed", removed)
+        .addKeyValue("series", snapshots.series().name())
+        .addKeyValue("bytes", sizes.bytes())
+        .addKeyValue("sent-bytes", sizes.sentBytes())
         .addKeyValue("took-ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started))
         .log("snapshot archived");
   }
 
-  private SnapshotCopy copy() throws IOException {
-    try (PublishedView view = member.views().acquire()) {
-      return SnapshotCopy.of(view, member.clusterId(), clock.millis(), member.temporary());
+  private void damaged(BackupException fault) {
+    metrics.archiveDamaged();
+    LogLine.warn(LOG)
+        .addKeyValue("name", member.name())
+        .addKeyValue("because", fault.getMessage())
+        .log(
+            "the archive has a damaged file; see what it can restore with `metastore snapshot verify`");
+  }
+
+  @Override
+  public void removeOld(Instant now) {
+    // The retention ends at a snapshot. While none can be written, it must move on all the same.
+    Duration left = retention.minus(alarm.failingFor());
+    try {
+      for (ArchiveSeries one : ArchiveSeries.of(archive, member.clusterId())) {
+        if (one.newestRevision() <= member.views().state().revision()) {
+          int unused = SeriesRetention.removeOld(archive, one, left);
+        }
+      }
+    } catch (BackupException e) {
+      damaged(e);
+    } catch (IOException e) {
+      if (!Thread.currentThread().isInterrupted() && alarm.failingFor().isZero()) {
+        LogLine.warn(LOG)
+            .addKeyValue("name", member.name())
+            .addKeyValue("because", FileErrors.describe(e))
+            .log("old files not removed from the archive; the next snapshot tries again");
+      }
     }
+  }
+
+  @Override
+  public boolean needsRoom() {
+    return alarm.isFailing(ArchiveAlarm.Work.LOG) && member.leads().getAsBoolean();
+  }
+
+  @Override
+  public void failed(IOException cause, Instant nextTry) {
+    alarm.failed(ArchiveAlarm.Work.SNAPSHOT, cause);
   }
 }

@@ -1,8 +1,11 @@
 package io.metastore.raft.archive;
 
+import io.metastore.api.backup.BackupPlan;
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.SeriesWriter;
+import io.metastore.backup.location.Location;
 import io.metastore.core.apply.PublishedViews;
+import io.metastore.core.backup.store.StoreCheckpoints;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.member.MemberTable;
 import io.metastore.core.message.ArchivedEntry;
@@ -14,7 +17,6 @@ import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.apply.Flusher;
 import io.metastore.raft.log.LogReader;
-import io.metastore.raft.options.ArchiveOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -95,17 +97,19 @@ public final class Archiver {
       PublishedViews views,
       BooleanSupplier leads) {}
 
-  private final ArchiveOptions options;
+  private final BackupPlan plan;
   private final Source member;
   private final InstantSource clock;
   private final NodeMetrics metrics;
   private final ArchiveAlarm alarm;
-  private final ArchiveSnapshots snapshots;
+  private final Location archive;
   private final Semaphore wake = new Semaphore(0);
   // The task that copies the log has the permit while it runs.
   private final Semaphore running = new Semaphore(1);
   private volatile boolean closing;
   private volatile long archivedIndex;
+  // The series to which this member has just written a part; otherwise null.
+  private volatile @Nullable ArchiveSeries written;
   // Beginning of the present look, on the clock of System.nanoTime(); null between two looks.
   private volatile @Nullable Long lookSince;
 
@@ -131,25 +135,36 @@ public final class Archiver {
    *
    * @param clock gives the times in the archive
    */
-  public Archiver(ArchiveOptions options, Source member, InstantSource clock, NodeMetrics metrics) {
-    this.options = options;
+  public Archiver(BackupPlan plan, Source member, InstantSource clock, NodeMetrics metrics) {
+    this.plan = plan;
+    archive = Location.of(plan.target());
     this.member = member;
     this.clock = clock;
     this.metrics = metrics;
     alarm = new ArchiveAlarm(member.name(), metrics);
-    snapshots = new ArchiveSnapshots(options, member, clock, metrics, alarm);
+
     // The first look is due at once.
-    partNanos = System.nanoTime() - options.interval().toNanos();
-    standIn = new StandIn(options.interval().multipliedBy(PATIENCE), System.nanoTime());
+    partNanos = System.nanoTime() - plan.logInterval().toNanos();
+    standIn = new StandIn(plan.logInterval().multipliedBy(PATIENCE), System.nanoTime());
   }
 
   /** Starts the threads. */
   public void start(TaskScope scope) {
-    // Platform threads, because calls of the file system may hang.
+    // A platform thread, because calls of the file system may hang.
     scope.forkPlatformRetrying("archive", alarm.watching(ArchiveAlarm.Work.LOG, this::run));
-    var task = alarm.watching(ArchiveAlarm.Work.SNAPSHOT, () -> snapshots.run(this::alarmIfStuck));
-    // This thread has time to notice that the other one hangs.
-    scope.forkPlatformRetrying("archive-snapshots", task);
+    scope.forkEvery("archive-watch", plan.logInterval(), this::alarmIfStuck);
+  }
+
+  /** Returns the layout of the snapshots that belong to this log. */
+  public SnapshotLayout snapshots(StoreCheckpoints checkpoints) {
+    return new ArchiveSnapshots(
+        archive,
+        plan.retention(),
+        member,
+        () -> Optional.ofNullable(written),
+        checkpoints,
+        metrics,
+        alarm);
   }
 
   /**
@@ -180,9 +195,8 @@ public final class Archiver {
   /** Raises the alarm if a call of the file system does not return, as with a lost mount. */
   private void alarmIfStuck() {
     Long since = lookSince;
-    if (since != null && System.nanoTime() - since > PATIENCE * options.interval().toNanos()) {
-      alarm.failed(
-          ArchiveAlarm.Work.LOG, new IOException(options.directory() + " does not answer"));
+    if (since != null && System.nanoTime() - since > PATIENCE * plan.logInterval().toNanos()) {
+      alarm.failed(ArchiveAlarm.Work.LOG, new IOException(archive + " does not answer"));
     }
   }
 
@@ -192,13 +206,13 @@ public final class Archiver {
     boolean deposed = members == null && ledMembers != null;
     if (!Objects.equals(members, ledMembers)) {
       ledMembers = members;
-      partNanos = System.nanoTime() - options.interval().toNanos();
+      partNanos = System.nanoTime() - plan.logInterval().toNanos();
     }
     StoreState state = member.views().state();
     long now = clock.millis();
     times.observe(state.appliedIndex(), now);
     isAwaitingEntry = false;
-    boolean due = last || System.nanoTime() - partNanos >= options.interval().toNanos();
+    boolean due = last || System.nanoTime() - partNanos >= plan.logInterval().toNanos();
     try {
       if (writer == null && !due) {
         // After a failure, and on a member that does not archive.
@@ -211,6 +225,8 @@ public final class Archiver {
         archive(state, now, due);
       } else {
         giveUpPart();
+        // The snapshots are the work of another member now.
+        alarm.succeeded(ArchiveAlarm.Work.SNAPSHOT);
       }
       alarm.succeeded(ArchiveAlarm.Work.LOG);
     } catch (IOException e) {
@@ -238,7 +254,7 @@ public final class Archiver {
       // Or the members of a new cluster that waited long for one another would all begin a series.
       standIn.restart(System.nanoTime());
     } else if (due) {
-      List<ArchiveSeries> known = ArchiveSeries.of(options.directory(), member.clusterId());
+      List<ArchiveSeries> known = ArchiveSeries.of(archive, member.clusterId());
       List<LogPosition> others =
           known.isEmpty() ? List.of() : known.getLast().completeByOthers(member.memberId());
       standsIn = standIn.isNeeded(others, System.nanoTime());
@@ -268,9 +284,7 @@ public final class Archiver {
     }
     if (due || partBytes >= PART_BYTES_MAX) {
       finishPart(open);
-      if (!closing) {
-        snapshots.requestIfDue(open.series());
-      }
+      written = closing ? null : open.series();
     }
   }
 
@@ -316,14 +330,15 @@ public final class Archiver {
 
   private void giveUpPart() {
     SeriesWriter open = writer;
+    written = null;
     writer = null;
     partBytes = 0;
     if (open != null) {
       try {
         open.close();
       } catch (IOException e) {
-        // The next part of this member replaces the file.
-        LOG.debug("unfinished part of the log not removed from the archive", e);
+
+        LOG.debug("unfinished part of the log not closed", e);
       }
     }
   }
@@ -335,11 +350,11 @@ public final class Archiver {
    */
   private @Nullable SeriesWriter open(StoreState state, long now) throws IOException {
     long hash = hash(state.appliedIndex());
-    List<ArchiveSeries> known = ArchiveSeries.of(options.directory(), member.clusterId());
+    List<ArchiveSeries> known = ArchiveSeries.of(archive, member.clusterId());
     for (ArchiveSeries series : known.reversed()) {
       Optional<LogPosition> complete = series.complete();
       if (complete.isPresent() && isOwnHistory(complete.get())) {
-        return new SeriesWriter(series, member.memberId(), complete.get());
+        return new SeriesWriter(series, member.memberId(), complete.get(), member.temporary());
       }
       if (complete.filter(at -> at.getIndex() > state.appliedIndex()).isPresent()
           && !member.leads().getAsBoolean()) {
@@ -353,7 +368,7 @@ public final class Archiver {
     }
     SeriesWriter begun =
         SeriesWriter.begin(
-            options.directory(),
+            archive,
             member.clusterId(),
             member.memberId(),
             LogPosition.newBuilder()
@@ -361,7 +376,8 @@ public final class Archiver {
                 .setHash(hash)
                 .setRevision(state.revision())
                 .setTimeMillis(now)
-                .build());
+                .build(),
+            member.temporary());
     LogLine.at(LOG, known.isEmpty() ? Level.INFO : Level.WARN)
         .addKeyValue("name", member.name())
         .addKeyValue("series", begun.series().name())

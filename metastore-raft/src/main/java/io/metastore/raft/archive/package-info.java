@@ -1,9 +1,10 @@
 /**
- * Archiving by a running member: its log, a little behind the store, and snapshots.
+ * Backups by a running member: snapshots on a schedule, with or without the log between them.
  *
  * <pre>
- *   applied index ─▶ Archiver ─▶ LogReader ─▶ SeriesWriter       one part of the log a minute
- *                        └─────▶ ArchiveSnapshots                one snapshot a day
+ *   Archiver ─▶ LogReader ─▶ SeriesWriter       one part of the log a minute
+ *   ScheduledSnapshots ─┬─▶ ArchiveSnapshots    into the series of that log
+ *                       └─▶ SnapshotFiles       one whole file each
  * </pre>
  *
  * <p>{@link io.metastore.raft.archive.Archiver} reads the log as it is on this member's disk, so a

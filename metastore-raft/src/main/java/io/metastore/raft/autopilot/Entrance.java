@@ -1,6 +1,7 @@
 package io.metastore.raft.autopilot;
 
 import io.metastore.api.AutoCluster;
+import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.message.Enrolment;
 import io.metastore.core.message.InstanceState;
@@ -51,6 +52,7 @@ public final class Entrance {
   private final NodeOptions options;
   private final AutoCluster settings;
   private final LocalPeer stranger;
+  private final @Nullable ArchiveRecovery archive;
   // Random, so that no two clusters or members have one id.
   private final long newId = new SecureRandom().nextLong() | 1;
   // Addresses of the instances that have answered the last survey, or have asked since.
@@ -60,8 +62,11 @@ public final class Entrance {
    * Creates the entrance.
    *
    * @param stranger the instance's end of connections, without ids
+   * @param archive restores a lost cluster; null to found an empty one
    */
-  public Entrance(NodeOptions options, AutoCluster settings, LocalPeer stranger) {
+  public Entrance(
+      NodeOptions options, AutoCluster settings, LocalPeer stranger, @Nullable BackupPlan archive) {
+    this.archive = archive == null ? null : new ArchiveRecovery(options, archive);
     this.options = options;
     this.settings = settings;
     this.stranger = stranger;
@@ -80,6 +85,9 @@ public final class Entrance {
       FormatMigration.run(options);
       QuorumRecovery recovery = new QuorumRecovery(options, settings);
       recovery.undoIfInterrupted();
+      if (archive != null) {
+        archive.undoIfInterrupted();
+      }
       DataDirectory.Identity stored = MemberIdentity.stored(options).orElse(null);
       StartingDirectory.requireUsable(options, stored == null ? founder() : stored);
       InstanceState self = describe(stored);
@@ -93,6 +101,10 @@ public final class Entrance {
         }
       }
       DataDirectory.Identity place = awaitPlace(founding, stored == null ? founder() : stored);
+      if (stored == null && DataDirectory.holdsMember(path)) {
+        // It has restored the archive, and the others may have changed meanwhile.
+        return identity();
+      }
       if (stored != null && !place.equals(stored)) {
         new Copies(options).passOn(stored, place);
         if (StartPolicy.isRestored(self)) {
@@ -165,10 +177,17 @@ public final class Entrance {
         Survey found = survey(founding);
         StartPolicy policy = founding.conclude(found, Duration.ofNanos(System.nanoTime() - began));
         Decision next = decide(policy);
-        if (next.action() == Action.RESUME || next.action() == Action.FOUND) {
-          return own;
-        }
+
         String obstacle = next.reason();
+        if (next.action() == Action.RESUME || next.action() == Action.FOUND) {
+          boolean empty = !DataDirectory.holdsMember(options.member().dataDirectory());
+          Optional<String> refusal =
+              empty && archive != null ? archive.attempt() : Optional.empty();
+          if (refusal.isEmpty()) {
+            return own;
+          }
+          obstacle = refusal.get();
+        }
         if (next.action() == Action.JOIN) {
           // A random one, so that no bad member is in the way.
           List<InstanceState> contacts = policy.contacts();

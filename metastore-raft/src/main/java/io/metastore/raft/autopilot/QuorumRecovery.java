@@ -174,8 +174,7 @@ final class QuorumRecovery {
       // Data from before the last recovery lack the jump of that one.
       int jumps = source.contents().header().getClusterId() == lostCluster ? 1 : 2;
       MemberRestore.Restored restored =
-          new MemberRestore(
-                  member.name(), directory, options.engine(), cluster, member.log().directory())
+          MemberRestore.of(options, cluster)
               .runAsSuccessor(source.contents(), jumps * REVISION_BUMP, lostCluster);
       LogLine.warn(LOG)
           .addKeyValue("name", member.name())

@@ -7,12 +7,18 @@ import io.metastore.backup.BackupSource;
 import io.metastore.backup.ContentHash;
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.RestorePoint;
+import io.metastore.backup.file.BackupFile;
 import io.metastore.core.backup.store.ArchivedStore;
+import io.metastore.core.backup.store.StoreSource;
 import io.metastore.core.backup.store.StoreWriter;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.Member;
+import io.metastore.core.message.VersionRecord;
+import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.version.ClusterVersion;
+import io.metastore.raft.InstalledEngines;
 import io.metastore.raft.directory.ClusterNote;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.MemberIds;
@@ -21,6 +27,8 @@ import io.metastore.raft.join.MemberIdentity;
 import io.metastore.raft.options.ClusterOptions;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.FileErrors;
+import io.metastore.raft.options.MemberOptions;
+import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.RaftLogOptions;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.offline.FoundingLog;
@@ -31,6 +39,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Restore of one member of a new cluster from a backup.
@@ -39,18 +48,31 @@ import java.util.Optional;
  * @param dataDirectory directory to fill; absent, or without a member's data
  * @param cluster the new cluster; the options must have been checked
  * @param logDirectory directory for the Raft log; empty for a folder of the data directory
+ * @param installed finds the engine that reads the checkpoint of another engine
  */
 public record MemberRestore(
     String name,
     Path dataDirectory,
     EngineOptions engine,
     ClusterOptions cluster,
-    Optional<Path> logDirectory) {
+    Optional<Path> logDirectory,
+    Supplier<InstalledEngines> installed) {
+  /** Creates the restore of a starting member. */
+  public static MemberRestore of(NodeOptions options, ClusterOptions cluster) {
+    MemberOptions member = options.member();
+    return new MemberRestore(
+        member.name(),
+        member.dataDirectory(),
+        options.engine(),
+        cluster,
+        member.log().directory(),
+        InstalledEngines::find);
+  }
 
   /** Creates a restore with the Raft log in the data directory. */
   public MemberRestore(
       String name, Path dataDirectory, EngineOptions engine, ClusterOptions cluster) {
-    this(name, dataDirectory, engine, cluster, Optional.empty());
+    this(name, dataDirectory, engine, cluster, Optional.empty(), InstalledEngines::find);
   }
 
   /**
@@ -67,8 +89,8 @@ public record MemberRestore(
     }
   }
 
-  /** New store, and the member that it belongs to. */
-  private record Filled(DataDirectory.Identity identity, StoreState state) {}
+  /** New store, and a hash that is the same for all members that restore the same contents. */
+  private record Filled(BackupHeader header, StoreState state, long hash) {}
 
   /** Callback that writes the restored store. */
   @FunctionalInterface
@@ -86,7 +108,26 @@ public record MemberRestore(
    * @throws BackupException if the backup is damaged
    */
   public Restored run(BackupSource backup, long bump) throws StartException, BackupException {
-    return run(directory -> fill(directory, backup, header(backup.header(), bump)));
+    BackupHeader header = header(backup.header(), bump, version(backup.header()));
+    if (!(backup instanceof BackupFile file && file.isCheckpoint())) {
+      return run(directory -> copy(directory, backup, header));
+    }
+    return run(
+        directory -> {
+          try (LoadedStore loaded = new LoadedStore(directory.temporary(), installed, engine)) {
+            try (PublishedView view = StoreMeta.publish(loaded.load(file))) {
+              if (view.state().isPartial()) {
+                throw new BackupException(
+                    "the backup has only a part of the data of a migration; use a later one");
+              }
+              if (!loaded.canBecome(file.header())) {
+                return ofCheckpoint(
+                    header, copy(directory, new StoreSource(view, 0), header).state());
+              }
+            }
+            return ofCheckpoint(header, loaded.moveTo(directory.store(), header));
+          }
+        });
   }
 
   /**
@@ -98,17 +139,17 @@ public record MemberRestore(
   public Restored runAsSuccessor(BackupSource backup, long bump, long lostCluster)
       throws StartException, BackupException {
     BackupHeader header =
-        header(backup.header(), bump).toBuilder()
+        header(backup.header(), bump, backup.header().getVersion()).toBuilder()
             .addAllRemovedMembers(backup.header().getRemovedMembersList())
             .addRemovedMembers(backup.header().getClusterId())
             .addRemovedMembers(lostCluster)
             .build();
-    return run(directory -> fill(directory, backup, header));
+    return run(directory -> copy(directory, backup, header));
   }
 
   /**
    * Fills the data directory with the contents that a cluster had at one point of an archive. This
-   * needs twice the room of the store for some time.
+   * may need twice the room of the store for some time.
    *
    * @param point must be within the series' coverage
    * @param bump as for a backup
@@ -119,19 +160,37 @@ public record MemberRestore(
       throws StartException, BackupException {
     return run(
         directory -> {
-          // A store of its own, because the members in it are those of the old cluster.
-          try (StorageEngine old = engine.open(Files.createDirectory(directory.temporary()));
-              ArchivedStore archived = ArchivedStore.open(series, point, old)) {
-            BackupSource contents = archived.contents();
-            return fill(directory, contents, header(contents.header(), bump));
+          try (LoadedStore loaded = new LoadedStore(directory.temporary(), installed, engine)) {
+            BackupHeader header;
+            try (ArchivedStore archived =
+                ArchivedStore.<StartException>open(series, point, loaded::load)) {
+              BackupSource contents = archived.contents();
+              header = header(contents.header(), bump, version(contents.header()));
+              if (!loaded.canBecome(contents.header())) {
+                Filled copied = copy(directory, contents, header);
+                return loaded.isCheckpoint() ? ofCheckpoint(header, copied.state()) : copied;
+              }
+            }
+            return ofCheckpoint(header, loaded.moveTo(directory.store(), header));
           }
         });
+  }
+
+  /**
+   * The records of a checkpoint need not be read. The old cluster, the position in its log and the
+   * time of the newest revision stand for them.
+   */
+  private static Filled ofCheckpoint(BackupHeader header, StoreState state) {
+    var place = header.toBuilder().clearMembers().clearEngine().clearFiles().clearTimeMillis();
+    return new Filled(header, state, ContentHash.of(place.build().toByteArray()));
   }
 
   private Restored run(Filling filling) throws StartException, BackupException {
     try (RestoredDirectory directory = RestoredDirectory.begin(dataDirectory)) {
       Filled filled = filling.fill(directory);
-      directory.complete(filled.identity());
+      directory.complete(
+          found(directory, filled),
+          ClusterVersion.of(filled.header().getVersion().getNumber()).orElseThrow());
       return Restored.of(filled.state());
     } catch (BackupException e) {
       throw e;
@@ -143,25 +202,27 @@ public record MemberRestore(
     }
   }
 
-  private Filled fill(RestoredDirectory directory, BackupSource backup, BackupHeader header)
+  private Filled copy(RestoredDirectory directory, BackupSource backup, BackupHeader header)
       throws IOException, StartException {
-    Path store = Files.createDirectory(directory.store());
+    try (StorageEngine opened = engine.open(Files.createDirectory(directory.store()));
+        StoreWriter writer = new StoreWriter(opened, header)) {
+      ContentHash hash = new ContentHash(header, writer);
+      backup.copyTo(hash);
+      return new Filled(header, writer.finish(), hash.value());
+    }
+  }
+
+  /** Creates the log of the new member, and returns its identity. */
+  private DataDirectory.Identity found(RestoredDirectory directory, Filled filled)
+      throws IOException, StartException {
     DataDirectory.Identity founder =
         MemberIdentity.ofNewCluster(name, engine.provider().name(), cluster);
-    StoreWriter.requireSupported(backup.header());
-    ContentHash hash;
-    StoreState state;
-    try (StorageEngine opened = engine.open(store);
-        StoreWriter writer = new StoreWriter(opened, header)) {
-      hash = new ContentHash(header, writer);
-      backup.copyTo(hash);
-      state = writer.finish();
-    }
+    StoreState state = filled.state();
     DataDirectory.Identity identity =
         new DataDirectory.Identity(
             MemberIds.restoredClusterId(
                 founder.founders().keySet(),
-                hash.value(),
+                filled.hash(),
                 state.appliedIndex(),
                 state.appliedTerm()),
             founder.memberId(),
@@ -174,15 +235,25 @@ public record MemberRestore(
         identity,
         state);
     // Instances that restore one backup each must agree on a founder. A recovery has only one.
-    if (identity.founders().size() == 1 && header.getRemovedMembersCount() == 0) {
+    if (identity.founders().size() == 1 && filled.header().getRemovedMembersCount() == 0) {
       ClusterNote.RESTORED.write(
-          dataDirectory, identity.clusterId(), Long.toHexString(hash.value()));
+          dataDirectory, identity.clusterId(), Long.toHexString(filled.hash()));
     }
-    return new Filled(identity, state);
+    return identity;
+  }
+
+  /**
+   * Returns the version of a restored cluster. A restore during an upgrade from version 5 or later
+   * does not finalize it.
+   */
+  private static VersionRecord version(BackupHeader backup) {
+    return backup.getVersion().getNumber() >= ClusterVersion.V5.number()
+        ? backup.getVersion()
+        : ClusterVersion.NEWEST.record();
   }
 
   /** Returns the state of the new store: that of the backup, in a cluster of the founders. */
-  private BackupHeader header(BackupHeader backup, long bump) {
+  private BackupHeader header(BackupHeader backup, long bump, VersionRecord version) {
     long revision = backup.getRevision() + bump;
     return backup.toBuilder()
         .setRevision(revision)
@@ -190,7 +261,7 @@ public record MemberRestore(
         // The position of a store that was never in a log is that of the log's first entry.
         .setAppliedIndex(Math.max(1, backup.getAppliedIndex()))
         .setAppliedTerm(Math.max(1, backup.getAppliedTerm()))
-        .setVersion(ClusterVersion.NEWEST.record())
+        .setVersion(version)
         .clearMembers()
         .addAllMembers(founders())
         // Founders with the URLs and the token of a removed member have its id.

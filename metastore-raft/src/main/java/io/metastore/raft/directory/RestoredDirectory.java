@@ -35,7 +35,7 @@ public final class RestoredDirectory implements AutoCloseable {
   }
 
   /** Returns true if a restore into a directory was interrupted, or is running. */
-  static boolean isUnfinished(Path path) {
+  public static boolean isUnfinished(Path path) {
     return Files.exists(path.resolve(MARKER));
   }
 
@@ -122,15 +122,13 @@ public final class RestoredDirectory implements AutoCloseable {
    *
    * @throws IOException if that fails; the directory then belongs to nobody
    */
-  public void complete(DataDirectory.Identity identity) throws IOException {
+  public void complete(DataDirectory.Identity identity, ClusterVersion version) throws IOException {
     if (Files.exists(temporary())) {
       FileTrees.delete(temporary());
     }
     if (created) {
       DurableFiles.syncName(path);
     }
-    // A restored cluster has the newest version, which earlier releases must not start on.
-    ClusterVersion version = ClusterVersion.NEWEST;
     new IdentityFile(identity, version.directoryFormat(), version.release())
         .write(path.resolve(DataDirectory.IDENTITY_FILE));
     complete = true;

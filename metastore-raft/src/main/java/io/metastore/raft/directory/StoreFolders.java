@@ -1,6 +1,7 @@
 package io.metastore.raft.directory;
 
 import io.metastore.api.file.FileTrees;
+import io.metastore.core.backup.store.StoreCheckpoints;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.file.SealedFile;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
  *   store/, store-2/, ...   stores; the file "current-store" names the one in use
  *   snapshots/1/, ...       snapshots that other members fetch
  *   incoming/               snapshot that this member fetches
+ *   backup-checkpoint-1/    checkpoint that a backup copies
  * </pre>
  *
  * <p>A store that was restored from a snapshot becomes the current one when the file names it, so a
@@ -30,7 +32,15 @@ public final class StoreFolders {
   private static final String INCOMING = "incoming";
   // Longer numbers are dates in the names of an operator's copies.
   private static final Pattern OURS =
-      Pattern.compile(FIRST + "(-\\d{1,5})?|" + CURRENT_FILE + "|" + INCOMING);
+      Pattern.compile(
+          FIRST
+              + "(-\\d{1,5})?|"
+              + CURRENT_FILE
+              + "|"
+              + INCOMING
+              + "|"
+              + StoreCheckpoints.FOLDER
+              + "\\d+(\\.tmp)?");
   private static final Pattern SNAPSHOT = Pattern.compile("\\d{1,5}");
 
   private final Path directory;

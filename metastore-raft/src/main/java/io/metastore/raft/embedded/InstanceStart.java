@@ -1,11 +1,13 @@
 package io.metastore.raft.embedded;
 
 import io.metastore.api.AutoCluster;
+import io.metastore.api.backup.BackupPlan;
 import io.metastore.core.task.Failures;
 import io.metastore.raft.Node;
 import io.metastore.raft.options.MisplacedException;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -15,11 +17,11 @@ final class InstanceStart {
   private InstanceStart() {}
 
   /** Leaves nothing running if it fails. */
-  static Node run(NodeOptions options, AutoCluster settings)
+  static Node run(NodeOptions options, AutoCluster settings, List<BackupPlan> backups)
       throws StartException, InterruptedException {
     long began = System.nanoTime();
     while (true) {
-      Node node = Node.startInstance(options, settings);
+      Node node = Node.startWith(options, settings, backups);
       boolean ready = false;
       try {
         long left = settings.startTimeout().toNanos() - (System.nanoTime() - began);

@@ -180,7 +180,9 @@ public final class NodeProvider implements EmbeddedProvider {
             given.serverVersion(),
             monitor.receiver());
     Node node =
-        automatic.isPresent() ? InstanceStart.run(ofNode, automatic.get()) : Node.start(ofNode);
+        automatic.isPresent()
+            ? InstanceStart.run(ofNode, automatic.get(), setup.backups())
+            : Node.startWith(ofNode, null, setup.backups());
     try {
       monitor.observe(node, ofNode.maintenance().quotaBytes());
       setup.finalizeUpgradesAfter().ifPresent(node::finalizeUpgradesAfter);

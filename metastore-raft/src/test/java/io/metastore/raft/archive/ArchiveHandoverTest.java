@@ -3,8 +3,10 @@ package io.metastore.raft.archive;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
+import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.backup.archive.ArchiveSeries;
+import io.metastore.backup.location.Location;
 import io.metastore.core.apply.Commit;
 import io.metastore.core.apply.EntryCodec;
 import io.metastore.core.apply.LocalProposals;
@@ -17,7 +19,6 @@ import io.metastore.core.message.PutRequest;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.Nodes;
 import io.metastore.raft.log.LogReader;
-import io.metastore.raft.options.ArchiveOptions;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.testkit.Await;
 import java.io.IOException;
@@ -87,7 +88,7 @@ final class ArchiveHandoverTest {
         };
     Archiver archiver =
         new Archiver(
-            new ArchiveOptions(archive, DAY, DAY, DAY),
+            BackupPlan.archive(archive.toUri()).withLogInterval(DAY),
             new Archiver.Source("n" + first, 1, first, temp, log, store, leads::get),
             InstantSource.system(),
             NodeMetrics.NONE);
@@ -107,7 +108,7 @@ final class ArchiveHandoverTest {
     Await.until("the successor sees a gap", () -> entryMissed);
     oldLeads.set(false);
     awaitArchived(successor, 3);
-    assertEquals(1, ArchiveSeries.in(archive).size());
+    assertEquals(1, ArchiveSeries.in(Location.of(archive)).size());
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.core.apply.LocalProposals;
 import io.metastore.core.apply.StateMachine;
@@ -14,7 +15,6 @@ import io.metastore.core.task.TaskScope;
 import io.metastore.raft.Figures;
 import io.metastore.raft.Nodes;
 import io.metastore.raft.log.LogReader;
-import io.metastore.raft.options.ArchiveOptions;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.testkit.Await;
 import java.io.IOException;
@@ -102,7 +102,7 @@ class ArchiverPartsTest {
         TaskScope scope = TaskScope.open("test")) {
       Duration interval = Duration.ofMillis(10);
       new Archiver(
-              new ArchiveOptions(temp, Duration.ZERO, interval, Duration.ofDays(1)),
+              BackupPlan.archive(temp.toUri()).withLogInterval(interval),
               new Archiver.Source("n1", 1, 1, temp, new HangingLog(answers), store, () -> true),
               InstantSource.system(),
               figures)

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.core.version.ClusterVersion;
 import io.metastore.raft.options.RaftLogOptions;
 import io.metastore.raft.options.StartException;
 import java.io.IOException;
@@ -126,7 +127,7 @@ final class MemberFilesTest {
     assertEquals(before, tree(temp));
 
     try (RestoredDirectory directory = RestoredDirectory.begin(temp)) {
-      directory.complete(OWN);
+      directory.complete(OWN, ClusterVersion.NEWEST);
     }
     assertTrue(DataDirectory.holdsMember(temp));
     assertTrue(tree(temp).containsAll(before), stray);

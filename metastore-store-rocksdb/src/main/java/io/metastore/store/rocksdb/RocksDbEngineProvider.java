@@ -25,6 +25,11 @@ public final class RocksDbEngineProvider implements StorageEngineProvider {
   }
 
   @Override
+  public boolean hasCheapCheckpoints() {
+    return true;
+  }
+
+  @Override
   public void restore(Path checkpoint, Path directory) {
     SecondRocksDb.checkJars();
     CheckpointRestorer.restore(checkpoint, directory);

@@ -1,13 +1,13 @@
 package io.metastore.backup.archive;
 
+import io.metastore.api.backup.BackupTarget;
 import io.metastore.backup.BackupException;
+import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.file.LogPiece;
+import io.metastore.backup.location.Location;
 import io.metastore.core.message.LogPosition;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  *
  * @param name name of the folder. Names are in the order of the times at which the series began
  */
-public record ArchiveSeries(Path folder, String name, long clusterId) {
+public record ArchiveSeries(Location folder, String name, long clusterId) {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'").withZone(ZoneOffset.UTC);
 
@@ -53,54 +53,43 @@ public record ArchiveSeries(Path folder, String name, long clusterId) {
   }
 
   /** Returns the series in an archive, or the one that is the given folder. The newest is last. */
-  public static List<ArchiveSeries> in(Path archive) throws IOException {
+  public static List<ArchiveSeries> in(Location archive) throws IOException {
     Optional<ArchiveSeries> one = of(archive);
-    if (one.isPresent()) {
+    if (one.isPresent() && !archive.list().isEmpty()) {
       return List.of(one.get());
     }
     List<ArchiveSeries> found = new ArrayList<>();
-    for (Path path : SeriesFiles.paths(archive)) {
-      of(path).ifPresent(found::add);
+    for (BackupTarget.Entry entry : archive.list()) {
+      if (entry.isFolder()) {
+        of(archive.resolve(entry.name())).ifPresent(found::add);
+      }
     }
-    found.sort(Comparator.comparing(ArchiveSeries::name));
     return found;
   }
 
   /** Returns the series of one cluster in an archive. The newest is last. */
-  public static List<ArchiveSeries> of(Path archive, long clusterId) throws IOException {
+  public static List<ArchiveSeries> of(Location archive, long clusterId) throws IOException {
     return in(archive).stream().filter(series -> series.clusterId() == clusterId).toList();
   }
 
-  private static Optional<ArchiveSeries> of(Path folder) {
-    String name = String.valueOf(folder.toAbsolutePath().normalize().getFileName());
+  private static Optional<ArchiveSeries> of(Location folder) {
+    String name = folder.name();
     Matcher matcher = NAME.matcher(name);
-    return matcher.matches() && Files.isDirectory(folder)
+    return matcher.matches()
         ? Optional.of(new ArchiveSeries(folder, name, Long.parseUnsignedLong(matcher.group(1), 16)))
         : Optional.empty();
   }
 
-  /** Creates an empty series. The archive must exist: it may be a mount point without a mount. */
-  public static ArchiveSeries begin(Path archive, long clusterId, long member, Instant now)
-      throws IOException {
+  /** Names a new series, which exists when it has a file. */
+  public static ArchiveSeries begin(Location archive, long clusterId, long member, Instant now) {
     String name =
         TIME.format(now) + "-" + SeriesFiles.suffix(clusterId) + "-" + SeriesFiles.suffix(member);
-    return new ArchiveSeries(Files.createDirectory(archive.resolve(name)), name, clusterId);
+    return new ArchiveSeries(archive.resolve(name), name, clusterId);
   }
 
-  /**
-   * Adds a snapshot, durably.
-   *
-   * @param backup a file in MetaStore's format; stays open
-   * @param index last entry that the snapshot contains
-   * @param member id of the writer
-   */
-  public void addSnapshot(InputStream backup, long index, long member) throws IOException {
-    // One name for all unfinished ones of a member, so that the next one replaces a killed one's.
-    String unfinished = "snapshot-" + SeriesFiles.suffix(member);
-    try (PartFile saved = new PartFile(folder, unfinished)) {
-      long unused = backup.transferTo(saved.stream());
-      saved.complete(SeriesFiles.snapshot(index, member));
-    }
+  /** Returns the time at which the series began. */
+  public Instant begun() {
+    return TIME.parse(name.substring(0, name.indexOf('-')), Instant::from);
   }
 
   /** Lists the files that the series has now. */
@@ -143,9 +132,9 @@ public record ArchiveSeries(Path folder, String name, long clusterId) {
     return manifests(files.manifests()).stream().max(LATER);
   }
 
-  static List<LogPosition> manifests(List<Path> manifests) throws IOException {
+  static List<LogPosition> manifests(List<Location> manifests) throws IOException {
     List<LogPosition> ends = new ArrayList<>();
-    for (Path manifest : manifests) {
+    for (Location manifest : manifests) {
       try {
         ends.add(LogPiece.read(manifest, entry -> {}).end());
       } catch (BackupException e) {
@@ -164,7 +153,7 @@ public record ArchiveSeries(Path folder, String name, long clusterId) {
   public List<LogPosition> completeByOthers(long member) throws IOException {
     return manifests(
         files().manifests().stream()
-            .filter(path -> !path.endsWith(SeriesFiles.manifest(member)))
+            .filter(path -> !path.name().equals(SeriesFiles.manifest(member)))
             .toList());
   }
 
@@ -177,10 +166,14 @@ public record ArchiveSeries(Path folder, String name, long clusterId) {
    * that can be used.
    */
   public Optional<Long> newestSnapshotMillis() throws IOException {
-    List<LogPosition> snapshots = files().places();
-    return snapshots.isEmpty()
-        ? Optional.empty()
-        : Optional.of(snapshots.getLast().getTimeMillis());
+    SeriesFiles files = files();
+    for (SeriesFiles.Snapshot snapshot : files.snapshots().reversed()) {
+      Optional<BackupFile> usable = snapshot.open().filter(files::hasFilesOf);
+      if (usable.isPresent()) {
+        return Optional.of(usable.get().header().getTimeMillis());
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns what can be restored, by the manifests; empty if there is no snapshot yet. */

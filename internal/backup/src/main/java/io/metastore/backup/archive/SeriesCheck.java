@@ -3,9 +3,9 @@ package io.metastore.backup.archive;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.archive.ArchiveSeries.Coverage;
 import io.metastore.backup.file.LogPiece;
+import io.metastore.backup.location.Location;
 import io.metastore.core.message.LogPosition;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -44,7 +44,8 @@ public record SeriesCheck(List<Coverage> intervals, List<String> faults) {
       }
     }
     List<SeriesFiles.Piece> intact = files.pieces().stream().filter(ends::containsKey).toList();
-    SeriesFiles readable = new SeriesFiles(files.snapshots(), intact, files.manifests());
+    SeriesFiles readable =
+        new SeriesFiles(files.snapshots(), intact, files.manifests(), files.entries());
     List<Coverage> intervals = new ArrayList<>();
     for (SeriesFiles.Snapshot snapshot : files.snapshots()) {
       try {
@@ -66,7 +67,7 @@ public record SeriesCheck(List<Coverage> intervals, List<String> faults) {
   private static List<String> manifestFaults(ArchiveSeries series, SeriesFiles files)
       throws IOException {
     List<String> faults = new ArrayList<>();
-    for (Path manifest : files.manifests()) {
+    for (Location manifest : files.manifests()) {
       try {
         var unused = LogPiece.read(manifest, entry -> {});
       } catch (BackupException e) {

@@ -1,70 +1,65 @@
 package io.metastore.backup.archive;
 
+import io.metastore.api.backup.BackupTarget;
 import io.metastore.backup.BackupException;
-import io.metastore.backup.BackupSink;
 import io.metastore.backup.file.BackupFile;
+import io.metastore.backup.file.FileContents;
+import io.metastore.backup.location.Location;
 import io.metastore.core.message.BackupHeader;
-import io.metastore.core.message.BackupLease;
-import io.metastore.core.message.BackupVersion;
 import io.metastore.core.message.LogPosition;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Names of the files in a series at one moment.
  *
  * @param snapshots the oldest first
  * @param pieces parts of the log, by their first entries
+ * @param entries all files, by their names
  */
-public record SeriesFiles(List<Snapshot> snapshots, List<Piece> pieces, List<Path> manifests) {
+public record SeriesFiles(
+    List<Snapshot> snapshots,
+    List<Piece> pieces,
+    List<Location> manifests,
+    Map<String, BackupTarget.Entry> entries) {
   private static final Pattern SNAPSHOT = Pattern.compile("snapshot-(0\\d{18})-[0-9a-f]{16}");
   private static final Pattern PIECE = Pattern.compile("log-(0\\d{18})-(0\\d{18})-[0-9a-f]{16}");
   private static final Pattern MANIFEST = Pattern.compile("manifest-[0-9a-f]{16}");
 
   /** Snapshot of the store after an entry. */
-  public record Snapshot(long index, Path path) {
-    private static final BackupSink NOWHERE =
-        new BackupSink() {
-          @Override
-          public void lease(BackupLease lease) {}
-
-          @Override
-          public void version(BackupVersion version) {}
-        };
-
-    /** Returns the place of the store; empty if the beginning of the file is damaged. */
-    public Optional<LogPosition> place() throws IOException {
+  public record Snapshot(long index, Location path) {
+    /** Opens the file; empty if its beginning is damaged, or it has just been removed. */
+    Optional<BackupFile> open() throws IOException {
       try {
-        return Optional.of(SeriesFiles.place(BackupFile.open(path)));
-      } catch (BackupException e) {
+        return Optional.of(BackupFile.open(path));
+      } catch (BackupException | NoSuchFileException e) {
         // A check of the archive reports it, and another snapshot is made in time.
         return Optional.empty();
       }
     }
 
     /**
-     * Reads the file to its end.
+     * Reads the snapshot to its end.
      *
      * @throws BackupException if it is damaged
      */
     public BackupFile intact() throws IOException {
       BackupFile file = BackupFile.open(path);
-      file.copyTo(NOWHERE);
+      file.verify();
       return file;
     }
   }
 
   /** Part of the log. */
-  public record Piece(long first, long last, Path path) {}
+  public record Piece(long first, long last, Location path) {}
 
   static String snapshot(long index, long member) {
     return "snapshot-%019d-%s".formatted(index, suffix(member));
@@ -83,12 +78,15 @@ public record SeriesFiles(List<Snapshot> snapshots, List<Piece> pieces, List<Pat
     return "%016x".formatted(member);
   }
 
-  static SeriesFiles list(Path folder) throws IOException {
+  static SeriesFiles list(Location folder) throws IOException {
     List<Snapshot> snapshots = new ArrayList<>();
     List<Piece> pieces = new ArrayList<>();
-    List<Path> manifests = new ArrayList<>();
-    for (Path path : paths(folder)) {
-      String name = path.getFileName().toString();
+    List<Location> manifests = new ArrayList<>();
+    Map<String, BackupTarget.Entry> entries = new LinkedHashMap<>();
+    for (BackupTarget.Entry entry : folder.list()) {
+      String name = entry.name();
+      Location path = folder.resolve(name);
+      entries.put(name, entry);
       Matcher snapshot = SNAPSHOT.matcher(name);
       Matcher piece = PIECE.matcher(name);
       if (snapshot.matches()) {
@@ -101,20 +99,11 @@ public record SeriesFiles(List<Snapshot> snapshots, List<Piece> pieces, List<Pat
     }
     snapshots.sort(Comparator.comparingLong(Snapshot::index));
     pieces.sort(Comparator.comparingLong(Piece::first));
-    return new SeriesFiles(snapshots, pieces, manifests);
-  }
-
-  /** Returns all files of a folder, sorted. */
-  public static List<Path> paths(Path folder) throws IOException {
-    try (Stream<Path> paths = Files.list(folder)) {
-      return paths.sorted().toList();
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
-    }
+    return new SeriesFiles(snapshots, pieces, manifests, entries);
   }
 
   /** Returns the place of the store in a snapshot. */
-  static LogPosition place(BackupFile snapshot) {
+  public static LogPosition place(BackupFile snapshot) {
     BackupHeader header = snapshot.header();
     return LogPosition.newBuilder()
         .setIndex(header.getAppliedIndex())
@@ -127,15 +116,25 @@ public record SeriesFiles(List<Snapshot> snapshots, List<Piece> pieces, List<Pat
   public List<LogPosition> places() throws IOException {
     List<LogPosition> places = new ArrayList<>();
     for (Snapshot snapshot : snapshots) {
-      snapshot.place().ifPresent(places::add);
+      snapshot.open().map(SeriesFiles::place).ifPresent(places::add);
     }
     return places;
+  }
+
+  /** Returns true if the series has all files that a snapshot lists. */
+  boolean hasFilesOf(BackupFile snapshot) {
+    return snapshot.header().getFilesList().stream()
+        .map(FileContents::sharedName)
+        .allMatch(entries::containsKey);
   }
 
   /** Returns the same files except for one part of the log. */
   public SeriesFiles without(Piece piece) {
     return new SeriesFiles(
-        snapshots, pieces.stream().filter(other -> !other.equals(piece)).toList(), manifests);
+        snapshots,
+        pieces.stream().filter(other -> !other.equals(piece)).toList(),
+        manifests,
+        entries);
   }
 
   /**

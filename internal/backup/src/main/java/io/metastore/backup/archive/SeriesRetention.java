@@ -1,14 +1,15 @@
 package io.metastore.backup.archive;
 
+import io.metastore.backup.location.Location;
 import io.metastore.core.message.LogPosition;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Removal of old files from an archive. Stateless. */
@@ -28,9 +29,10 @@ public final class SeriesRetention {
    * it is old too.
    *
    * @param current the series that is being written
+   * @param retention may be negative, which moves its end towards the present
    * @return the number of removed files
    */
-  public static int removeOld(Path archive, ArchiveSeries current, Duration retention)
+  public static int removeOld(Location archive, ArchiveSeries current, Duration retention)
       throws IOException {
     SeriesFiles files = current.files();
     List<LogPosition> snapshots = files.places();
@@ -46,14 +48,23 @@ public final class SeriesRetention {
         shorten(files, base)
             + remove(oldManifests(files, base))
             + remove(abandoned(current, files));
+    if (files.snapshots().getFirst().index() < base) {
+      removed += SeriesSnapshots.removeUnused(current, Set.of());
+    }
     for (ArchiveSeries series : ArchiveSeries.of(archive, current.clusterId())) {
       if (!series.equals(current)
           && series.complete().filter(end -> end.getTimeMillis() < kept).isPresent()
           && series.newestRevision() <= newest.getRevision()) {
         requireIntact(files, newest.getIndex());
-        List<Path> all = SeriesFiles.paths(series.folder());
-        removed += remove(all);
-        Files.deleteIfExists(series.folder());
+        SeriesFiles old = series.files();
+        // The manifests go last, because they say that the rest of the series is old.
+        removed +=
+            remove(
+                old.entries().keySet().stream()
+                    .map(series.folder()::resolve)
+                    .sorted(Comparator.comparing(old.manifests()::contains))
+                    .toList());
+        series.folder().delete();
       }
     }
     return removed;
@@ -74,7 +85,7 @@ public final class SeriesRetention {
   }
 
   private static int shorten(SeriesFiles files, long kept) throws IOException {
-    List<Path> old =
+    List<Location> old =
         Stream.concat(
                 files.snapshots().stream()
                     .filter(snapshot -> snapshot.index() < kept)
@@ -90,10 +101,10 @@ public final class SeriesRetention {
   }
 
   /** Returns the manifests that promise only removed parts. Each deployment leaves some. */
-  private static List<Path> oldManifests(SeriesFiles files, long kept) throws IOException {
-    List<Path> old = new ArrayList<>();
+  private static List<Location> oldManifests(SeriesFiles files, long kept) throws IOException {
+    List<Location> old = new ArrayList<>();
     boolean superseded = false;
-    for (Path manifest : files.manifests()) {
+    for (Location manifest : files.manifests()) {
       for (LogPosition end : ArchiveSeries.manifests(List.of(manifest))) {
         if (end.getIndex() < kept) {
           old.add(manifest);
@@ -106,21 +117,16 @@ public final class SeriesRetention {
   }
 
   /** Returns the unfinished files of members that were killed, and have not come back. */
-  private static List<Path> abandoned(ArchiveSeries series, SeriesFiles files) throws IOException {
-    // By the clock of the file system, which may differ from this member's.
-    Instant newest = Files.getLastModifiedTime(files.snapshots().getLast().path()).toInstant();
-    List<Path> found = new ArrayList<>();
-    for (Path path : SeriesFiles.paths(series.folder())) {
-      try {
-        if (path.toString().endsWith(PartFile.SUFFIX)
-            && Files.getLastModifiedTime(path).toInstant().plus(ABANDONED_AFTER).isBefore(newest)) {
-          found.add(path);
-        }
-      } catch (NoSuchFileException e) {
-        // Its writer has just completed it.
-      }
-    }
-    return found;
+  private static List<Location> abandoned(ArchiveSeries series, SeriesFiles files) {
+    // By the clock of the target, which may differ from this member's.
+    Instant newest =
+        Objects.requireNonNull(files.entries().get(files.snapshots().getLast().path().name()))
+            .modified();
+    return files.entries().values().stream()
+        .filter(file -> file.name().endsWith(Location.UNFINISHED))
+        .filter(file -> file.modified().plus(ABANDONED_AFTER).isBefore(newest))
+        .map(file -> series.folder().resolve(file.name()))
+        .toList();
   }
 
   /** Checks a snapshot before older files go, because a mount may have kept half of a file. */
@@ -132,9 +138,9 @@ public final class SeriesRetention {
     }
   }
 
-  private static int remove(List<Path> files) throws IOException {
-    for (Path file : files) {
-      Files.deleteIfExists(file);
+  private static int remove(List<Location> files) throws IOException {
+    for (Location file : files) {
+      file.delete();
     }
     return files.size();
   }

@@ -1,15 +1,20 @@
 package io.metastore.backup.archive;
 
 import com.google.protobuf.ByteString;
+import io.metastore.api.backup.BackupTarget;
+import io.metastore.api.file.PrivateFiles;
 import io.metastore.backup.ContentHash;
 import io.metastore.backup.file.LogPiece;
+import io.metastore.backup.location.Location;
 import io.metastore.core.message.ArchivedEntry;
 import io.metastore.core.message.LogPieceHeader;
 import io.metastore.core.message.LogPosition;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -23,9 +28,10 @@ public final class SeriesWriter implements Closeable {
   /** Largest difference between two clocks that both count as right. */
   private static final long SKEW_MILLIS_MAX = 60_000;
 
-  /** Part of the log that is being written. */
-  private record OpenPiece(PartFile file, LogPiece.Writer entries) {}
+  /** Part of the log that is being written. It is collected locally, because its end names it. */
+  private record OpenPiece(FileChannel file, LogPiece.Writer entries) {}
 
+  private final Path temporary;
   private final ArchiveSeries series;
   private final long member;
   private LogPosition complete;
@@ -36,8 +42,10 @@ public final class SeriesWriter implements Closeable {
    * Continues a series.
    *
    * @param complete the place up to which the series has the log
+   * @param temporary local folder for the unfinished part
    */
-  public SeriesWriter(ArchiveSeries series, long member, LogPosition complete) {
+  public SeriesWriter(ArchiveSeries series, long member, LogPosition complete, Path temporary) {
+    this.temporary = temporary;
     this.series = series;
     this.member = member;
     this.complete = complete;
@@ -48,16 +56,21 @@ public final class SeriesWriter implements Closeable {
    *
    * @param start the place after which the series has the log
    */
-  public static SeriesWriter begin(Path archive, long clusterId, long member, LogPosition start)
+  public static SeriesWriter begin(
+      Location archive, long clusterId, long member, LogPosition start, Path temporary)
       throws IOException {
     ArchiveSeries series =
         ArchiveSeries.begin(
             archive, clusterId, member, Instant.ofEpochMilli(start.getTimeMillis()));
     try {
       writeManifest(series, member, start);
-      return new SeriesWriter(series, member, start);
+      return new SeriesWriter(series, member, start, temporary);
     } catch (IOException e) {
-      Files.deleteIfExists(series.folder());
+      try {
+        series.folder().delete();
+      } catch (IOException second) {
+        e.addSuppressed(second);
+      }
       throw e;
     }
   }
@@ -81,12 +94,19 @@ public final class SeriesWriter implements Closeable {
   public void add(ArchivedEntry entry) throws IOException {
     OpenPiece open = piece;
     if (open == null) {
-      PartFile file = new PartFile(series.folder(), "log-" + SeriesFiles.suffix(member));
+      FileChannel file =
+          PrivateFiles.open(
+              temporary.resolve("archive-log.part"),
+              StandardOpenOption.CREATE,
+              StandardOpenOption.TRUNCATE_EXISTING,
+              StandardOpenOption.READ,
+              StandardOpenOption.WRITE,
+              StandardOpenOption.DELETE_ON_CLOSE);
       open =
           new OpenPiece(
               file,
               new LogPiece.Writer(
-                  file.stream(),
+                  Channels.newOutputStream(file),
                   LogPieceHeader.newBuilder()
                       .setClusterId(series.clusterId())
                       .setAfter(complete)
@@ -113,9 +133,12 @@ public final class SeriesWriter implements Closeable {
     if (open != null && last != null) {
       end.setIndex(last.getIndex()).setHash(hash(last.getGroup()));
       open.entries().finish(end.build());
-      open.entries().close();
-      open.file().complete(SeriesFiles.piece(complete.getIndex() + 1, last.getIndex(), member));
-      piece = null;
+      String name = SeriesFiles.piece(complete.getIndex() + 1, last.getIndex(), member);
+      try (BackupTarget.Upload upload = series.folder().resolve(name).write()) {
+        long unused = Channels.newInputStream(open.file().position(0)).transferTo(upload);
+        upload.complete();
+      }
+      close();
     }
     writeManifest(series, member, end.build());
     complete = end.build();
@@ -140,13 +163,12 @@ public final class SeriesWriter implements Closeable {
   private static void writeManifest(ArchiveSeries series, long member, LogPosition complete)
       throws IOException {
     String name = SeriesFiles.manifest(member);
-    try (PartFile file = new PartFile(series.folder(), name);
+    try (BackupTarget.Upload file = series.folder().resolve(name).write();
         LogPiece.Writer manifest =
             new LogPiece.Writer(
-                file.stream(),
-                LogPieceHeader.newBuilder().setClusterId(series.clusterId()).build())) {
+                file, LogPieceHeader.newBuilder().setClusterId(series.clusterId()).build())) {
       manifest.finish(complete);
-      file.complete(name);
+      file.complete();
     }
   }
 

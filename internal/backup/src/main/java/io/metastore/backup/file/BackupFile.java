@@ -5,19 +5,23 @@ import com.google.protobuf.ExtensionRegistryLite;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.metastore.api.file.DurableFiles;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.BackupSink;
 import io.metastore.backup.BackupSource;
+import io.metastore.backup.checkpoint.CheckpointFolder;
+import io.metastore.backup.location.Location;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.BackupLease;
 import io.metastore.core.message.BackupVersion;
+import io.metastore.core.message.CheckpointEntry;
 import io.metastore.core.message.OriginRecord;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 
@@ -27,12 +31,22 @@ public final class BackupFile implements BackupSource {
   private static final byte[] START = (NAME + "1\n").getBytes(StandardCharsets.US_ASCII);
   private static final byte[] START_WITH_ORIGINS =
       (NAME + "2\nrelease=0.2.0\n").getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] START_OF_CHECKPOINT =
+      (NAME + "3\nrelease=0.5.0\n").getBytes(StandardCharsets.US_ASCII);
+  private static final BackupSink NOWHERE =
+      new BackupSink() {
+        @Override
+        public void lease(BackupLease lease) {}
+
+        @Override
+        public void version(BackupVersion version) {}
+      };
   private static final int BUFFER_BYTES = 1 << 16;
 
-  private final Path file;
+  private final Location file;
   private final BackupHeader header;
 
-  private BackupFile(Path file, BackupHeader header) {
+  private BackupFile(Location file, BackupHeader header) {
     this.file = file;
     this.header = header;
   }
@@ -48,27 +62,35 @@ public final class BackupFile implements BackupSource {
     return new String(start, StandardCharsets.ISO_8859_1).startsWith(NAME);
   }
 
+  /** Opens a local file, as the other method does. */
+  public static BackupFile open(Path file) throws IOException {
+    return open(Location.ofFile(file));
+  }
+
   /**
    * Opens a file. Only the header is read.
    *
    * @throws BackupException if the file has another format, or its header is damaged
    */
-  public static BackupFile open(Path file) throws IOException {
-    try (InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES);
+  public static BackupFile open(Location file) throws IOException {
+    try (InputStream in = new BufferedInputStream(file.read(), BUFFER_BYTES);
         BlockReader blocks = blocks(file, in)) {
       return new BackupFile(file, header(blocks));
     }
   }
 
-  private static BlockReader blocks(Path file, InputStream in) throws IOException {
+  private static BlockReader blocks(Location file, InputStream in) throws IOException {
     in.mark(START_WITH_ORIGINS.length);
     byte[] start = in.readNBytes(START_WITH_ORIGINS.length);
-    int differing = Arrays.mismatch(start, START_WITH_ORIGINS);
-    if (differing < 0) {
+    if (Arrays.equals(start, START_WITH_ORIGINS) || Arrays.equals(start, START_OF_CHECKPOINT)) {
       return new BlockReader(file.toString(), in, start.length);
     }
     in.reset();
-    // Version 2 with another second line is damaged, and not of a newer release.
+    int differing =
+        Math.max(
+            Arrays.mismatch(start, START_WITH_ORIGINS),
+            Arrays.mismatch(start, START_OF_CHECKPOINT));
+    // A known version with another second line is damaged, and not of a newer release.
     if (differing >= START.length || !FirstLine.read(file, in, START)) {
       throw new BackupException(
           file + " is not a backup of MetaStore, or is damaged at its beginning");
@@ -103,13 +125,77 @@ public final class BackupFile implements BackupSource {
     return header;
   }
 
+  /**
+   * Returns true if the backup has the files of a checkpoint. Only their engine can read the
+   * records, so such a backup has {@link #unpack} instead of {@link #copyTo}.
+   */
+  public boolean isCheckpoint() {
+    return !header.getEngine().isEmpty();
+  }
+
+  /**
+   * Reads the backup to its end.
+   *
+   * @throws BackupException if it is damaged
+   */
+  public void verify() throws IOException {
+    if (isCheckpoint()) {
+      copyFiles(name -> OutputStream.nullOutputStream());
+    } else {
+      copyTo(NOWHERE);
+    }
+  }
+
+  /**
+   * Writes the files of the checkpoint into a new folder, durably.
+   *
+   * @throws BackupException if one is damaged or missing
+   */
+  public void unpack(CheckpointFolder folder) throws IOException {
+    copyFiles(name -> Channels.newOutputStream(folder.create(name)));
+    for (CheckpointEntry entry : header.getFilesList()) {
+      DurableFiles.syncContent(folder.resolve(entry.getName()));
+    }
+  }
+
+  private void copyFiles(FileContents.Receiver receiver) throws IOException {
+    FileContents contents = new FileContents();
+    boolean shared = header.getFilesList().stream().anyMatch(one -> !one.getSha256().isEmpty());
+    try (InputStream in = new BufferedInputStream(file.read(), BUFFER_BYTES);
+        BlockReader blocks = blocks(file, in)) {
+      requireSameHeader(blocks);
+      var unused = blocks.next();
+      if (blocks.kind() != BlockKind.END) {
+        throw blocks.damaged();
+      }
+      if (!shared) {
+        for (CheckpointEntry entry : header.getFilesList()) {
+          contents.readAppended(file, in, entry, receiver);
+        }
+      }
+      blocks.requireEnd();
+    }
+    if (shared) {
+      for (CheckpointEntry entry : header.getFilesList()) {
+        contents.readShared(file.sibling(FileContents.sharedName(entry)), entry, receiver);
+      }
+    }
+  }
+
+  private void requireSameHeader(BlockReader blocks) throws IOException {
+    if (!header(blocks).equals(header)) {
+      throw new BackupException(file + " was replaced while it was read");
+    }
+  }
+
   @Override
   public void copyTo(BackupSink sink) throws IOException {
-    try (InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES);
+    if (isCheckpoint()) {
+      throw new BackupException(file + " can only be read by the engine " + header.getEngine());
+    }
+    try (InputStream in = new BufferedInputStream(file.read(), BUFFER_BYTES);
         BlockReader blocks = blocks(file, in)) {
-      if (!header(blocks).equals(header)) {
-        throw new BackupException(file + " was replaced while it was read");
-      }
+      requireSameHeader(blocks);
       while (true) {
         CodedInputStream records = blocks.next();
         switch (blocks.kind()) {
@@ -131,6 +217,15 @@ public final class BackupFile implements BackupSource {
       throws IOException {
     while (!records.isAtEnd()) {
       sink.add(read(records, parser, blocks));
+    }
+  }
+
+  /** Writes the list of a checkpoint's files to a stream, which stays open. */
+  public static void writeManifest(BackupHeader header, OutputStream out) throws IOException {
+    out.write(START_OF_CHECKPOINT);
+    try (BlockWriter blocks = new BlockWriter(out)) {
+      blocks.add(BlockKind.HEADER, header);
+      blocks.finish();
     }
   }
 

@@ -100,7 +100,7 @@ final class BlockReader implements AutoCloseable {
   /** Checks that the file ends here. */
   void requireEnd() throws IOException {
     if (in.read() >= 0) {
-      throw new BackupException(file + " has more bytes after its end at " + next + ADVICE);
+      throw new BackupException(file + " has more bytes after its end" + ADVICE);
     }
   }
 

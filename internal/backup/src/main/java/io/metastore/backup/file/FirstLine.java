@@ -1,10 +1,10 @@
 package io.metastore.backup.file;
 
 import io.metastore.backup.BackupException;
+import io.metastore.backup.location.Location;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -23,7 +23,7 @@ final class FirstLine {
    * @param expected the line of version 1
    * @throws BackupException if the line has a later version
    */
-  static boolean read(Path file, InputStream in, byte[] expected) throws IOException {
+  static boolean read(Location file, InputStream in, byte[] expected) throws IOException {
     byte[] start = in.readNBytes(expected.length);
     if (Arrays.equals(start, expected)) {
       return true;

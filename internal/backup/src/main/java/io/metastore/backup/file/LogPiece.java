@@ -2,6 +2,7 @@ package io.metastore.backup.file;
 
 import com.google.protobuf.CodedInputStream;
 import io.metastore.backup.BackupException;
+import io.metastore.backup.location.Location;
 import io.metastore.core.message.ArchivedEntry;
 import io.metastore.core.message.LogPieceHeader;
 import io.metastore.core.message.LogPosition;
@@ -10,8 +11,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Optional;
 
 /**
@@ -65,8 +64,8 @@ public record LogPiece(LogPieceHeader header, LogPosition end) {
    * @param entries receives each entry
    * @throws BackupException if the file is incomplete or damaged; some entries may have been passed
    */
-  public static LogPiece read(Path file, Entries entries) throws IOException {
-    try (InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)) {
+  public static LogPiece read(Location file, Entries entries) throws IOException {
+    try (InputStream in = new BufferedInputStream(file.read(), BUFFER_BYTES)) {
       if (!FirstLine.read(file, in, START)) {
         throw new BackupException(file + " is not a part of a log, or is damaged at its beginning");
       }

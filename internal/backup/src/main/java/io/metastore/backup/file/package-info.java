@@ -1,6 +1,6 @@
 /**
- * MetaStore's own format of backups: a compressed file that every storage engine can be filled
- * from, and that is written and read as a stream.
+ * MetaStore's own format of backups: a file that is written and read as a stream. Versions 1 and 2
+ * have the compressed records of a store:
  *
  * <pre>
  *   "MetaStore backup 1\n"
@@ -18,6 +18,15 @@
  *
  * <p>A backup with the origins of revisions has version 2. It begins with {@code "MetaStore backup
  * 2\nrelease=0.2.0\n"}, and has blocks ORIGINS, of OriginRecord, before its END.
+ *
+ * <p>Version 3 has the files of an engine's checkpoint instead:
+ *
+ * <pre>
+ *   "MetaStore backup 3\nrelease=0.5.0\n"
+ *   block HEADER      one BackupHeader, with the engine and the list of files
+ *   block END         nothing
+ *   file | CRC-32C    for each file of the list; in an archive the files lie beside this one
+ * </pre>
  *
  * <p>A part of an archived log consists of such blocks too:
  *

@@ -2,7 +2,7 @@ package io.metastore.backup.snapshot;
 
 /** Formats of snapshot files. */
 public enum SnapshotFormat {
-  /** MetaStore's own: compressed, and written without temporary files. */
+  /** MetaStore's own: compressed records, or the files of a checkpoint. */
   METASTORE,
   /** That of etcd's tools: a bbolt file. */
   ETCD

@@ -167,7 +167,7 @@ final class BackupFileTest {
   @Test
   void aFileOfALaterFormatIsNotCalledDamaged() throws Exception {
     byte[] later = written(Backup.of(0, 0, 0));
-    later["MetaStore backup ".length()] = '3';
+    later["MetaStore backup ".length()] = '4';
     assertTrue(String.valueOf(refusal(later).getMessage()).contains("does not read"));
     byte[] other = "SQLite format 3".getBytes(StandardCharsets.US_ASCII);
     assertTrue(String.valueOf(refusal(other).getMessage()).contains("not a backup"));

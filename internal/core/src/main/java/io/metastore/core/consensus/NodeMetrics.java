@@ -131,4 +131,21 @@ public interface NodeMetrics {
 
   /** Called when this member cannot write to the archive, and when it can again. */
   default void archiveFailing(boolean failing) {}
+
+  /** Called when this member has found a damaged file in the archive. */
+  default void archiveDamaged() {}
+
+  /**
+   * Called with the newest snapshot file that this member has saved on its schedule. The first call
+   * comes at the start of a member with such a schedule.
+   *
+   * @param timeMillis when the snapshot was begun; 0 if there is none
+   */
+  default void newestSnapshot(long bytes, long timeMillis) {}
+
+  /** Called when this member has saved a snapshot file on its schedule. */
+  default void snapshotSaved(String file) {}
+
+  /** Called when this member could not save such a file. */
+  default void snapshotFailed(String reason) {}
 }

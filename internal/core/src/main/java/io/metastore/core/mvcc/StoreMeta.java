@@ -6,6 +6,7 @@ import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /** Layout of the META keyspace. */
 public final class StoreMeta {
@@ -29,6 +30,16 @@ public final class StoreMeta {
   private static final byte[] INSTALLED_KEY = "installed".getBytes(StandardCharsets.US_ASCII);
 
   private StoreMeta() {}
+
+  /** Returns the prefixes of the rows that have a meaning only in the store's own cluster. */
+  public static List<byte[]> prefixesOfCluster() {
+    return List.of(originPrefix(), MIRROR_KEY.clone(), INSTALLED_KEY.clone());
+  }
+
+  /** Returns the prefixes of the optional rows that rely on revisions without a gap. */
+  public static List<byte[]> prefixesOfRevisions() {
+    return List.of(WHEN_PREFIX.clone(), WHO_PREFIX.clone(), countPrefix(), keyIndexPrefix());
+  }
 
   /** Returns the common prefix of the keys for the count index. */
   public static byte[] countPrefix() {

@@ -7,10 +7,12 @@ import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageOptions;
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.RestorePoint;
+import io.metastore.backup.archive.SeriesSnapshots;
 import io.metastore.backup.archive.SeriesWriter;
+import io.metastore.backup.location.Location;
 import io.metastore.core.Engines;
 import io.metastore.core.backup.store.ArchivedStore;
-import io.metastore.core.backup.store.SnapshotCopy;
+import io.metastore.core.backup.store.StoreSource;
 import io.metastore.core.compact.RetainedScan;
 import io.metastore.core.hash.StoreHash;
 import io.metastore.core.message.LogPosition;
@@ -77,7 +79,10 @@ final class ArchiveModelTest {
       if (series == null) {
         series =
             ArchiveSeries.begin(
-                Files.createDirectories(folder()), CLUSTER, MEMBER, Instant.ofEpochMilli(0));
+                Location.of(Files.createDirectories(folder())),
+                CLUSTER,
+                MEMBER,
+                Instant.ofEpochMilli(0));
         try (StorageEngine empty = open();
             PublishedView view = StoreMeta.publish(empty)) {
           snapshot(view);
@@ -88,7 +93,8 @@ final class ArchiveModelTest {
         long oldest = Math.max(1, from.state().compactedRevision());
         compareAt(from, random.nextLong(oldest, from.state().revision() + 1));
       }
-      try (ArchivedStore restored = ArchivedStore.open(series, RestorePoint.NEWEST, to)) {
+      try (ArchivedStore restored =
+          ArchivedStore.open(series, RestorePoint.NEWEST, base -> ArchivedStore.fill(to, base))) {
         assertEquals(from.state().revision(), restored.revision());
       }
       try (PublishedView restored = StoreMeta.publish(to)) {
@@ -102,13 +108,12 @@ final class ArchiveModelTest {
 
     private void snapshot(PublishedView view) throws IOException {
       long index = view.state().appliedIndex();
-      try (SnapshotCopy copy = SnapshotCopy.of(view, CLUSTER, index, directory)) {
-        copy.saveIn(series, MEMBER);
-      }
+      var unused =
+          new SeriesSnapshots(series, MEMBER).add(new StoreSource(view, CLUSTER).forArchive(index));
     }
 
     private void write(PublishedView from, LogList log) throws IOException {
-      try (SeriesWriter writer = new SeriesWriter(series, MEMBER, complete)) {
+      try (SeriesWriter writer = new SeriesWriter(series, MEMBER, complete, directory)) {
         long last = from.state().appliedIndex();
         while (writer.complete().getIndex() < last) {
           long end = random.nextLong(writer.complete().getIndex() + 1, last + 1);
@@ -128,7 +133,10 @@ final class ArchiveModelTest {
     private void compareAt(PublishedView from, long revision) throws IOException {
       try (StorageEngine past = open();
           ArchivedStore restored =
-              ArchivedStore.open(series, RestorePoint.atRevision(revision), past);
+              ArchivedStore.open(
+                  series,
+                  RestorePoint.atRevision(revision),
+                  base -> ArchivedStore.fill(past, base));
           PublishedView view = StoreMeta.publish(past)) {
         assertEquals(revision, restored.revision());
         assertEquals(live(from, revision), live(view, revision));

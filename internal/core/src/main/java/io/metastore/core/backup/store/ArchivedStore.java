@@ -50,31 +50,52 @@ public final class ArchivedStore implements AutoCloseable {
     this.view = view;
   }
 
+  /** Source of the engine in which the log is applied. */
+  @FunctionalInterface
+  public interface Loader<E extends Exception> {
+    /**
+     * Returns an engine with the contents of a snapshot.
+     *
+     * @throws BackupException if the snapshot is damaged; a call for an older one may follow
+     */
+    StorageEngine load(BackupFile snapshot) throws IOException, E;
+  }
+
+  private record Base(BackupHeader header, StorageEngine engine) {}
+
+  /**
+   * Writes the records of a snapshot into an empty engine, which stays empty if they are damaged.
+   */
+  public static StorageEngine fill(StorageEngine engine, BackupFile snapshot) throws IOException {
+    snapshot.verify();
+    BackupHeader header = snapshot.header();
+    try (StoreWriter writer = new StoreWriter(engine, header)) {
+      snapshot.copyTo(writer);
+      engine.commit(MirrorTable.restoring(header.getMirror(), writer.finish()));
+    }
+    engine.commit(AppliedEntries.restoring(header.getAppliedOriginsList()));
+    return engine;
+  }
+
   /**
    * Makes the store.
    *
    * @param point must be within the series' {@linkplain ArchiveSeries#coverage() coverage}
-   * @param engine must be empty. If this fails, its contents are of no use
    * @throws BackupException if a file that is needed is damaged or missing. The message says up to
    *     which revision the series can be restored. Also if a wrong clock leaves the revision of a
    *     time in doubt
    */
-  public static ArchivedStore open(ArchiveSeries series, RestorePoint point, StorageEngine engine)
-      throws IOException {
+  public static <E extends Exception> ArchivedStore open(
+      ArchiveSeries series, RestorePoint point, Loader<E> loader) throws IOException, E {
     // Before the files are listed, because a running member adds files, and then promises them.
     List<LogPosition> promises = series.promises();
     SeriesFiles files = series.files();
     if (promises.isEmpty()) {
       LOG.warn("{} has no intact manifest: the end of its log may be missing", series.folder());
     }
-    BackupFile base = base(series, files, point);
+    Base base = base(series, files, point, loader);
     BackupHeader header = base.header();
-    try (StoreWriter writer = new StoreWriter(engine, header)) {
-      base.copyTo(writer);
-      engine.commit(MirrorTable.restoring(header.getMirror(), writer.finish()));
-    }
-    engine.commit(AppliedEntries.restoring(header.getAppliedOriginsList()));
-    StateMachine store = StateMachine.openUpTo(engine, point.revision());
+    StateMachine store = StateMachine.openUpTo(base.engine(), point.revision());
     try (Replay replay = new Replay(store, point, promises, header.getRevisionMicros() != 0)) {
       PublishedView view = replay.run(files, series);
       try {
@@ -97,21 +118,21 @@ public final class ArchivedStore implements AutoCloseable {
     }
   }
 
-  /** Returns the newest snapshot before a point that can be read to its end. */
-  private static BackupFile base(ArchiveSeries series, SeriesFiles files, RestorePoint point)
-      throws IOException {
+  /** Loads the newest snapshot before a point that can be read to its end. */
+  private static <E extends Exception> Base base(
+      ArchiveSeries series, SeriesFiles files, RestorePoint point, Loader<E> loader)
+      throws IOException, E {
     Optional<BackupException> damage = Optional.empty();
     for (SeriesFiles.Snapshot snapshot : files.snapshots().reversed()) {
-      Optional<LogPosition> place = snapshot.place();
+
       boolean oldest = snapshot.equals(files.snapshots().getFirst());
       try {
-        if (place.isEmpty()
-            || point.isAfter(place.get())
-            || (oldest && point.isWithin(place.get(), place.get()))) {
-          BackupFile base = snapshot.intact();
+        BackupFile base = BackupFile.open(snapshot.path());
+        LogPosition place = SeriesFiles.place(base);
+        if (point.isAfter(place) || (oldest && point.isWithin(place, place))) {
           // The clock of its member may have been behind the times of the revisions.
           if (oldest || base.header().getRevisionMicros() <= point.timeMicros()) {
-            return base;
+            return new Base(base.header(), loader.load(base));
           }
         }
       } catch (BackupException e) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.metastore.backup.BackupSink;
 import io.metastore.backup.BackupSource;
+import io.metastore.core.apply.AppliedEntries;
 import io.metastore.core.auth.AuthState;
 import io.metastore.core.auth.AuthTable;
 import io.metastore.core.compact.RetainedScan;
@@ -15,6 +16,7 @@ import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.BackupLease;
 import io.metastore.core.message.BackupVersion;
 import io.metastore.core.message.KeyValue;
+import io.metastore.core.mirror.MirrorTable;
 import io.metastore.core.mvcc.KeyRecord;
 import io.metastore.core.mvcc.LeaseRecord;
 import io.metastore.core.mvcc.LeaseTable;
@@ -68,6 +70,21 @@ public final class StoreSource implements BackupSource {
   private StoreSource(PublishedView view, BackupHeader header) {
     this.view = view;
     this.header = header;
+  }
+
+  /**
+   * Returns the same backup with the state that a replay of later entries needs.
+   *
+   * @param timeMillis a time at which this was the newest view
+   */
+  public StoreSource forArchive(long timeMillis) {
+    return new StoreSource(
+        view,
+        header.toBuilder()
+            .setTimeMillis(timeMillis)
+            .addAllAppliedOrigins(AppliedEntries.list(view.view()))
+            .setMirror(MirrorTable.stored(view.view()))
+            .build());
   }
 
   /** Returns the same backup without the origins of revisions. */

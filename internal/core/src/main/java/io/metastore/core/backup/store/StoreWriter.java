@@ -64,15 +64,29 @@ public final class StoreWriter implements BackupSink, AutoCloseable {
     OverlayView view = history.view();
     AuthTable.fill(view, header.getAuth(), header.getUsersList(), header.getRolesList());
     alarms = Alarms.raise(view, header.getAlarmsList());
-    header.getMembersList().forEach(member -> MemberTable.put(view, member));
-    header.getRemovedMembersList().forEach(id -> MemberTable.remove(view, id));
-    StoredVersion.raise(view, header.getVersion());
+    writeCluster(view, header);
     if (header.getPurgedRevision() != StoreState.NEVER_COMPACTED) {
       view.put(
           Keyspace.META,
           StoreMeta.PURGE_KEY,
           PurgeProgress.completed(header.getPurgedRevision()).encoded());
     }
+  }
+
+  static void writeCluster(OverlayView view, BackupHeader header) {
+    header.getMembersList().forEach(member -> MemberTable.put(view, member));
+    header.getRemovedMembersList().forEach(id -> MemberTable.remove(view, id));
+    StoredVersion.raise(view, header.getVersion());
+  }
+
+  static StoreState state(BackupHeader header, long keys, int alarms) {
+    return new StoreState(
+        header.getAppliedIndex(),
+        header.getAppliedTerm(),
+        header.getRevision(),
+        header.getCompactedRevision(),
+        keys,
+        alarms);
   }
 
   /**
@@ -139,14 +153,7 @@ public final class StoreWriter implements BackupSink, AutoCloseable {
    * @return the state of the store
    */
   public StoreState finish() {
-    StoreState state =
-        new StoreState(
-            header.getAppliedIndex(),
-            header.getAppliedTerm(),
-            header.getRevision(),
-            header.getCompactedRevision(),
-            history.keys(),
-            alarms);
+    StoreState state = state(header, history.keys(), alarms);
     origins.flush(history.view());
     history.finish(state);
     return state;

@@ -3,7 +3,7 @@
  *
  * <p>{@link io.metastore.core.backup.store.StoreSource} reads a store as a backup, and {@link
  * io.metastore.core.backup.store.StoreWriter} writes a backup into an empty engine. {@link
- * io.metastore.core.backup.store.SnapshotCopy} takes a store into an archive, and {@link
+ * io.metastore.core.backup.store.StoreCheckpoints} makes the checkpoints for backups, and {@link
  * io.metastore.core.backup.store.ArchivedStore} replays an archive.
  *
  * <p>Everything here runs on the caller's thread, which may block for long.

@@ -88,7 +88,8 @@ final class ArchiveClockTest {
       return "-";
     }
     try (StorageEngine engine = Engines.open(Files.createTempDirectory(temp, "restored"));
-        ArchivedStore store = ArchivedStore.open(series, point, engine)) {
+        ArchivedStore store =
+            ArchivedStore.open(series, point, base -> ArchivedStore.fill(engine, base))) {
       return Long.toString(store.revision());
     } catch (BackupException e) {
       assertTrue(e.toString().matches(".*clock.*give a revision.*"), e::toString);

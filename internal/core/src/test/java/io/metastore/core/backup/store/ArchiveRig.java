@@ -3,7 +3,9 @@ package io.metastore.core.backup.store;
 import com.google.protobuf.ByteString;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.backup.archive.ArchiveSeries;
+import io.metastore.backup.archive.SeriesSnapshots;
 import io.metastore.backup.archive.SeriesWriter;
+import io.metastore.backup.location.Location;
 import io.metastore.core.Engines;
 import io.metastore.core.Texts;
 import io.metastore.core.apply.Commit;
@@ -75,7 +77,7 @@ final class ArchiveRig implements AutoCloseable {
   /** Archives entries of {@link #writeAt} as one part, which is complete up to a time. */
   void partUntil(ArchiveSeries series, int after, int last, long timeMillis) throws IOException {
     LogPosition start = series.complete().orElse(LogPosition.getDefaultInstance());
-    try (SeriesWriter writer = new SeriesWriter(series, MEMBER, start)) {
+    try (SeriesWriter writer = new SeriesWriter(series, MEMBER, start, archive)) {
       for (ArchivedEntry entry : log.subList(after, last)) {
         writer.add(entry);
       }
@@ -110,7 +112,8 @@ final class ArchiveRig implements AutoCloseable {
   }
 
   ArchiveSeries begin() throws IOException {
-    return ArchiveSeries.begin(archive, CLUSTER, MEMBER, Instant.ofEpochMilli(log.size()));
+    return ArchiveSeries.begin(
+        Location.of(archive), CLUSTER, MEMBER, Instant.ofEpochMilli(log.size()));
   }
 
   /** Archives a snapshot of the present store. */
@@ -120,9 +123,10 @@ final class ArchiveRig implements AutoCloseable {
 
   /** Archives a snapshot of the present store, with the time that a clock shows. */
   void snapshot(ArchiveSeries series, long timeMillis) throws IOException {
-    try (PublishedView view = store.acquire();
-        SnapshotCopy copy = SnapshotCopy.of(view, CLUSTER, timeMillis, archive)) {
-      copy.saveIn(series, MEMBER);
+    try (PublishedView view = store.acquire()) {
+      var unused =
+          new SeriesSnapshots(series, MEMBER)
+              .add(new StoreSource(view, CLUSTER).forArchive(timeMillis));
     }
   }
 
@@ -136,7 +140,7 @@ final class ArchiveRig implements AutoCloseable {
     if (after > 0) {
       start.setHash(SeriesWriter.hash(log.get((int) after - 1).getGroup()));
     }
-    try (SeriesWriter writer = new SeriesWriter(series, member, start.build())) {
+    try (SeriesWriter writer = new SeriesWriter(series, member, start.build(), archive)) {
       for (ArchivedEntry entry : log.subList((int) after, (int) last)) {
         writer.add(entry);
       }

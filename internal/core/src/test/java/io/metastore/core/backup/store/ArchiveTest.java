@@ -11,9 +11,9 @@ import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.ArchiveSeries.Coverage;
 import io.metastore.backup.archive.RestorePoint;
 import io.metastore.backup.archive.SeriesCheck;
-import io.metastore.backup.archive.SeriesFiles;
 import io.metastore.backup.archive.SeriesRetention;
 import io.metastore.backup.archive.SeriesWriter;
+import io.metastore.backup.location.Location;
 import io.metastore.core.Engines;
 import io.metastore.core.Texts;
 import io.metastore.core.message.AuthCommand;
@@ -70,15 +70,21 @@ final class ArchiveTest {
 
   private BackupHeader restoredHeader(RestorePoint point) throws IOException {
     try (StorageEngine engine = Engines.open(temp.resolve("restored-" + restores++));
-        ArchivedStore store = ArchivedStore.open(series, point, engine)) {
+        ArchivedStore store =
+            ArchivedStore.open(series, point, base -> ArchivedStore.fill(engine, base))) {
       assertEquals(store.revision(), store.contents().header().getRevision());
       return store.contents().header();
     }
   }
 
+  private Path folder() {
+    return rig.archive.resolve(series.name());
+  }
+
   private Path file(String start) throws IOException {
-    return SeriesFiles.paths(series.folder()).stream()
-        .filter(path -> path.getFileName().toString().startsWith(start))
+    return series.files().entries().keySet().stream()
+        .filter(name -> name.startsWith(start))
+        .map(folder()::resolve)
         .findFirst()
         .orElseThrow();
   }
@@ -238,7 +244,7 @@ final class ArchiveTest {
   @Test
   void theTimeBetweenTheLogAndALaterSnapshotIsRefused() throws Exception {
     try (SeriesWriter idle =
-        new SeriesWriter(series, ArchiveRig.MEMBER, series.complete().orElseThrow())) {
+        new SeriesWriter(series, ArchiveRig.MEMBER, series.complete().orElseThrow(), temp)) {
       idle.finish(19, 9500);
     }
     rig.writeTo(12);
@@ -325,9 +331,11 @@ final class ArchiveTest {
     rig.snapshot(series);
     // The retention ends with the snapshot before the last, at entry 9.
     assertEquals(
-        0, SeriesRetention.removeOld(rig.archive, series, Duration.ofMillis(7001)), "all needed");
+        0,
+        SeriesRetention.removeOld(Location.of(rig.archive), series, Duration.ofMillis(7001)),
+        "all needed");
     assertEquals(5, restored(RestorePoint.atRevision(5)));
-    assertEquals(4, SeriesRetention.removeOld(rig.archive, series, Duration.ZERO));
+    assertEquals(4, SeriesRetention.removeOld(Location.of(rig.archive), series, Duration.ZERO));
     assertEquals(19, series.coverage().orElseThrow().from().getRevision());
     assertEquals(22, restored(RestorePoint.atRevision(22)));
     assertEquals(List.of(), SeriesCheck.of(series).faults());
@@ -336,29 +344,33 @@ final class ArchiveTest {
   @Test
   void leftoversOfReplacedMembersAreRemoved() throws Exception {
     rig.part(series, OTHER, 1, 4);
-    Path abandoned = Files.createFile(series.folder().resolve("snapshot-0000000000000008.part"));
+    Path abandoned = Files.createFile(folder().resolve("log-0000000000000008.part"));
     Files.setLastModifiedTime(abandoned, FileTime.fromMillis(0));
-    Path inUse = Files.createFile(series.folder().resolve("log-0000000000000009.part"));
+    Path inUse = Files.createFile(folder().resolve("log-0000000000000009.part"));
     rig.snapshot(series);
     rig.writeTo(12);
     rig.snapshot(series);
-    int unused = SeriesRetention.removeOld(rig.archive, series, Duration.ZERO);
-    assertEquals(List.of(file("manifest-0000000000000007")), series.files().manifests());
+    int unused = SeriesRetention.removeOld(Location.of(rig.archive), series, Duration.ZERO);
+    assertEquals(
+        List.of(series.folder().resolve("manifest-0000000000000007")), series.files().manifests());
     assertEquals(List.of(false, true), List.of(Files.exists(abandoned), Files.exists(inUse)));
   }
 
   @Test
   void anOldSeriesGoesAndThatOfAnotherClusterStays() throws Exception {
     ArchiveSeries stranger =
-        ArchiveSeries.begin(rig.archive, OTHER, OTHER, Instant.ofEpochMilli(0));
+        ArchiveSeries.begin(Location.of(rig.archive), OTHER, OTHER, Instant.ofEpochMilli(0));
+    Files.createDirectory(rig.archive.resolve(stranger.name()));
     rig.writeTo(10);
     ArchiveSeries next = rig.begin();
     rig.snapshot(next);
     rig.writeTo(12);
     rig.snapshot(next);
-    assertEquals(0, SeriesRetention.removeOld(rig.archive, next, Duration.ofSeconds(1)));
-    assertEquals(5, SeriesRetention.removeOld(rig.archive, next, Duration.ofMillis(999)));
-    assertEquals(List.of(stranger, next), ArchiveSeries.in(rig.archive));
+    assertEquals(
+        0, SeriesRetention.removeOld(Location.of(rig.archive), next, Duration.ofSeconds(1)));
+    assertEquals(
+        5, SeriesRetention.removeOld(Location.of(rig.archive), next, Duration.ofMillis(999)));
+    assertEquals(List.of(stranger, next), ArchiveSeries.in(Location.of(rig.archive)));
   }
 
   @Test
@@ -370,7 +382,8 @@ final class ArchiveTest {
       emptied.snapshot(next, 100_000);
       emptied.writeTo(3);
       emptied.snapshot(next, 200_000);
-      assertEquals(0, SeriesRetention.removeOld(rig.archive, next, Duration.ofSeconds(1)));
+      assertEquals(
+          0, SeriesRetention.removeOld(Location.of(rig.archive), next, Duration.ofSeconds(1)));
     }
     assertEquals(19, restored(RestorePoint.NEWEST));
   }
@@ -386,8 +399,8 @@ final class ArchiveTest {
     cut(file("snapshot-%019d".formatted(12)));
     assertThrows(
         BackupException.class,
-        () -> SeriesRetention.removeOld(rig.archive, series, Duration.ofSeconds(1)));
-    assertEquals(List.of(old, series), ArchiveSeries.in(rig.archive));
+        () -> SeriesRetention.removeOld(Location.of(rig.archive), series, Duration.ofSeconds(1)));
+    assertEquals(List.of(old, series), ArchiveSeries.in(Location.of(rig.archive)));
   }
 
   @ParameterizedTest
@@ -397,14 +410,15 @@ final class ArchiveTest {
     for (long index = 10; index <= 13; index++) {
       rig.writeTo(index);
       rig.snapshot(series, index == 10 ? wrongMillis : ArchiveRig.time(index));
-      assertEquals(0, SeriesRetention.removeOld(rig.archive, series, Duration.ofSeconds(8)));
+      assertEquals(
+          0, SeriesRetention.removeOld(Location.of(rig.archive), series, Duration.ofSeconds(8)));
     }
   }
 
   @Test
   void theTimeOfAClockThatWasAheadDoesNotStayInTheManifest() throws Exception {
     try (SeriesWriter idle =
-        new SeriesWriter(series, ArchiveRig.MEMBER, series.complete().orElseThrow())) {
+        new SeriesWriter(series, ArchiveRig.MEMBER, series.complete().orElseThrow(), temp)) {
       idle.finish(19, 1_000_000_000);
       idle.finish(19, 9500);
       // The clock of the next leader may be a little behind.

@@ -51,7 +51,8 @@ final class ArchivedMirrorTest {
 
   private long restored(ArchiveSeries series, RestorePoint point) throws IOException {
     try (StorageEngine engine = Engines.open(Files.createTempDirectory(temp, "restored"));
-        ArchivedStore store = ArchivedStore.open(series, point, engine)) {
+        ArchivedStore store =
+            ArchivedStore.open(series, point, base -> ArchivedStore.fill(engine, base))) {
       return store.revision();
     }
   }

@@ -1,7 +1,11 @@
-package io.metastore.tools;
+package io.metastore.app.cli;
 
+import io.metastore.app.plugin.StorageEngines;
 import io.metastore.backup.snapshot.SnapshotFile;
 import io.metastore.backup.snapshot.SnapshotStatus;
+import io.metastore.raft.backup.LoadedStore;
+import io.metastore.raft.options.StartException;
+import io.metastore.tools.SnapshotFigures;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -19,7 +23,7 @@ import picocli.CommandLine.Parameters;
       "Check a snapshot file to its end, and print its figures.",
       "The hash of an etcd file is the one that etcd's tools print."
     })
-public final class SnapshotStatusCommand implements Callable<Integer> {
+final class SnapshotStatusCommand implements Callable<Integer> {
   private final PrintStream out;
 
   @Parameters(paramLabel = "<file>", description = "Snapshot of MetaStore or of etcd.")
@@ -29,18 +33,18 @@ public final class SnapshotStatusCommand implements Callable<Integer> {
   private boolean json;
 
   /** Creates the command, which prints to a stream. */
-  public SnapshotStatusCommand(PrintStream out) {
+  SnapshotStatusCommand(PrintStream out) {
     this.out = out;
   }
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, StartException {
     try (SnapshotFile snapshot = SnapshotFile.open(file, false)) {
-      SnapshotStatus status = SnapshotStatus.of(snapshot);
+      SnapshotStatus status = LoadedStore.status(snapshot, StorageEngines::ofDistribution);
       if (json) {
-        SnapshotFigures.printJson(status, out);
+        SnapshotFigures.printJson(SnapshotFigures.of(status), out);
       } else {
-        SnapshotFigures.printTable(status, out);
+        SnapshotFigures.printTable(SnapshotFigures.of(status), out);
       }
     }
     return 0;

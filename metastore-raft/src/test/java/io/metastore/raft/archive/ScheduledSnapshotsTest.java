@@ -1,17 +1,17 @@
-package io.metastore.app.snapshot;
+package io.metastore.raft.archive;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.error.ErrorCode;
-import io.metastore.app.FakeStore;
-import io.metastore.app.audit.AuditLog;
-import io.metastore.app.config.SnapshotOptions;
-import io.metastore.app.config.value.SnapshotSchedule;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.backup.BackupSink;
 import io.metastore.backup.BackupSource;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.snapshot.SnapshotFile;
+import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.message.BackupHeader;
+import io.metastore.core.task.TaskScope;
 import io.metastore.testkit.Await;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -19,8 +19,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,19 +34,84 @@ final class ScheduledSnapshotsTest {
   private static final Duration HOUR = Duration.ofHours(1);
 
   @TempDir private Path temp;
-  private final FakeStore store = new FakeStore();
+  private final AtomicInteger reads = new AtomicInteger();
+  private CompletableFuture<Void> current = CompletableFuture.completedFuture(null);
+  private int filesThatFit = Integer.MAX_VALUE;
   private volatile Instant now = START;
 
-  private ScheduledSnapshots start(Path directory) {
-    SnapshotOptions options = new SnapshotOptions(directory, new SnapshotSchedule.Every(HOUR), 2);
-    return ScheduledSnapshots.start(
-        "a/b", name -> name.startsWith("gone"), options, store, () -> now, AuditLog.OFF);
+  private static final class Running implements NodeMetrics, AutoCloseable {
+    private final TaskScope scope = TaskScope.open("test");
+    private final AtomicInteger failures = new AtomicInteger();
+    private volatile long newestMillis;
+    private volatile long settledMillis;
+
+    @Override
+    public void newestSnapshot(long bytes, long timeMillis) {
+      newestMillis = timeMillis;
+    }
+
+    @Override
+    public void snapshotFailed(String reason) {
+      failures.incrementAndGet();
+    }
+
+    Optional<Instant> newest() {
+      return Optional.of(settledMillis).filter(time -> time != 0).map(Instant::ofEpochMilli);
+    }
+
+    int failures() {
+      return failures.get();
+    }
+
+    @Override
+    public void close() {
+      scope.close();
+    }
   }
 
-  private static void awaitNewest(ScheduledSnapshots snapshots, Instant time) {
-    Await.until(
-        "a snapshot of " + time,
-        () -> snapshots.newest().map(ScheduledSnapshots.Newest::time).equals(Optional.of(time)));
+  private Running start(Path directory) {
+    BackupPlan plan = BackupPlan.snapshots(directory.toUri()).every(HOUR).keeping(2);
+    Running running = new Running();
+    var member =
+        new SnapshotFiles.Source(
+            "a/b", cluster(), () -> 1, name -> name.startsWith("gone"), this::writeStore);
+    // The first look at the clock after a snapshot comes when the old files are removed.
+    InstantSource clock =
+        () -> {
+          running.settledMillis = running.newestMillis;
+          return now;
+        };
+    new ScheduledSnapshots(
+            plan,
+            new SnapshotFiles(plan, member, running),
+            timeout -> {
+              reads.incrementAndGet();
+              return current;
+            },
+            clock)
+        .start(running.scope);
+    return running;
+  }
+
+  private void writeStore(OutputStream out) throws IOException {
+    if (names().size() > filesThatFit) {
+      throw new IOException("No space left on device");
+    }
+    BackupFile.write(
+        new Empty(BackupHeader.newBuilder().setClusterId(cluster()).setRevision(1).build()), out);
+  }
+
+  @Test
+  void aFullTargetRecoversWhenFewerFilesAreKept() throws Exception {
+    filesThatFit = 3;
+    for (String time : List.of("20260101T00", "20260102T00", "20260103T00")) {
+      earlier(time, cluster(), 1);
+    }
+    assertLeft("20260103T00", "20261224T18");
+  }
+
+  private static void awaitNewest(Running snapshots, Instant time) {
+    Await.until("a snapshot of " + time, () -> snapshots.newest().equals(Optional.of(time)));
   }
 
   private List<String> names() throws IOException {
@@ -56,13 +124,13 @@ final class ScheduledSnapshotsTest {
   void snapshotsAreSavedWhenTheyAreDueAlsoAfterARestart() throws Exception {
     Files.createFile(temp.resolve("a%2Fb-20261224T170000Z.snapshot.1.part"));
     Files.createFile(temp.resolve("a%2Fb-c-20261224T170000Z.snapshot.1.part"));
-    try (ScheduledSnapshots snapshots = start(temp)) {
+    try (Running snapshots = start(temp)) {
       awaitNewest(snapshots, START);
       now = START.plus(HOUR);
       awaitNewest(snapshots, now);
     }
     now = now.plus(HOUR).minusSeconds(1);
-    try (ScheduledSnapshots snapshots = start(temp)) {
+    try (Running snapshots = start(temp)) {
       awaitNewest(snapshots, START.plus(HOUR));
       now = START.plus(HOUR.multipliedBy(2));
       awaitNewest(snapshots, now);
@@ -80,7 +148,7 @@ final class ScheduledSnapshotsTest {
   @Test
   void aFailureIsCountedAndTriedAgain() throws Exception {
     Path directory = temp.resolve("backups");
-    try (ScheduledSnapshots snapshots = start(directory)) {
+    try (Running snapshots = start(directory)) {
       Await.until("a failure", () -> snapshots.failures() == 1);
       assertEquals(Optional.empty(), snapshots.newest());
       Files.createDirectory(directory);
@@ -92,7 +160,7 @@ final class ScheduledSnapshotsTest {
   @Test
   void aFileOfAReplacedInstanceThatCannotBeDeletedFailsNoSnapshot() throws Exception {
     Files.createDirectories(temp.resolve("gone-0123abcd-20261201T170000Z.snapshot.1.part/held"));
-    try (ScheduledSnapshots snapshots = start(temp)) {
+    try (Running snapshots = start(temp)) {
       awaitNewest(snapshots, START);
       now = START.plus(HOUR);
       awaitNewest(snapshots, now);
@@ -124,13 +192,13 @@ final class ScheduledSnapshotsTest {
     }
   }
 
-  private long cluster() {
-    return store.status().getHeader().getClusterId();
+  private static long cluster() {
+    return 5;
   }
 
   /** Saves the snapshot that is due, and checks which files remain. */
   private void assertLeft(String... times) throws IOException {
-    try (ScheduledSnapshots snapshots = start(temp)) {
+    try (Running snapshots = start(temp)) {
       awaitNewest(snapshots, now);
     }
     assertEquals(Stream.of(times).map(ScheduledSnapshotsTest::name).toList(), names());
@@ -138,11 +206,11 @@ final class ScheduledSnapshotsTest {
 
   @Test
   void aStoreIsSavedOnlyWhenItIsCurrent() throws Exception {
-    store.hold();
-    try (ScheduledSnapshots snapshots = start(temp)) {
-      Await.until("a read or a snapshot", () -> store.held() > 0 || snapshots.newest().isPresent());
+    current = new CompletableFuture<>();
+    try (Running snapshots = start(temp)) {
+      Await.until("a read or a snapshot", () -> reads.get() > 0 || snapshots.newest().isPresent());
       assertEquals(List.of(), names());
-      store.release();
+      current.complete(null);
       awaitNewest(snapshots, START);
       assertEquals(0, snapshots.failures());
     }
@@ -151,8 +219,8 @@ final class ScheduledSnapshotsTest {
   @Test
   @Tag("long")
   void aMemberThatStaysWithoutALeaderCountsFailures() throws Exception {
-    store.failWith(ErrorCode.NO_LEADER);
-    try (ScheduledSnapshots snapshots = start(temp)) {
+    current = CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.NO_LEADER));
+    try (Running snapshots = start(temp)) {
       Await.until(
           "a failure or a snapshot",
           () -> {
@@ -177,9 +245,9 @@ final class ScheduledSnapshotsTest {
   void theSnapshotOfAnotherClusterIsNotTheNewest() throws Exception {
     now = START.plus(HOUR.dividedBy(2));
     earlier("20261224T18", cluster() + 1, 1);
-    try (ScheduledSnapshots snapshots = start(temp)) {
+    try (Running snapshots = start(temp)) {
       Await.until("a snapshot", () -> snapshots.newest().isPresent());
-      assertEquals(now, snapshots.newest().orElseThrow().time());
+      assertEquals(now, snapshots.newest().orElseThrow());
     }
   }
 
@@ -195,7 +263,7 @@ final class ScheduledSnapshotsTest {
   @Test
   void snapshotsGoOnWhenTheClockIsSetBack() throws Exception {
     now = START.plus(Duration.ofDays(1000));
-    try (ScheduledSnapshots snapshots = start(temp)) {
+    try (Running snapshots = start(temp)) {
       awaitNewest(snapshots, now);
       now = START;
       awaitNewest(snapshots, START);
@@ -214,7 +282,7 @@ final class ScheduledSnapshotsTest {
     List<String> kept = Stream.concat(Stream.of(name("20261224T18")), names().stream()).toList();
     write("gone-0000000a-20261224T160000Z.snapshot", cluster(), 1);
     Files.createFile(temp.resolve("gone-0000000e-20261201T000000Z.snapshot.1.part"));
-    try (ScheduledSnapshots snapshots = start(temp)) {
+    try (Running snapshots = start(temp)) {
       awaitNewest(snapshots, now);
     }
     assertEquals(kept, names());

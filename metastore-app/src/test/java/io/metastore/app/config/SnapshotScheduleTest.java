@@ -1,17 +1,20 @@
-package io.metastore.app.config.value;
+package io.metastore.app.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.backup.BackupPlan;
+import io.metastore.app.config.value.Setting;
+import java.net.URI;
 import java.time.Instant;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class SnapshotScheduleTest {
-  private static SnapshotSchedule parse(String text) throws Setting.Refusal {
-    return SnapshotSchedule.parser().parse(text);
+  private static BackupPlan parse(String text) throws Setting.Refusal {
+    return BackupSettings.schedule(text).apply(BackupPlan.snapshots(URI.create("file:/b")));
   }
 
   @ParameterizedTest
@@ -23,7 +26,7 @@ final class SnapshotScheduleTest {
     "'14:30,02:30', 2026-12-31T20:00:00Z, 2027-01-01T02:30:00Z",
   })
   void theNextTimeFollowsTheLast(String text, Instant last, Instant next) throws Exception {
-    assertEquals(next, parse(text).after(last));
+    assertEquals(next, parse(text).snapshotAfter(last));
   }
 
   @ParameterizedTest

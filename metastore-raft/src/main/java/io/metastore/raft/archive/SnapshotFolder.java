@@ -1,16 +1,15 @@
-package io.metastore.app.snapshot;
+package io.metastore.raft.archive;
 
-import io.metastore.app.config.SnapshotOptions;
+import io.metastore.api.backup.BackupPlan;
 import io.metastore.backup.file.BackupFile;
+import io.metastore.backup.location.Location;
 import io.metastore.core.message.BackupHeader;
-import io.metastore.protocol.file.NewFile;
+import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.options.FileErrors;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -25,7 +24,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * Directory with the snapshots that a member has saved by itself, such as {@code
  * n1-20261224T180000Z.snapshot}. Other members may use the same directory. Immutable.
  */
-record SnapshotFolder(Path directory, String member) {
+record SnapshotFolder(Location directory, String member, long clusterId) {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotFolder.class);
 
   private static final DateTimeFormatter TIME =
@@ -48,14 +46,19 @@ record SnapshotFolder(Path directory, String member) {
   private static final Duration ABANDONED_AFTER = Duration.ofDays(1);
 
   /** Snapshot of the member, and when it was begun. */
-  record Saved(Path file, Instant time) {}
+  record Saved(Location file, Instant time, long bytes) {}
 
   /** Complete snapshot, with the revision and the log index of its contents. */
   private record Complete(Saved saved, long revision, long index) {}
 
   /** Returns the file for a snapshot that begins now. */
-  Path file(Instant now) {
+  Location file(Instant now) {
     return directory.resolve(prefix() + TIME.format(now) + ENDING);
+  }
+
+  /** Returns the snapshot that was begun at a time. */
+  Optional<Saved> find(Instant time) throws IOException {
+    return files(ENDING).stream().filter(saved -> saved.file().equals(file(time))).findFirst();
   }
 
   private String prefix() {
@@ -64,10 +67,10 @@ record SnapshotFolder(Path directory, String member) {
   }
 
   /**
-   * Returns the member's snapshots of one cluster, the oldest contents first. Names decide only
+   * Returns the member's snapshots of the cluster, the oldest contents first. Names decide only
    * between equal contents, because the clock may have been wrong.
    */
-  private List<Complete> complete(long clusterId, Instant now) throws IOException {
+  private List<Complete> complete(Instant now) throws IOException {
     List<Complete> found = new ArrayList<>();
     for (Saved saved : files(ENDING)) {
       try {
@@ -76,7 +79,10 @@ record SnapshotFolder(Path directory, String member) {
           found.add(new Complete(saved, header.getRevision(), header.getAppliedIndex()));
         }
       } catch (IOException e) {
-        LOG.atWarn()
+        if (Thread.currentThread().isInterrupted()) {
+          throw e;
+        }
+        LogLine.warn(LOG)
             .addKeyValue("file", saved.file())
             .addKeyValue("because", FileErrors.describeRootCause(e))
             .log("an earlier snapshot cannot be read; it is neither counted nor deleted");
@@ -93,9 +99,9 @@ record SnapshotFolder(Path directory, String member) {
         .thenComparing(file -> file.saved().time());
   }
 
-  /** Returns the member's newest snapshot of a cluster whose name is not in the future. */
-  Optional<Saved> newest(long clusterId, Instant now) throws IOException {
-    return complete(clusterId, now).reversed().stream()
+  /** Returns the member's newest snapshot of the cluster whose name is not in the future. */
+  Optional<Saved> newest(Instant now) throws IOException {
+    return complete(now).reversed().stream()
         .map(Complete::saved)
         .filter(saved -> !saved.time().isAfter(now))
         .findFirst();
@@ -103,28 +109,23 @@ record SnapshotFolder(Path directory, String member) {
 
   /** Removes the files of snapshots that were interrupted when the process was killed. */
   void removeUnfinished() throws IOException {
-    for (Saved unfinished : files(NewFile.ENDING)) {
-      Files.deleteIfExists(unfinished.file());
+    for (Saved unfinished : files(Location.UNFINISHED)) {
+      unfinished.file().delete();
     }
   }
 
   /**
-   * Removes the snapshots that a new one makes unnecessary. Those of other clusters and those with
-   * a higher revision stay and do not count, because they may be the only copies of lost data.
+   * Removes the oldest snapshots. Those of other clusters and those with a higher revision stay and
+   * do not count, because they may be the only copies of lost data.
    *
-   * @param count number of snapshots that remain, with the new one
-   * @param now the time in the name of the new one
+   * @param count number of snapshots that remain
+   * @param revision the revision of the store
    */
-  void keep(int count, Instant now) throws IOException {
-    Path added = file(now);
-    BackupHeader header = BackupFile.open(added).header();
-    List<Complete> older =
-        complete(header.getClusterId(), now).stream()
-            .filter(file -> !file.saved().file().equals(added))
-            .filter(file -> file.revision() <= header.getRevision())
-            .toList();
-    for (Complete old : older.subList(0, Math.max(0, older.size() - (count - 1)))) {
-      Files.deleteIfExists(old.saved().file());
+  void keep(int count, long revision, Instant now) throws IOException {
+    List<Complete> all =
+        complete(now).stream().filter(file -> file.revision() <= revision).toList();
+    for (Complete old : all.subList(0, Math.max(0, all.size() - count))) {
+      old.saved().file().delete();
     }
   }
 
@@ -133,70 +134,65 @@ record SnapshotFolder(Path directory, String member) {
    * removed them. Their successors have other names. The exceptions of {@link #keep} apply.
    *
    * @param departed tests the name of an instance
-   * @param now the time in the name of this member's new snapshot
    */
-  void removeDeparted(Predicate<String> departed, SnapshotOptions options, Instant now)
+  void removeDeparted(Predicate<String> departed, BackupPlan plan, long revision, Instant now)
       throws IOException {
-    BackupHeader header = BackupFile.open(file(now)).header();
+
     List<Complete> all = new ArrayList<>();
     Set<Complete> overdue = new HashSet<>();
     for (String name : instanceNames()) {
-      SnapshotFolder other = new SnapshotFolder(directory, name);
-      List<Complete> saved = other.complete(header.getClusterId(), now);
+      SnapshotFolder other = new SnapshotFolder(directory, name, clusterId);
+      List<Complete> saved = other.complete(now);
       all.addAll(saved);
       if (departed.test(name)) {
-        saved.stream().filter(file -> isOverdue(file.saved(), options, now)).forEach(overdue::add);
-        for (Saved unfinished : other.files(NewFile.ENDING)) {
+        saved.stream().filter(file -> isOverdue(file.saved(), plan, now)).forEach(overdue::add);
+        for (Saved unfinished : other.files(Location.UNFINISHED)) {
           if (unfinished.time().plus(ABANDONED_AFTER).isBefore(now)) {
-            Files.deleteIfExists(unfinished.file());
+            unfinished.file().delete();
           }
         }
       }
     }
-    all.removeIf(file -> file.revision() > header.getRevision());
+    all.removeIf(file -> file.revision() > revision);
     all.sort(oldestFirst(now));
     // The newest stay in any case, because the clock may be wrong.
-    for (Complete old : all.subList(0, Math.max(0, all.size() - options.kept()))) {
+    for (Complete old : all.subList(0, Math.max(0, all.size() - plan.kept()))) {
       if (overdue.contains(old)) {
-        Files.deleteIfExists(old.saved().file());
+        old.saved().file().delete();
       }
     }
   }
 
-  private static boolean isOverdue(Saved saved, SnapshotOptions options, Instant now) {
+  private static boolean isOverdue(Saved saved, BackupPlan plan, Instant now) {
     Instant due = saved.time();
-    for (int later = 0; later < options.kept() && !due.isAfter(now); later++) {
-      due = options.schedule().after(due);
+    for (int later = 0; later < plan.kept() && !due.isAfter(now); later++) {
+      due = plan.snapshotAfter(due);
     }
     return !due.isAfter(now);
   }
 
   private List<String> instanceNames() throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
-      return files
-          .map(file -> OF_INSTANCE.matcher(file.getFileName().toString()))
-          .filter(Matcher::matches)
-          .map(name -> URLDecoder.decode(name.group(1), StandardCharsets.UTF_8))
-          .distinct()
-          .toList();
-    }
+    return directory.list().stream()
+        .map(file -> OF_INSTANCE.matcher(file.name()))
+        .filter(Matcher::matches)
+        .map(name -> URLDecoder.decode(name.group(1), StandardCharsets.UTF_8))
+        .distinct()
+        .toList();
   }
 
   private List<Saved> files(String ending) throws IOException {
-    if (!Files.exists(directory)) {
-      return List.of();
-    }
-    try (Stream<Path> files = Files.list(directory)) {
-      return files
-          .filter(file -> file.getFileName().toString().endsWith(ending))
-          .flatMap(file -> time(file).map(time -> new Saved(file, time)).stream())
-          .toList();
-    }
+    return directory.list().stream()
+        .filter(file -> file.name().endsWith(ending))
+        .flatMap(
+            file ->
+                time(file.name())
+                    .map(time -> new Saved(directory.resolve(file.name()), time, file.bytes()))
+                    .stream())
+        .toList();
   }
 
   /** Returns the time in the name of a file; empty if the file is not one of this member's. */
-  private Optional<Instant> time(Path file) {
-    String name = file.getFileName().toString();
+  private Optional<Instant> time(String name) {
     int end = name.indexOf(ENDING, prefix().length());
     if (!name.startsWith(prefix()) || end < 0) {
       return Optional.empty();

@@ -1,0 +1,155 @@
+package io.metastore.backup.archive;
+
+import com.google.protobuf.ByteString;
+import io.metastore.api.backup.BackupTarget;
+import io.metastore.backup.BackupException;
+import io.metastore.backup.BackupSource;
+import io.metastore.backup.file.BackupFile;
+import io.metastore.backup.file.CheckpointBackup;
+import io.metastore.backup.file.FileContents;
+import io.metastore.backup.location.Location;
+import io.metastore.core.message.BackupHeader;
+import io.metastore.core.message.CheckpointEntry;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.NoSuchFileException;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Writer of a member's snapshots into a series.
+ *
+ * <p>The snapshots of checkpoints share their files. A file is named by its contents, because
+ * RocksDB gives one name to different files on different members. So a snapshot sends only what the
+ * series lacks, also after an interruption. The list of the files comes last, and makes them a
+ * snapshot.
+ *
+ * <p>Usually one member at a time writes snapshots. If two do, one may remove files that the other
+ * has not listed yet. Such a snapshot fails, or does not count as the {@linkplain
+ * ArchiveSeries#newestSnapshotMillis newest}, and is made again.
+ *
+ * @param member id of the writer
+ */
+public record SeriesSnapshots(ArchiveSeries series, long member) {
+  /** Size of a snapshot, and of the part that the series has lacked. */
+  public record Sizes(long bytes, long sentBytes) {}
+
+  /** Adds a snapshot with the records of a store, durably. */
+  public Sizes add(BackupSource store) throws IOException {
+    int unused = removeUnused(series, Set.of());
+    Location snapshot = location(store.header());
+    try (BackupTarget.Upload upload = snapshot.write()) {
+      BackupFile.write(store, upload);
+      upload.complete();
+    }
+    BackupTarget.Entry written = series.files().entries().get(snapshot.name());
+    if (written == null) {
+      throw new NoSuchFileException(snapshot.toString());
+    }
+    return new Sizes(written.bytes(), written.bytes());
+  }
+
+  /**
+   * Adds a snapshot with the files of a checkpoint, durably.
+   *
+   * @param damaged receives the fault of each file that the series had, and that is sent again
+   */
+  public Sizes add(CheckpointBackup checkpoint, Consumer<BackupException> damaged)
+      throws IOException {
+    FileContents contents = new FileContents();
+    BackupHeader.Builder header = checkpoint.header().toBuilder();
+    Map<String, CheckpointEntry> lacking = new LinkedHashMap<>();
+    for (CheckpointEntry.Builder entry : header.getFilesBuilderList()) {
+      var digest = new DigestOutputStream(OutputStream.nullOutputStream(), sha256());
+      entry.setCrc(contents.send(checkpoint.folder(), entry.build(), digest));
+      entry.setSha256(ByteString.copyFrom(digest.getMessageDigest().digest()));
+      lacking.put(FileContents.sharedName(entry.build()), entry.build());
+    }
+    Set<String> needed = Set.copyOf(lacking.keySet());
+    int unused = removeUnused(series, needed);
+    for (String name : series.files().entries().keySet()) {
+      CheckpointEntry entry = lacking.get(name);
+      try {
+        if (entry != null) {
+          // Otherwise one damaged file would spoil all later snapshots.
+          contents.readShared(
+              series.folder().resolve(name), entry, any -> OutputStream.nullOutputStream());
+          lacking.remove(name);
+        }
+      } catch (BackupException e) {
+        damaged.accept(e);
+      }
+    }
+    long sentBytes = lacking.values().stream().mapToLong(CheckpointEntry::getBytes).sum();
+    // The files of a snapshot that cannot be completed would take the room of the log.
+    series.folder().requireRoom(sentBytes);
+    for (CheckpointEntry entry : lacking.values()) {
+      try (var upload = series.folder().resolve(FileContents.sharedName(entry)).write()) {
+        if (contents.send(checkpoint.folder(), entry, upload) != entry.getCrc()) {
+          throw new IOException(entry.getName() + " has changed while it was read; check the disk");
+        }
+        upload.complete();
+      }
+    }
+    if (!series.files().entries().keySet().containsAll(needed)) {
+      throw new IOException(series.folder() + " has lost files of the new snapshot");
+    }
+    try (BackupTarget.Upload upload = location(checkpoint.header()).write()) {
+      BackupFile.writeManifest(header.build(), upload);
+      upload.complete();
+    }
+    return new Sizes(checkpoint.bytes(), sentBytes);
+  }
+
+  private Location location(BackupHeader header) {
+    return series.folder().resolve(SeriesFiles.snapshot(header.getAppliedIndex(), member));
+  }
+
+  private static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has SHA-256", e);
+    }
+  }
+
+  /**
+   * Removes the shared files that no snapshot lists, and the unfinished files of snapshots.
+   *
+   * @param needed names of further files that stay
+   * @return the number of removed files
+   */
+  static int removeUnused(ArchiveSeries series, Set<String> needed) throws IOException {
+    SeriesFiles files = series.files();
+    Set<String> unused = new TreeSet<>(files.entries().keySet());
+    unused.removeIf(
+        name ->
+            !name.startsWith(FileContents.SHARED)
+                && !(name.startsWith("snapshot-") && name.endsWith(Location.UNFINISHED)));
+    unused.removeAll(needed);
+    for (SeriesFiles.Snapshot snapshot : files.snapshots()) {
+      Optional<BackupFile> opened = snapshot.open();
+      if (opened.isEmpty()) {
+        // It may be readable later, or for a later release. The retention removes it in time.
+        unused.removeIf(name -> !name.endsWith(Location.UNFINISHED));
+      } else {
+        opened
+            .get()
+            .header()
+            .getFilesList()
+            .forEach(entry -> unused.remove(FileContents.sharedName(entry)));
+      }
+    }
+    for (String name : unused) {
+      series.folder().resolve(name).delete();
+    }
+    return unused.size();
+  }
+}

@@ -1,0 +1,35 @@
+package io.metastore.backup.file;
+
+import io.metastore.api.file.FileTrees;
+import io.metastore.backup.checkpoint.CheckpointFolder;
+import io.metastore.core.message.BackupHeader;
+import io.metastore.core.message.CheckpointEntry;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.OutputStream;
+
+/**
+ * Checkpoint that is ready to be saved. Closing it removes its folder.
+ *
+ * @param header state of the store in the checkpoint, with the engine and the list of files
+ */
+public record CheckpointBackup(BackupHeader header, CheckpointFolder folder) implements Closeable {
+  /** Returns the size of the checkpoint's files. */
+  public long bytes() {
+    return header.getFilesList().stream().mapToLong(CheckpointEntry::getBytes).sum();
+  }
+
+  /** Writes the backup as one file to a stream, which stays open. */
+  public void writeTo(OutputStream out) throws IOException {
+    BackupFile.writeManifest(header, out);
+    FileContents contents = new FileContents();
+    for (CheckpointEntry entry : header.getFilesList()) {
+      out.write(FileContents.encoded(contents.send(folder, entry, out)));
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    FileTrees.delete(folder.path());
+  }
+}

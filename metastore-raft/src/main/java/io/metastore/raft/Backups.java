@@ -1,0 +1,98 @@
+package io.metastore.raft;
+
+import io.metastore.api.backup.BackupPlan;
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
+import io.metastore.backup.location.Location;
+import io.metastore.core.member.MemberTable;
+import io.metastore.core.message.MemberListRequest;
+import io.metastore.core.mvcc.PublishedView;
+import io.metastore.raft.archive.ScheduledSnapshots;
+import io.metastore.raft.archive.SnapshotFiles;
+import io.metastore.raft.archive.SnapshotLayout;
+import io.metastore.raft.options.NodeOptions;
+import io.metastore.raft.options.StartException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Connection of a member's parts to its plans for backups. Immutable. */
+record Backups(List<BackupPlan> plans) {
+  /**
+   * Checks the plans, and adds the archive in the options.
+   *
+   * @throws StartException if a plan can never work. An outage of its target is no such reason
+   */
+  static Backups of(List<BackupPlan> given, NodeOptions options, boolean instance)
+      throws StartException {
+    List<BackupPlan> plans = new ArrayList<>(given);
+    options
+        .maintenance()
+        .archive()
+        .ifPresent(
+            archive ->
+                plans.add(
+                    BackupPlan.archive(archive.directory().toUri())
+                        .every(archive.snapshotInterval())
+                        .withLogInterval(archive.interval())
+                        .keepingFor(archive.retention())));
+    if (plans.stream().map(BackupPlan::isArchive).distinct().count() < plans.size()) {
+      throw new StartException("a member has at most one archive and one plan of snapshots");
+    }
+    for (BackupPlan plan : plans) {
+      if (plan.restoresLostCluster() && !instance) {
+        throw new StartException(
+            "only a cluster with automatic membership restores itself from its archive");
+      }
+      try {
+        var unused = Location.of(plan.target());
+      } catch (IllegalArgumentException e) {
+        throw new StartException("the target of backups cannot be used: " + e.getMessage(), e);
+      }
+    }
+    return new Backups(List.copyOf(plans));
+  }
+
+  Optional<BackupPlan> archive() {
+    return plans.stream().filter(BackupPlan::isArchive).findFirst();
+  }
+
+  /** Forks the schedules. The log must be running. */
+  void start(RaftNode node, NodeOptions options, long clusterId) {
+    for (BackupPlan plan : plans) {
+      SnapshotLayout layout =
+          plan.isArchive()
+              ? node.replication.archiver().orElseThrow().snapshots(node.upkeep.checkpoints())
+              : new SnapshotFiles(
+                  plan,
+                  new SnapshotFiles.Source(
+                      options.member().name(),
+                      clusterId,
+                      () -> node.views.state().revision(),
+                      name -> hasDeparted(node, name),
+                      out -> node.store().writeSnapshot(out).join()),
+                  options.metrics());
+      new ScheduledSnapshots(
+              plan, layout, timeout -> current(node, timeout), node.replication.clock())
+          .start(node.lifecycle.scope());
+    }
+  }
+
+  /** A store that differs from those of other members must not become a snapshot. */
+  private static CompletableFuture<?> current(RaftNode node, Duration timeout) {
+    return node.views.isDistrusted()
+        ? CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.CORRUPT))
+        : node.cluster()
+            .memberList(MemberListRequest.newBuilder().setLinearizable(true).build(), timeout);
+  }
+
+  private static boolean hasDeparted(RaftNode node, String name) {
+    try (PublishedView view = node.views.acquire()) {
+      return node.isInstance()
+          && MemberTable.list(view.view()).stream()
+              .noneMatch(member -> member.getName().equals(name));
+    }
+  }
+}

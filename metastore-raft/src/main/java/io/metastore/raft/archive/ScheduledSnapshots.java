@@ -1,0 +1,160 @@
+package io.metastore.raft.archive;
+
+import io.metastore.api.backup.BackupPlan;
+import io.metastore.backup.location.Location;
+import io.metastore.core.task.Pace;
+import io.metastore.core.task.TaskScope;
+import io.metastore.raft.options.FileErrors;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Task that saves the snapshots of a plan when they are due, and retries after a failure. The
+ * schedule continues after the newest snapshot in the target, so a restart changes nothing.
+ *
+ * <p>Old files are removed before a snapshot as well as after it, so that a full target recovers.
+ *
+ * <p>A snapshot waits for a linearizable read. A member that is cut off, or has not caught up,
+ * would otherwise displace good snapshots by old or empty ones.
+ *
+ * <p>Only the task uses the fields.
+ */
+public final class ScheduledSnapshots {
+  private static final Duration TICK = Duration.ofMillis(250);
+  private static final Duration RETRY_MAX = Duration.ofMinutes(1);
+
+  /** Step back of the clock from which on the times that it showed before count as wrong. */
+  private static final Duration SET_BACK_MIN = Duration.ofMinutes(1);
+
+  /** Least pause after a failure, as a multiple of the time that the attempt has taken. */
+  private static final int PAUSE_FACTOR = 3;
+
+  private final BackupPlan plan;
+  private final SnapshotLayout layout;
+  private final Function<Duration, CompletableFuture<?>> linearizableRead;
+  private final InstantSource clock;
+  private final Duration retry;
+  private final Pace retries = new Pace(PAUSE_FACTOR, Duration.ZERO);
+
+  // The folder from which the schedule was read; null before the first time.
+  private @Nullable Location known;
+  private Instant next = Instant.MIN;
+  private Instant nextRemoval = Instant.MIN;
+  // The latest time that the clock has shown since it was last set back.
+  private Instant latest = Instant.MIN;
+  // Beginning of a wait for a linearizable read that has not been reported; null without one.
+  private @Nullable Instant waitingSince;
+
+  /**
+   * Creates the task without starting it.
+   *
+   * @param linearizableRead gets a timeout, and completes when the store is current
+   */
+  public ScheduledSnapshots(
+      BackupPlan plan,
+      SnapshotLayout layout,
+      Function<Duration, CompletableFuture<?>> linearizableRead,
+      InstantSource clock) {
+    this.plan = plan;
+    this.layout = layout;
+    this.linearizableRead = linearizableRead;
+    this.clock = clock;
+    retry = plan.isArchive() ? Collections.min(List.of(plan.logInterval(), RETRY_MAX)) : RETRY_MAX;
+  }
+
+  /** Starts the task. */
+  public void start(TaskScope scope) {
+    // A platform thread, because calls of the engine and the file system take long.
+    scope.forkPlatformRetrying(
+        plan.isArchive() ? "archive-snapshots" : "snapshots",
+        () -> {
+          while (true) {
+            look();
+            TaskScope.pause(TICK.toNanos());
+          }
+        });
+  }
+
+  private void look() throws InterruptedException {
+    Instant now = clock.instant();
+    if (now.plus(SET_BACK_MIN).isBefore(latest)) {
+
+      waitingSince = null;
+      next = now;
+      nextRemoval = now;
+      latest = now;
+    }
+    latest = now.isAfter(latest) ? now : latest;
+    if (layout.needsRoom() && !now.isBefore(nextRemoval)) {
+      layout.removeOld(now);
+      nextRemoval = clock.instant().plus(retry);
+    }
+    Optional<Location> folder = layout.folder();
+    if (folder.isPresent() && known != null && !folder.get().equals(known)) {
+      next = now;
+    }
+    if (folder.isPresent() && !now.isBefore(next)) {
+      known = folder.get();
+      saveIfDue(now);
+    }
+  }
+
+  private void saveIfDue(Instant now) throws InterruptedException {
+    long started = System.nanoTime();
+    try {
+      if (waitingSince == null) {
+        // Another member may have saved it.
+        next = layout.newest(now).map(plan::snapshotAfter).orElse(now);
+      }
+      if (!now.isBefore(next) && isCurrent(now)) {
+        layout.removeOld(now);
+        Instant begun = clock.instant();
+        layout.save(begun);
+        next = plan.snapshotAfter(begun);
+        layout.removeOld(begun);
+      }
+    } catch (IOException | RuntimeException e) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException("closed while a snapshot was saved");
+      }
+      Duration pause =
+          Duration.ofNanos(
+              Math.max(retry.toNanos(), retries.pauseNanos(System.nanoTime() - started)));
+      next = Collections.min(List.of(now.plus(pause), plan.snapshotAfter(now)));
+      layout.failed(e instanceof IOException io ? io : new IOException(e.getMessage(), e), next);
+    }
+  }
+
+  /**
+   * Returns true if the store has everything that was committed before the call. An election is no
+   * failure, but each minute without success is one.
+   */
+  private boolean isCurrent(Instant begun) throws InterruptedException {
+    Instant since = waitingSince == null ? begun : waitingSince;
+    waitingSince = null;
+    try {
+      var unused = linearizableRead.apply(RETRY_MAX).get();
+      return true;
+    } catch (ExecutionException e) {
+      Instant now = clock.instant();
+      if (now.isBefore(since.plus(RETRY_MAX))) {
+        waitingSince = since;
+      } else {
+        layout.failed(
+            new IOException(
+                "the store is not known to be current: " + FileErrors.describeRootCause(e)),
+            now);
+      }
+      return false;
+    }
+  }
+}

@@ -1,0 +1,144 @@
+package io.metastore.raft.archive;
+
+import io.metastore.api.backup.BackupPlan;
+import io.metastore.api.backup.BackupTarget;
+import io.metastore.backup.file.BackupFile;
+import io.metastore.backup.location.Location;
+import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.core.message.BackupHeader;
+import io.metastore.protocol.logging.LogLine;
+import io.metastore.raft.options.FileErrors;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Layout without a log: each snapshot is one file, which can be copied and restored by itself. */
+public final class SnapshotFiles implements SnapshotLayout {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotFiles.class);
+
+  /**
+   * Member whose store is saved.
+   *
+   * @param departed returns true for the name of an instance that has left the cluster
+   */
+  public record Source(
+      String name,
+      long clusterId,
+      LongSupplier revision,
+      Predicate<String> departed,
+      Writer writer) {}
+
+  /** Writer of a snapshot of the present store. */
+  @FunctionalInterface
+  public interface Writer {
+    /** Writes the snapshot to a stream, which stays open. */
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  private final BackupPlan plan;
+  private final Source member;
+  private final SnapshotFolder folder;
+  private final NodeMetrics metrics;
+  private boolean saved;
+
+  /** Creates the layout in the target of a plan. */
+  public SnapshotFiles(BackupPlan plan, Source member, NodeMetrics metrics) {
+    this.plan = plan;
+    this.member = member;
+    this.metrics = metrics;
+    folder = new SnapshotFolder(Location.of(plan.target()), member.name(), member.clusterId());
+    metrics.newestSnapshot(0, 0);
+  }
+
+  @Override
+  public Optional<Location> folder() {
+    return Optional.of(folder.directory());
+  }
+
+  @Override
+  public Optional<Instant> newest(Instant now) throws IOException {
+    folder.removeUnfinished();
+    Optional<SnapshotFolder.Saved> newest = folder.newest(now);
+    if (!saved) {
+      newest.ifPresent(file -> metrics.newestSnapshot(file.bytes(), file.time().toEpochMilli()));
+    }
+    return newest.map(SnapshotFolder.Saved::time);
+  }
+
+  @Override
+  public void save(Instant now) throws IOException {
+    long started = System.nanoTime();
+    Location file = folder.file(now);
+    if (folder.find(now).isPresent()) {
+      throw new FileAlreadyExistsException(file.toString());
+    }
+    try (BackupTarget.Upload upload = file.write()) {
+      member.writer().writeTo(upload);
+      upload.complete();
+    }
+    long revision = readBack(file).getRevision();
+    long bytes =
+        folder.find(now).orElseThrow(() -> new NoSuchFileException(file.toString())).bytes();
+    saved = true;
+    metrics.newestSnapshot(bytes, now.toEpochMilli());
+    metrics.snapshotSaved(file.toString());
+    LogLine.info(LOG)
+        .addKeyValue("file", file)
+        .addKeyValue("revision", revision)
+        .addKeyValue("bytes", bytes)
+        .addKeyValue("took-ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started))
+        .log("snapshot saved");
+  }
+
+  /** Removes a file that cannot be read back, so that it displaces no good one. */
+  private static BackupHeader readBack(Location file) throws IOException {
+    try {
+      BackupFile written = BackupFile.open(file);
+      written.verify();
+      return written.header();
+    } catch (IOException e) {
+      file.delete();
+      throw e;
+    }
+  }
+
+  @Override
+  public void removeOld(Instant now) {
+    try {
+      long revision = member.revision().getAsLong();
+      folder.keep(plan.kept(), revision, now);
+      folder.removeDeparted(member.departed(), plan, revision, now);
+    } catch (IOException e) {
+      if (!Thread.currentThread().isInterrupted()) {
+        LogLine.warn(LOG)
+            .addKeyValue("directory", folder.directory())
+            .addKeyValue("because", FileErrors.describe(e))
+            .log("old snapshots not deleted; the next snapshot tries again");
+      }
+    }
+  }
+
+  @Override
+  public boolean needsRoom() {
+    return false;
+  }
+
+  @Override
+  public void failed(IOException cause, Instant nextTry) {
+    String reason = FileErrors.describe(cause);
+    metrics.snapshotFailed(reason);
+    LogLine.warn(LOG)
+        .addKeyValue("directory", folder.directory())
+        .addKeyValue("because", reason)
+        .addKeyValue("next-try", nextTry)
+        .log("no snapshot saved");
+  }
+}

@@ -1,0 +1,30 @@
+package io.metastore.raft.archive;
+
+import io.metastore.backup.location.Location;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Arrangement of {@linkplain ScheduledSnapshots scheduled snapshots} in their target. Belongs to
+ * the thread of the schedule.
+ */
+public interface SnapshotLayout {
+  /** Returns the folder for the next snapshot; empty while this member need not save any. */
+  Optional<Location> folder();
+
+  /** Returns the time at which the newest usable snapshot was begun; empty if there is none. */
+  Optional<Instant> newest(Instant now) throws IOException;
+
+  /** Saves a snapshot, durably. */
+  void save(Instant now) throws IOException;
+
+  /** Removes what is beyond the retention. Reports its own failures. */
+  void removeOld(Instant now);
+
+  /** Returns true while another task cannot write to the target, which may be full. */
+  boolean needsRoom();
+
+  /** Reports that a snapshot was not saved. */
+  void failed(IOException cause, Instant nextTry);
+}

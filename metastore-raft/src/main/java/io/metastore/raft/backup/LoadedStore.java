@@ -1,0 +1,156 @@
+package io.metastore.raft.backup;
+
+import io.metastore.api.file.DurableFiles;
+import io.metastore.api.file.FileTrees;
+import io.metastore.api.storage.StorageEngine;
+import io.metastore.api.storage.StorageException;
+import io.metastore.backup.BackupSource;
+import io.metastore.backup.DiskRoom;
+import io.metastore.backup.checkpoint.CheckpointFolder;
+import io.metastore.backup.file.BackupFile;
+import io.metastore.backup.snapshot.SnapshotFile;
+import io.metastore.backup.snapshot.SnapshotStatus;
+import io.metastore.core.backup.store.ArchivedStore;
+import io.metastore.core.backup.store.StoreAdoption;
+import io.metastore.core.backup.store.StoreSource;
+import io.metastore.core.backup.store.StoreWriter;
+import io.metastore.core.message.BackupHeader;
+import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.mvcc.StoreMeta;
+import io.metastore.core.mvcc.StoreState;
+import io.metastore.raft.InstalledEngines;
+import io.metastore.raft.options.EngineOptions;
+import io.metastore.raft.options.StartException;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Snapshot in an engine, in a temporary folder. Closing it removes the folder. Belongs to one
+ * thread.
+ */
+public final class LoadedStore implements Closeable {
+  private final Path folder;
+  private final Supplier<InstalledEngines> installed;
+  private final @Nullable EngineOptions wanted;
+  private @Nullable StorageEngine engine;
+  // Name of the engine whose checkpoint was loaded; empty if records were loaded.
+  private String checkpointOf = "";
+
+  /**
+   * Creates the store without contents.
+   *
+   * @param wanted engine of the restore; null if only a checkpoint is read
+   */
+  LoadedStore(Path folder, Supplier<InstalledEngines> installed, @Nullable EngineOptions wanted) {
+    this.folder = folder;
+    this.installed = installed;
+    this.wanted = wanted;
+  }
+
+  /**
+   * Reads all records of a snapshot file, and returns its figures. A checkpoint is unpacked for
+   * that, in the system's temporary directory if that has the room, and otherwise beside the file.
+   */
+  public static SnapshotStatus status(SnapshotFile file, Supplier<InstalledEngines> installed)
+      throws IOException, StartException {
+    if (!(file.contents() instanceof BackupFile backup && backup.isCheckpoint())) {
+      return SnapshotStatus.of(file);
+    }
+    Path system = Path.of(System.getProperty("java.io.tmpdir"));
+    boolean fits = Files.isWritable(system) && system.toFile().getUsableSpace() > 2 * file.bytes();
+    Path place = fits ? system : file.path().toAbsolutePath().resolveSibling("");
+    new DiskRoom(place).take(file.bytes());
+    try (var loaded =
+            new LoadedStore(Files.createTempDirectory(place, "metastore-status"), installed, null);
+        PublishedView view = StoreMeta.publish(loaded.load(backup))) {
+      BackupSource records = new StoreSource(view, backup.header().getClusterId());
+      return SnapshotStatus.of(new SnapshotFile(file.path(), file.format(), file.bytes(), records));
+    }
+  }
+
+  /** Replaces the contents by those of a snapshot, and returns the engine. */
+  StorageEngine load(BackupFile snapshot) throws IOException, StartException {
+    StoreWriter.requireSupported(snapshot.header());
+    closeEngine();
+    FileTrees.deleteContents(Files.createDirectories(folder));
+    checkpointOf = snapshot.header().getEngine();
+    EngineOptions options =
+        isCheckpoint() && !hasWantedFiles() ? other() : Objects.requireNonNull(wanted);
+    if (!isCheckpoint()) {
+      engine = options.open(Files.createDirectory(store()));
+      return ArchivedStore.fill(engine, snapshot);
+    }
+    CheckpointFolder checkpoint = new CheckpointFolder(folder.resolve("checkpoint"));
+    snapshot.unpack(checkpoint);
+    try {
+      options.provider().restore(checkpoint.path(), store());
+    } catch (StorageException e) {
+      throw options.unusable(e);
+    }
+    FileTrees.delete(checkpoint.path());
+    engine = options.open(store());
+    return engine;
+  }
+
+  private EngineOptions other() throws StartException {
+    InstalledEngines engines = installed.get();
+    String missing =
+        "the backup has the files of the storage engine %s, which must be installed to read them; installed: %s";
+    return new EngineOptions(
+        engines
+            .named(checkpointOf)
+            .orElseThrow(
+                () -> new StartException(missing.formatted(checkpointOf, engines.names()))),
+        Map.of());
+  }
+
+  private Path store() {
+    return folder.resolve("store");
+  }
+
+  boolean isCheckpoint() {
+    return !checkpointOf.isEmpty();
+  }
+
+  private boolean hasWantedFiles() {
+    return wanted != null && wanted.provider().name().equals(checkpointOf);
+  }
+
+  /** Returns true if the files are those of the wanted engine, and have nothing after a state. */
+  boolean canBecome(BackupHeader state) {
+    try (PublishedView view = StoreMeta.publish(Objects.requireNonNull(engine))) {
+      return hasWantedFiles() && view.state().appliedIndex() == state.getAppliedIndex();
+    }
+  }
+
+  /** Makes the files the store of a new cluster, and moves them. No view may be open. */
+  StoreState moveTo(Path store, BackupHeader header) throws IOException {
+    StoreState state = StoreAdoption.run(Objects.requireNonNull(engine), header);
+    closeEngine();
+    DurableFiles.replace(store(), store);
+    return state;
+  }
+
+  private void closeEngine() {
+    StorageEngine open = engine;
+    engine = null;
+    if (open != null) {
+      open.close();
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    try {
+      closeEngine();
+    } finally {
+      FileTrees.delete(folder);
+    }
+  }
+}

@@ -72,7 +72,7 @@ record Backups(List<BackupPlan> plans) {
                       clusterId,
                       () -> node.views.state().revision(),
                       name -> hasDeparted(node, name),
-                      out -> node.store().writeSnapshot(out).join()),
+                      node.upkeep.clientSnapshots()::writeNow),
                   options.metrics());
       new ScheduledSnapshots(
               plan, layout, timeout -> current(node, timeout), node.replication.clock())

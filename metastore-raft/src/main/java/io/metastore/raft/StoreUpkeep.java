@@ -95,6 +95,7 @@ final class StoreUpkeep {
             directory.path(),
             memory.pool(MemoryShare.SNAPSHOT_SORT),
             options.metrics());
+    clientSnapshots.use(checkpoints);
     peerSnapshots =
         new StoreSnapshots(
             engine,

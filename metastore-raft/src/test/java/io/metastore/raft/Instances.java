@@ -22,6 +22,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Embedded instances with the same settings, each known by the name of its directory. */
@@ -29,6 +30,7 @@ final class Instances implements AutoCloseable {
   private final Path folder;
   private final Map<String, NodeProvider.Member> running = new ConcurrentHashMap<>();
   AutoCluster settings = atNewAddresses();
+  UnaryOperator<EmbeddedSetup> adjustment = setup -> setup;
 
   Instances(Path folder) {
     this.folder = folder;
@@ -42,7 +44,10 @@ final class Instances implements AutoCloseable {
   }
 
   Metastore open(String name, AutoCluster own) {
-    running.put(name, NodeProvider.openMemberWith(EmbeddedSetup.of(options(name)).inCluster(own)));
+    running.put(
+        name,
+        NodeProvider.openMemberWith(
+            adjustment.apply(EmbeddedSetup.of(options(name)).inCluster(own))));
     return store(name);
   }
 

@@ -4,6 +4,7 @@ import io.metastore.api.file.FileTrees;
 import io.metastore.backup.checkpoint.CheckpointFolder;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.CheckpointEntry;
+import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -19,11 +20,23 @@ public record CheckpointBackup(BackupHeader header, CheckpointFolder folder) imp
     return header.getFilesList().stream().mapToLong(CheckpointEntry::getBytes).sum();
   }
 
-  /** Writes the backup as one file to a stream, which stays open. */
-  public void writeTo(OutputStream out) throws IOException {
+  /** Returns the number of bytes that {@link #writeTo} writes. */
+  public long fileBytes() throws IOException {
+    var manifest = new ByteArrayOutputStream();
+    BackupFile.writeManifest(header, manifest);
+    return manifest.size() + bytes() + (long) Integer.BYTES * header.getFilesCount();
+  }
+
+  /**
+   * Writes the backup as one file to a stream, which stays open.
+   *
+   * @param check called before each file of the checkpoint; throws to end the copy
+   */
+  public void writeTo(OutputStream out, Runnable check) throws IOException {
     BackupFile.writeManifest(header, out);
     FileContents contents = new FileContents();
     for (CheckpointEntry entry : header.getFilesList()) {
+      check.run();
       out.write(FileContents.encoded(contents.send(folder, entry, out)));
     }
   }

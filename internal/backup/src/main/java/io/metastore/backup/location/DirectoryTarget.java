@@ -64,7 +64,9 @@ final class DirectoryTarget implements BackupTarget {
   private void requireDirectory() throws IOException {
     if (!Files.isDirectory(directory)) {
       throw new FileSystemException(
-          directory.toString(), null, "is no directory: create it, or mount its disk");
+          directory.toString(),
+          null,
+          "there is no such file or folder: create it, or mount its disk");
     }
   }
 

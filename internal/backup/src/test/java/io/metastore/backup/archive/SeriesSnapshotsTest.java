@@ -148,7 +148,7 @@ final class SeriesSnapshotsTest {
   @Test
   void aCheckpointInOneFileIsRefusedIfItIsCutOrChangedAnywhere() throws IOException {
     var out = new ByteArrayOutputStream();
-    checkpoint(1, "aaa", "", "b").writeTo(out);
+    checkpoint(1, "aaa", "", "b").writeTo(out, () -> {});
     byte[] whole = out.toByteArray();
     Path file = Files.write(temp.resolve("backup"), whole);
     assertEquals(List.of("aaa", "", "b"), unpacked(BackupFile.open(file)));

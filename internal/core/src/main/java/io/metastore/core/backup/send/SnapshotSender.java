@@ -10,6 +10,8 @@ import io.metastore.backup.BackupSource;
 import io.metastore.backup.etcd.EtcdFileBuilder;
 import io.metastore.backup.etcd.EtcdFileStream;
 import io.metastore.backup.file.BackupFile;
+import io.metastore.backup.file.CheckpointBackup;
+import io.metastore.core.backup.store.StoreCheckpoints;
 import io.metastore.core.backup.store.StoreSource;
 import io.metastore.core.consensus.Backlog;
 import io.metastore.core.consensus.NodeMetrics;
@@ -29,6 +31,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Source of snapshots for clients. It makes a few at a time, because each takes a thread and holds
@@ -55,6 +58,8 @@ public final class SnapshotSender implements AutoCloseable {
   private final Semaphore free = new Semaphore(SNAPSHOTS_MAX);
   private final Set<RunningSnapshot> running = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
+  // Set at most once, before the first snapshot.
+  private volatile @Nullable StoreCheckpoints checkpoints;
 
   /** Creates the sender of a member that has the JVM to itself. */
   public SnapshotSender(
@@ -122,6 +127,13 @@ public final class SnapshotSender implements AutoCloseable {
             Thread.ofPlatform().daemon().name(name + "/snapshot-", 0).factory());
   }
 
+  /**
+   * Lets snapshots in MetaStore's format have the files of a checkpoint, where that is possible.
+   */
+  public void use(StoreCheckpoints source) {
+    checkpoints = source;
+  }
+
   /** Returns the room that open snapshots take, each with one piece of its contents. */
   public Backlog backlog() {
     long piece = PieceOutput.PIECE_BYTES;
@@ -162,6 +174,15 @@ public final class SnapshotSender implements AutoCloseable {
    */
   long send(SnapshotRequest request, PieceOutput out, Runnable check) throws IOException {
     check.run();
+    if (request.getMetastoreFormat() && request.getMetastoreCheckpoint()) {
+      try (CheckpointBackup checkpoint = checkpoint()) {
+        if (checkpoint != null) {
+          out.announce(checkpoint.fileBytes());
+          checkpoint.writeTo(out, check);
+          return checkpoint.header().getRevision();
+        }
+      }
+    }
     try (PublishedView view = views.get()) {
       StoreSource store = contents(view);
       BackupSource source =
@@ -173,6 +194,17 @@ public final class SnapshotSender implements AutoCloseable {
       }
       return view.state().revision();
     }
+  }
+
+  /** Returns null if the records must be copied instead. */
+  private @Nullable CheckpointBackup checkpoint() throws IOException {
+    StoreCheckpoints source = checkpoints;
+    try (PublishedView view = views.get()) {
+      if (source == null || view.state().isPartial() || !source.areUsable()) {
+        return null;
+      }
+    }
+    return source.take();
   }
 
   private void sendForEtcd(BackupSource source, StoredVersions versions, PieceOutput out)
@@ -203,8 +235,8 @@ public final class SnapshotSender implements AutoCloseable {
     try {
       execute(
           () -> {
-            try (PublishedView view = views.get()) {
-              BackupFile.write(new CheckedSource(contents(view), this::requireOpen), out);
+            try {
+              writeNow(out);
             } catch (IOException | RuntimeException e) {
               written.completeExceptionally(e);
               return;
@@ -218,6 +250,19 @@ public final class SnapshotSender implements AutoCloseable {
       written.completeExceptionally(MetastoreException.of(ErrorCode.STOPPED));
     }
     return written;
+  }
+
+  /** Like {@link #write}, on the caller's thread. The call must end before the store closes. */
+  public void writeNow(OutputStream out) throws IOException {
+    try (CheckpointBackup checkpoint = checkpoint()) {
+      if (checkpoint != null) {
+        checkpoint.writeTo(out, this::requireOpen);
+        return;
+      }
+    }
+    try (PublishedView view = views.get()) {
+      BackupFile.write(new CheckedSource(contents(view), this::requireOpen), out);
+    }
   }
 
   void requireOpen() {

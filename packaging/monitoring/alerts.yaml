@@ -141,7 +141,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The store of {{ $labels.instance }} has differed from that of another member.
+          summary: The store of {{ $labels.instance }} was damaged, or has differed from that of another member.
           runbook_url: docs/monitoring.md#differing-member
 
       # Any kind of backup by any member counts. A member forgets the two timestamps at a restart, so their history is read.

@@ -179,11 +179,11 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: a, instance: n1}
             exp_annotations:
-              summary: The store of n1 has differed from that of another member.
+              summary: The store of n1 was damaged, or has differed from that of another member.
               runbook_url: docs/monitoring.md#differing-member
           - exp_labels: {severity: critical, job: a, instance: n2}
             exp_annotations:
-              summary: The store of n2 has differed from that of another member.
+              summary: The store of n2 was damaged, or has differed from that of another member.
               runbook_url: docs/monitoring.md#differing-member
       - {eval_time: 140m, alertname: MetastoreMemberDiffers, exp_alerts: []}
 

@@ -95,7 +95,10 @@ public final class AutoCluster {
     return edit(copy -> copy.replaceAfter = Arguments.limited(silence, "replaceAfter"));
   }
 
-  /** Returns these settings with another time to get into the cluster. The default is 5 minutes. */
+  /**
+   * Returns these settings with another time to get into the cluster. The default is 5 minutes. The
+   * time begins anew whenever the copy of the store makes progress.
+   */
   public AutoCluster withStartTimeout(Duration timeout) {
     return edit(copy -> copy.startTimeout = Arguments.limited(timeout, "startTimeout"));
   }

@@ -35,6 +35,7 @@ public final class FakeNode implements Node, MemoryBudget.Owner {
   private volatile boolean replica;
   private volatile Duration lag = Duration.ZERO;
   private volatile CompletableFuture<Void> current = CompletableFuture.completedFuture(null);
+  private volatile boolean catchingUp;
   private volatile Optional<String> diskTrouble = Optional.empty();
 
   @Override
@@ -113,6 +114,16 @@ public final class FakeNode implements Node, MemoryBudget.Owner {
   @Override
   public Optional<String> diskTrouble() {
     return diskTrouble;
+  }
+
+  /** Makes the member one that has missed entries. */
+  public void fallBehind() {
+    catchingUp = true;
+  }
+
+  @Override
+  public boolean isCatchingUp() {
+    return catchingUp;
   }
 
   /** Makes the member lose its leader. */

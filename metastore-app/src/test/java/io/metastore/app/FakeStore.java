@@ -104,6 +104,11 @@ public final class FakeStore implements MetadataStore {
     return held.size();
   }
 
+  /** Answers the oldest held call, and goes on holding the others. */
+  public void releaseFirst() {
+    held.remove().run();
+  }
+
   /** Sends the delayed responses. */
   public void release() {
     holding = false;

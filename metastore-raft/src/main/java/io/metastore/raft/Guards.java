@@ -1,16 +1,18 @@
 package io.metastore.raft;
 
-import io.metastore.api.storage.StorageEngine;
 import io.metastore.core.apply.PublishedStore;
 import io.metastore.core.digest.ChangeDigests;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.apply.Flusher;
+import io.metastore.raft.apply.ReplaceableEngine;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.disk.MemberDisks;
 import io.metastore.raft.divergence.DivergenceCheck;
 import io.metastore.raft.divergence.TableHashes;
 import io.metastore.raft.divergence.WholeHashes;
+import io.metastore.raft.maintenance.DamageResponse;
 import io.metastore.raft.maintenance.DiskGuard;
+import io.metastore.raft.maintenance.FileVerifier;
 import io.metastore.raft.maintenance.GuardedMember;
 import io.metastore.raft.maintenance.SpaceGuard;
 import io.metastore.raft.maintenance.StoreGuard;
@@ -20,13 +22,19 @@ import io.metastore.raft.snapshot.StoreReplacement;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
-/** Guards of a member against a store that differs, a failed disk and a full disk. Thread-safe. */
+/**
+ * Guards of a member against a store that differs or is damaged, a failed disk and a full disk.
+ * Thread-safe.
+ */
 final class Guards {
   private final NodeOptions options;
   private final Path directory;
   private final ClientServices clients;
   private final GuardedMember member;
-  private final StoreGuard.Checks checks;
+  private final DivergenceCheck.Peers peers;
+  private final WholeHashes hashes;
+  private final TableHashes tables;
+  private final DivergenceCheck check;
 
   Guards(
       NodeOptions options,
@@ -48,13 +56,12 @@ final class Guards {
             clients.watches(),
             disks,
             options.metrics());
-    var hashes = new WholeHashes(revision -> clients.readers().hash(views, revision));
-    var tables = new TableHashes(views, digests, System::nanoTime);
+    peers = replication.peers()::ask;
+    hashes = new WholeHashes(revision -> clients.readers().hash(views, revision));
+    tables = new TableHashes(views, digests, System::nanoTime);
     long self = directory.identity().memberId();
     boolean atStart = options.maintenance().divergence().atStart();
-    var check =
-        new DivergenceCheck(self, digests, hashes, tables, replication.peers()::ask, atStart);
-    checks = new StoreGuard.Checks(check, hashes, tables);
+    check = new DivergenceCheck(self, digests, hashes, tables, peers, atStart);
   }
 
   /**
@@ -64,12 +71,16 @@ final class Guards {
    */
   void start(
       TaskScope scope,
-      StorageEngine engine,
+      ReplaceableEngine engine,
       Flusher flusher,
       StoreReplacement replacement,
       Consumer<Throwable> failed) {
     String name = options.member().name();
     DivergenceOptions divergence = options.maintenance().divergence();
+    var checks =
+        new StoreGuard.Checks(
+            check, hashes, tables, new DamageResponse(name, member, engine, peers));
+    new FileVerifier(name, engine, FileVerifier.SOON).start(scope);
     new StoreGuard(name, divergence, directory, member, checks, replacement, failed).start(scope);
     new DiskGuard(name, options.tuning().electionTimeout(), member, clients.leaseExpirer())
         .start(scope);
@@ -77,10 +88,10 @@ final class Guards {
   }
 
   WholeHashes hashes() {
-    return checks.hashes();
+    return hashes;
   }
 
   TableHashes tables() {
-    return checks.tables();
+    return tables;
   }
 }

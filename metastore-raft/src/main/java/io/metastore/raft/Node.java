@@ -142,6 +142,14 @@ public interface Node extends AutoCloseable {
   }
 
   /**
+   * Returns true after a start, a snapshot or a time without a leader, until a linearizable read
+   * has taken at most a second, or the election timeout if that is longer.
+   */
+  default boolean isCatchingUp() {
+    return false;
+  }
+
+  /**
    * Returns true if this member knows a leader, but cannot reach it or catch up with it within half
    * the request timeout.
    */

@@ -140,8 +140,8 @@ final class NodeLogListener implements LogListener {
   }
 
   @Override
-  public CompletableFuture<StoreState> fetchSnapshot(long leader, String address) {
-    return replacement.fetch(new PeerAddress(leader, address));
+  public CompletableFuture<StoreState> fetchSnapshot(long leader, String address, long firstInLog) {
+    return replacement.fetch(new PeerAddress(leader, address), firstInLog);
   }
 
   @Override

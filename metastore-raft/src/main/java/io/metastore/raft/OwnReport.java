@@ -5,6 +5,7 @@ import io.metastore.core.apply.PublishedStore;
 import io.metastore.core.message.MemberReport;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.TrafficReport;
+import io.metastore.raft.apply.StoreDamage;
 import io.metastore.raft.disk.MemberDisks;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -26,13 +27,18 @@ public final class OwnReport {
 
   /** Returns the report of a node. */
   static OwnReport of(
-      ReplicatedStore store, MemberDisks disks, PublishedStore views, Executor reading) {
+      ReplicatedStore store,
+      MemberDisks disks,
+      PublishedStore views,
+      StoreDamage damage,
+      Executor reading) {
     return new OwnReport(
         () ->
             MemberReport.newBuilder()
                 .setStatus(store.status())
                 .setDiskTrouble(disks.trouble().orElse(""))
                 .setCorrupt(views.isDistrusted())
+                .setDamaged(damage.known().isPresent())
                 .build(),
         reading);
   }

@@ -117,12 +117,10 @@ final class PeerService {
               PeerResponse.newBuilder()
                   .setSupport(ClusterVersion.support(membership.version()))
                   .setClockMicros(EpochMicros.of(Instant.now())));
-      case SNAPSHOT_BEGIN ->
-          store.isDistrusted()
-              ? CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.CORRUPT))
-              : snapshots.begin(request);
-      case SNAPSHOT_PIECE -> snapshots.piece(request.getSnapshotPiece());
-      case SNAPSHOT_END -> snapshots.end(request.getSnapshotEnd());
+      case SNAPSHOT_BEGIN -> store.isDistrusted() ? corrupt() : snapshots.begin(request);
+      case SNAPSHOT_PIECE ->
+          store.isDistrusted() ? corrupt() : snapshots.piece(request.getSnapshotPiece());
+      case SNAPSHOT_END -> snapshots.end(request.getSnapshotEnd(), request.getSnapshotRefused());
       case DIGESTS ->
           CompletableFuture.completedFuture(
               DivergenceCheck.answer(store.digests(), hashes, tables, request.getDigests()));
@@ -138,5 +136,9 @@ final class PeerService {
 
   private PeerResponse.Builder number(long number) {
     return PeerResponse.newBuilder().setNumber(number);
+  }
+
+  private static CompletableFuture<PeerResponse.Builder> corrupt() {
+    return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.CORRUPT));
   }
 }

@@ -8,6 +8,9 @@ import io.metastore.core.task.Failures;
 import io.metastore.raft.lifecycle.LocalStore;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
@@ -16,7 +19,7 @@ import java.util.function.Function;
  * Unlike a client, the program has no other member to try. A call that times out here has had no
  * effect.
  *
- * <p>For MetaStore's own use. Thread-safe; no method blocks.
+ * <p>For MetaStore's own use. Thread-safe; only {@link #awaitReady} blocks.
  */
 public final class ProgramGate {
   private static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
@@ -65,6 +68,29 @@ public final class ProgramGate {
   /** Returns true if a part of the closed member may still write to its directory. */
   public boolean hangs() {
     return node.lifecycle.hangs();
+  }
+
+  /**
+   * Waits until the member is ready.
+   *
+   * @param timeout counts from {@code beganNanos}, or from the last progress of a snapshot
+   * @throws ExecutionException if the member stops
+   */
+  public void awaitReady(long beganNanos, Duration timeout)
+      throws ExecutionException, InterruptedException, TimeoutException {
+    CompletableFuture<Void> ready = node.ready();
+    while (true) {
+      long idle = Math.min(System.nanoTime() - beganNanos, node.upkeep.copy().idleNanos());
+      long left = timeout.toNanos() - idle;
+      try {
+        ready.get(left, TimeUnit.NANOSECONDS);
+        return;
+      } catch (TimeoutException e) {
+        if (left <= 0) {
+          throw e;
+        }
+      }
+    }
   }
 
   /** Returns true if the member has stopped in order to be started again. */

@@ -120,7 +120,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
     applyLoop = new ApplyLoop(stateMachine, upkeep.flusher(), options.metrics());
     guards =
         new Guards(options, directory, disks, views, stateMachine.digests(), replication, clients);
-    report = OwnReport.of(clients.store(), disks, views, timer);
+    report = OwnReport.of(clients.store(), disks, views, engine.damage(), timer);
     lifecycle =
         new Lifecycle(name, directory.path(), replication, applyLoop, upkeep, clients, closing);
     AutoCluster automatic = start.automatic();
@@ -136,8 +136,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
     long storedRevision = views.state().revision();
     VersionGuard.start(views, directory);
     TaskScope scope = lifecycle.scope();
-    StoreReplacement replacement =
-        upkeep.newReplacement(replication::askForSnapshot, stateMachine, scope, closing);
+    StoreReplacement replacement = upkeep.newReplacement(replication, stateMachine, scope, closing);
     var listener =
         new NodeLogListener(
             options,
@@ -251,6 +250,11 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
   @Override
   public boolean isFarBehind() {
     return replication.replicaLag().isFarBehind();
+  }
+
+  @Override
+  public boolean isCatchingUp() {
+    return replication.catchUp().isCatchingUp();
   }
 
   @Override

@@ -141,7 +141,13 @@ final class Replication {
     Duration interval = replica ? election : Collections.max(List.of(share, election));
     catchUp =
         new CatchUpGate(
-            ownBarrier, views, () -> log.status().hasLeader(), timer, interval, replicaLag);
+            ownBarrier,
+            views,
+            () -> log.status().hasLeader(),
+            timer,
+            interval,
+            election,
+            replicaLag);
     localStore = new LocalStore(directory, tuning, catchUp, views, log);
     var entries = new RatisLogReader(ratis);
     startup = new Startup(options, directory.path(), catchUp, views, log, entries, ratis::isIntact);
@@ -238,11 +244,15 @@ final class Replication {
     return new LogDemand(log, flusher, engine, archiver, disks).retention();
   }
 
-  /** Sends a request for a snapshot or its pieces. A store that needs one is not current. */
+  /** Records that the member needs a snapshot, so that its store is not current. */
+  void fellBehind() {
+    startup.fellBehind();
+  }
+
+  /** Sends a request for a snapshot or its pieces. */
   CompletableFuture<PeerResponse> askForSnapshot(
       PeerAddress address, PeerRequest.Builder request, Duration timeout) {
     if (request.hasSnapshotBegin()) {
-      startup.fellBehind();
       request.setFromReplica(directory.identity().replica());
     }
     return peers.ask(address, request, timeout);

@@ -31,6 +31,7 @@ import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.RatisRaftLog;
+import io.metastore.raft.snapshot.CopyProgress;
 import io.metastore.raft.snapshot.SnapshotInstaller;
 import io.metastore.raft.snapshot.StoreReplacement;
 import io.metastore.raft.snapshot.StoreSnapshots;
@@ -62,6 +63,8 @@ final class StoreUpkeep {
   private final StoreSnapshots peerSnapshots;
   private final ContentSize contents;
   private final Quota quota;
+  // Set during the start.
+  private volatile CopyProgress copy = new CopyProgress();
 
   StoreUpkeep(
       NodeOptions options,
@@ -86,7 +89,8 @@ final class StoreUpkeep {
             engine,
             directory.path(),
             directory.identity().clusterId(),
-            clock);
+            clock,
+            engine.damage()::suspect);
     clientSnapshots =
         new SnapshotSender(
             options.member().name(),
@@ -99,6 +103,7 @@ final class StoreUpkeep {
     peerSnapshots =
         new StoreSnapshots(
             engine,
+            engine.damage(),
             options.engine().provider().name(),
             folders.snapshots(),
             StoreSnapshots.IDLE_MAX);
@@ -133,18 +138,22 @@ final class StoreUpkeep {
    * @param closing gets the step that discards an unfinished transfer
    */
   StoreReplacement newReplacement(
-      SnapshotInstaller.Peers peers,
-      StateMachine stateMachine,
-      TaskScope scope,
-      CloseSequence closing)
+      Replication replication, StateMachine stateMachine, TaskScope scope, CloseSequence closing)
       throws IOException, StartException {
     EngineOptions kind = options.engine();
     SnapshotInstaller installer =
         new SnapshotInstaller(
-            peers, folders, kind.provider(), kind.settings(), memory, options.metrics());
+            replication::askForSnapshot,
+            folders,
+            kind.provider(),
+            kind.settings(),
+            memory,
+            options.metrics());
+    copy = installer.progress();
     closing.add("snapshot", installer::discard);
     var followers = new StoreReplacement.Parts(engine, stateMachine, compactor, flusher);
-    return new StoreReplacement(installer, folders.current(), followers, scope, replica);
+    return new StoreReplacement(
+        installer, folders.current(), followers, scope, replica, replication::fellBehind);
   }
 
   /** Forks the tasks. The log must be running. */
@@ -182,6 +191,10 @@ final class StoreUpkeep {
                     }
                   });
     }
+  }
+
+  CopyProgress copy() {
+    return copy;
   }
 
   Flusher flusher() {

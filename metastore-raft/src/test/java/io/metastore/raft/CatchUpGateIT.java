@@ -13,16 +13,16 @@ import io.metastore.core.message.Member;
 import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.message.MemberListRequest;
 import io.metastore.core.message.MemberPromoteRequest;
-import io.metastore.core.message.PeerNothing;
-import io.metastore.core.message.PeerRequest;
 import io.metastore.raft.lifecycle.CatchUpGate;
 import io.metastore.raft.lifecycle.Startup;
-import io.metastore.raft.transport.PeerAddress;
+import io.metastore.raft.ratis.peer.RatisIds;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -103,11 +103,14 @@ final class CatchUpGateIT {
       cluster.isolate(behind);
       TestCluster.until("no leader", () -> !behind.consensus().hasLeader());
       assertTrue(behind.whenCurrent(TIMEOUT).isDone(), "a member that is only cut off");
-      var unused =
-          behind.replication.askForSnapshot(
-              PeerAddress.anyMemberAt(cluster.reserve("nobody").getAuthority()),
-              PeerRequest.newBuilder().setSnapshotBegin(PeerNothing.getDefaultInstance()),
-              TIMEOUT);
+      var role = RoleInfoProto.newBuilder();
+      role.getFollowerInfoBuilder()
+          .getLeaderInfoBuilder()
+          .setId(
+              RatisIds.raftPeer(1, cluster.reserve("nobody").getAuthority(), false)
+                  .getRaftPeerProto());
+      var events = behind.replication.ratis().division().getStateMachine().followerEvent();
+      var unused = events.notifyInstallSnapshotFromLeader(role.build(), TermIndex.INITIAL_VALUE);
       CompletableFuture<Void> waiting = behind.whenCurrent(TIMEOUT);
       TestCluster.until("a restart would not trust the store", () -> Files.notExists(joined));
       assertFalse(waiting.isDone());
@@ -169,6 +172,32 @@ final class CatchUpGateIT {
       TestCluster.until("a lag", () -> catchUp.lagNanos() > 0);
       cluster.heal();
       TestCluster.until("no lag", () -> catchUp.lagNanos() == 0);
+    }
+  }
+
+  @Test
+  void onlyAPromptBarrierEndsTheCatchingUp() throws Exception {
+    try (TestCluster cluster = TestCluster.start(temp, "memory", 1)) {
+      RaftNode alone = (RaftNode) cluster.node("n1");
+      var running = alone.replication;
+      var gate =
+          new CatchUpGate(
+              running.consensus().readBarrier(),
+              alone.views,
+              () -> true,
+              alone.timer,
+              TIMEOUT,
+              Duration.ZERO,
+              running.replicaLag());
+      long began = System.nanoTime();
+      TestCluster.until("a slow barrier", () -> System.nanoTime() - began > 1_000_000_000);
+      gate.passed(began);
+      assertTrue(gate.isCurrent() && gate.isCatchingUp());
+      gate.passed(System.nanoTime() + TIMEOUT.toNanos());
+      gate.passed(began);
+      assertFalse(gate.isCatchingUp(), "a heavy load is no reason");
+      gate.fellBehind();
+      assertTrue(gate.isCatchingUp());
     }
   }
 }

@@ -175,6 +175,15 @@ class ClusterSnapshotIT {
   private static boolean purgesByRule(RaftNode node, long storeBytes) {
     var log = node.replication.ratis().division().getRaftLog();
     long start = log.getStartIndex();
+    Flusher flusher = node.upkeep.flusher();
+    flusher.flush();
+    LogRetention retention = retention(node, storeBytes);
+    retention.flushed(flusher.flushed().appliedIndex());
+    retention.flushed(flusher.flushed().appliedIndex());
+    return log.getStartIndex() > start;
+  }
+
+  private static LogRetention retention(RaftNode node, long storeBytes) {
     var sized =
         new ForwardingEngine(node.engine) {
           @Override
@@ -182,12 +191,7 @@ class ClusterSnapshotIT {
             return new StorageSizes(storeBytes, storeBytes);
           }
         };
-    Flusher flusher = node.upkeep.flusher();
-    flusher.flush();
-    LogRetention retention = node.replication.retention(flusher, sized);
-    retention.flushed(flusher.flushed().appliedIndex());
-    retention.flushed(flusher.flushed().appliedIndex());
-    return log.getStartIndex() > start;
+    return node.replication.retention(node.upkeep.flusher(), sized);
   }
 
   private static void hold(AtomicInteger arrivals, CountDownLatch release) {
@@ -268,16 +272,16 @@ class ClusterSnapshotIT {
     }
   }
 
-  /** Writes more than the log keeps for a member that is down. */
+  /** Writes more than a nearly full disk keeps for a member that is down. */
   private static void outgrowRetention(RaftNode leader) {
     try {
       fillLog(leader);
       Flusher flusher = leader.upkeep.flusher();
+      LogRetention retention = retention(leader, Long.MAX_VALUE / 2);
       for (int i = 0; i <= LogRetention.FLUSHES_MAX; i++) {
         put(leader, "flush", "v" + i);
-        long written = leader.consensus().committedIndex();
-        flusher.removed(false);
-        TestCluster.until("flushed", () -> flusher.flushed().appliedIndex() >= written);
+        flusher.flush();
+        retention.flushed(flusher.flushed().appliedIndex());
       }
     } catch (Exception e) {
       throw new IllegalStateException(e);
@@ -337,6 +341,23 @@ class ClusterSnapshotIT {
       var unused = ClusterMembersIT.add(moved, cluster.reserve("n4"), false);
       assertTrue(cluster.join("n4").awaitReady(TIMEOUT));
       RaftClusterIT.assertEqualHashes(cluster);
+    }
+  }
+
+  @Test
+  void aStartOutlastsItsTimeoutWhileItsSnapshotMakesProgress() throws Exception {
+    try (TestCluster cluster = TestCluster.startWithLastingLeader(temp, "memory", 1)) {
+      fillLog(cluster.node("n1"));
+      purge(cluster);
+      var unused = ClusterMembersIT.add(cluster.node("n1"), cluster.reserve("n2"), true);
+      AtomicInteger restores = new AtomicInteger();
+      CountDownLatch release = new CountDownLatch(1);
+      Node second =
+          cluster.join("n2", HookedProvider.restoring("memory", () -> hold(restores, release)));
+      TestCluster.until("it restores a snapshot", () -> restores.get() > 0);
+      release.countDown();
+      ProgramGate.of(second).awaitReady(System.nanoTime() - 2 * TIMEOUT.toNanos(), TIMEOUT);
+      assertTrue(second.ready().isDone());
     }
   }
 

@@ -94,6 +94,8 @@ class DamagedStoreIT {
       if (!running) {
         damage(file);
       }
+      // A read in the background may find the damage before the put does.
+      cluster.stopOnCorruption();
       Node damaged = cluster.start(name);
       if (running) {
         assertTrue(damaged.awaitReady(TIMEOUT));

@@ -60,6 +60,7 @@ public final class TestCluster implements AutoCloseable {
   private final Duration heartbeat;
   private final Duration election;
   private MaintenanceOptions maintenance = MaintenanceOptions.none();
+  private DivergenceOptions divergence = DivergenceOptions.DEFAULT;
   private ClusterEntry entry = ClusterEntry.FOUND;
 
   TestCluster(Path directory, String engine) {
@@ -233,6 +234,11 @@ public final class TestCluster implements AutoCloseable {
     ports.remove(from);
   }
 
+  /** Keeps the members that start from now on from rebuilding their stores. */
+  void stopOnCorruption() {
+    divergence = new DivergenceOptions(COMPARISON, false, Duration.ZERO, false, false);
+  }
+
   /** Sets the maintenance of all members that start from now on. */
   void maintain(MaintenanceOptions other) {
     maintenance = other;
@@ -296,7 +302,7 @@ public final class TestCluster implements AutoCloseable {
         new EngineOptions(provider, Map.of()),
         cluster,
         TuningOptions.DEFAULTS.withElections(heartbeat, election),
-        maintenance.with(DivergenceOptions.DEFAULT.every(COMPARISON)),
+        maintenance.with(divergence.every(COMPARISON)),
         "3.6.0",
         figures(name));
   }

@@ -1,6 +1,7 @@
 package io.metastore.api.storage;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -68,6 +69,19 @@ public interface StorageEngine extends AutoCloseable {
    */
   default CompletableFuture<Void> reclaimSpace() {
     return CompletableFuture.completedFuture(null);
+  }
+
+  /**
+   * Returns steps that together read the engine's present files, and check them against their
+   * checksums. A member runs one step at a time in the background, and pauses between them, so a
+   * step should be short. Commits and reads continue meanwhile. The default has no steps.
+   *
+   * <p>A step throws {@link StorageException#damage} if it finds damage, and another {@link
+   * StorageException} if it cannot tell. It loses no data. It holds nothing before it runs, and may
+   * run much later or never. It does nothing if the engine is closed or no longer uses the file.
+   */
+  default List<Runnable> verifications() {
+    return List.of();
   }
 
   /** Returns the amount of data. Must be cheap enough for one call per second. */

@@ -42,7 +42,8 @@ public interface StorageEngineProvider {
 
   /**
    * Fills an empty directory from a {@linkplain StorageEngine#checkpoint checkpoint} of the same
-   * engine. {@link #open} then finds the checkpoint's contents there.
+   * engine. {@link #open} then finds the checkpoint's contents there. An interrupt that arrives
+   * during the call may make it fail; the thread stays interrupted.
    *
    * @param checkpoint directory of the checkpoint, which is not changed
    * @param directory directory to fill; must be empty or absent

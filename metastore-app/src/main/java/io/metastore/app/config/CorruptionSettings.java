@@ -25,8 +25,8 @@ final class CorruptionSettings {
           "rebuild|stop",
           "rebuild",
           Parsers.oneOf(Reaction.class),
-          "What a member does whose data differs from that of the majority: rebuild fetches the"
-              + " leader's data, stop ends the member.");
+          "What a member does whose data is damaged or differs from the majority's:"
+              + " rebuild fetches the leader's data, stop ends the member.");
   static final Setting<Duration> CORRUPT_CHECK_TIME =
       new Setting<>(
           "corrupt-check-time",

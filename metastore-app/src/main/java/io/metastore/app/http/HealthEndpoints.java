@@ -49,6 +49,7 @@ public final class HealthEndpoints {
   private static final String NON_LEARNER = "non_learner";
   private static final String DISK = "disk";
 
+  private static final Duration PROMPT_READ_MAX = Duration.ofSeconds(1);
   private static final Duration READ_ON_STALLED_DISK_MAX = Duration.ofMillis(300);
 
   /**
@@ -66,6 +67,7 @@ public final class HealthEndpoints {
   private final BooleanSupplier leaderKnown;
   private final BooleanSupplier learner;
   private final BooleanSupplier farBehind;
+  private final BooleanSupplier catchingUp;
   private final Supplier<Optional<String>> diskTrouble;
   private final CompletableFuture<Void> warm;
   private final BooleanSupplier serving;
@@ -79,6 +81,7 @@ public final class HealthEndpoints {
    * @param leaderKnown true while the cluster has a leader
    * @param learner true while this member is a learner
    * @param farBehind true while this member is a replica that is far behind
+   * @param catchingUp true while this member's reads may wait for entries that it has missed
    * @param diskTrouble what is wrong with a disk that stalls; empty if none does
    * @param warm completes when the process has warmed up. Linearizable reads wait for it
    */
@@ -86,6 +89,7 @@ public final class HealthEndpoints {
       BooleanSupplier leaderKnown,
       BooleanSupplier learner,
       BooleanSupplier farBehind,
+      BooleanSupplier catchingUp,
       Supplier<Optional<String>> diskTrouble,
       CompletableFuture<Void> warm) {}
 
@@ -108,6 +112,7 @@ public final class HealthEndpoints {
     this.leaderKnown = member.leaderKnown();
     this.learner = member.learner();
     this.farBehind = member.farBehind();
+    this.catchingUp = member.catchingUp();
     this.diskTrouble = member.diskTrouble();
     this.warm = member.warm();
     this.serving = serving;
@@ -216,7 +221,8 @@ public final class HealthEndpoints {
       return CompletableFuture.completedFuture(
           new Outcome(LINEARIZABLE_READ, "this replica is cut off or far behind"));
     }
-    CompletableFuture<Outcome> read = read(LINEARIZABLE_READ, LINEARIZABLE);
+    CompletableFuture<Outcome> read =
+        read(LINEARIZABLE_READ, LINEARIZABLE).thenCompose(this::ifPrompt);
     return diskTrouble.get().isPresent()
         // It may wait for the disk, and a prober that gives up would not learn the reason.
         ? timer.limit(
@@ -224,6 +230,16 @@ public final class HealthEndpoints {
             READ_ON_STALLED_DISK_MAX,
             new Outcome(LINEARIZABLE_READ, "no answer while a disk stalls"))
         : read;
+  }
+
+  /** Reads again on a member that catches up. The first read may have waited for the warm-up. */
+  private CompletableFuture<Outcome> ifPrompt(Outcome first) {
+    return first.passed() && catchingUp.getAsBoolean()
+        ? timer.limit(
+            read(LINEARIZABLE_READ, LINEARIZABLE),
+            PROMPT_READ_MAX,
+            new Outcome(LINEARIZABLE_READ, "this member is still catching up"))
+        : CompletableFuture.completedFuture(first);
   }
 
   private static HttpReply health(String reason) {

@@ -135,7 +135,8 @@ public final class ServerMetrics implements NodeMetrics {
             "1 if the server is applying the incoming snapshot. 0 if none.");
     storesDiffering =
         counter(
-            "metastore_store_differences_total", "Comparisons in which members' stores differ.");
+            "metastore_store_differences_total",
+            "Comparisons in which members' stores differ, and reports of damaged files.");
     snapshotBytes =
         gauge(
             "metastore_snapshot_sent_bytes",

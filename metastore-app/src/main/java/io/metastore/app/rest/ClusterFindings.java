@@ -180,6 +180,12 @@ final class ClusterFindings {
               true,
               "The store of " + name + " differs from that of the majority",
               "It serves no clients until it has the leader's store. Check its memory and disks."));
+    } else if (entry.getReport().getDamaged()) {
+      found.add(
+          new Finding(
+              true,
+              "The store of " + name + " has a damaged file",
+              "It needs an intact member and room for a copy, or else a backup. Check its disk."));
     }
     if (leader != null && status.getLeader() == 0) {
       found.add(

@@ -269,6 +269,7 @@ final class ClientFront implements FrontEndProvider.FrontEnd {
                     ? !ready.isDone()
                     : !node.isReplica() && node.consensus().learner(),
             node::isFarBehind,
+            node::isCatchingUp,
             node::diskTrouble,
             monitoring.warm()),
         serving::get,

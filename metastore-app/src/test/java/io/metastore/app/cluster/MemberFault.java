@@ -137,7 +137,7 @@ enum MemberFault implements FaultRun.Trouble {
       long lacking = RaftLogFile.segments(log).last();
       Action put = new Action.Put("x".repeat(BALLAST_BYTES));
       long end = System.nanoTime() + PURGE_NANOS_MAX;
-      // The log is kept for several flushes of the store, with 64 MB of log each.
+      // The leader keeps 512 MiB of its log for the member.
       do {
         Assertions.assertTrue(System.nanoTime() < end, () -> "never purged\n" + logs(cluster));
         for (int i = 0; i < BALLASTS; i++) {

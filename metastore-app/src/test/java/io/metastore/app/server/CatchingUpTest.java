@@ -21,6 +21,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.app.FakeEngine;
 import io.metastore.app.FakeNode;
+import io.metastore.app.FakeStore;
 import io.metastore.app.TestServer;
 import io.metastore.app.grpc.stub.AuthGrpc;
 import io.metastore.app.grpc.stub.ClusterGrpc;
@@ -153,6 +154,22 @@ final class CatchingUpTest {
           List.of(true, true, false),
           server.node().waits().stream().map(wait -> wait.toSeconds() == 0).toList());
       assertEquals(503, server.http("GET", "/readyz").status());
+    }
+  }
+
+  @Test
+  void aMemberThatCatchesUpIsReadyOnlyIfItReadsPromptly() throws Exception {
+    try (TestServer server = neverCurrent();
+        ExecutorService prober = Executors.newSingleThreadExecutor()) {
+      server.node().fallBehind();
+      assertEquals(200, server.http("GET", "/readyz").status());
+      FakeStore store = server.node().store();
+      store.hold();
+      var probe = prober.submit(() -> server.http("GET", "/readyz/linearizable_read"));
+      Await.until("the first read waits", () -> store.held() == 1);
+      store.releaseFirst();
+      assertEquals(503, probe.get().status());
+      assertTrue(probe.get().body().contains("still catching up"));
     }
   }
 

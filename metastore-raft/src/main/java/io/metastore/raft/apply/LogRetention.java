@@ -2,6 +2,7 @@ package io.metastore.raft.apply;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
@@ -16,7 +17,13 @@ import java.util.function.LongSupplier;
  * <p>Belongs to the flusher's thread.
  */
 public final class LogRetention {
-  /** Maximum number of flushes, of 64 MiB of log each, for which a slow member holds the log. */
+  /** Size of the log that is kept for a member that does not answer. */
+  public static final long BYTES_MAX = 512L << 20;
+
+  /**
+   * Number of flushes for which such a member holds the log while the disk is nearly full. Flushes
+   * then come more often, so that the log shrinks.
+   */
   public static final int FLUSHES_MAX = 8;
 
   /**
@@ -34,6 +41,7 @@ public final class LogRetention {
   private final LongSupplier logBytes;
   private final LongSupplier slowest;
   private final Answering answering;
+  private final BooleanSupplier scarce;
   // The last flushes, the oldest first.
   private final Deque<Flush> flushes = new ArrayDeque<>();
 
@@ -43,9 +51,15 @@ public final class LogRetention {
    * @param purge removes the log up to an index
    * @param logBytes returns the size of all entries since the start
    * @param slowest returns the index up to which every member is known to have the log
+   * @param scarce returns true while a disk is nearly full
    */
   public LogRetention(
-      LongConsumer purge, LongSupplier logBytes, LongSupplier slowest, Answering answering) {
+      LongConsumer purge,
+      LongSupplier logBytes,
+      LongSupplier slowest,
+      Answering answering,
+      BooleanSupplier scarce) {
+    this.scarce = scarce;
     this.purge = purge;
     this.logBytes = logBytes;
     this.slowest = slowest;
@@ -56,7 +70,8 @@ public final class LogRetention {
   public void flushed(long index) {
     long now = logBytes.getAsLong();
     if (!flushes.isEmpty()) {
-      long end = Math.max(Math.min(flushes.getLast().index(), slowest.getAsLong()), tooOld());
+      long limit = Math.max(tooLarge(now - BYTES_MAX), scarce.getAsBoolean() ? tooOld() : -1);
+      long end = Math.max(Math.min(flushes.getLast().index(), slowest.getAsLong()), limit);
       long needed = answering.slowest().getAsLong();
       if (needed < end) {
         end = Math.min(end, Math.max(needed, tooLarge(now - answering.bytesMax().getAsLong())));

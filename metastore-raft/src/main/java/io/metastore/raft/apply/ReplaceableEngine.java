@@ -5,6 +5,7 @@ import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.ScanDirection;
 import io.metastore.api.storage.StorageEngine;
+import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageSizes;
 import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
@@ -23,13 +24,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Engine that can be replaced by another one while readers continue: open views keep the old engine
- * open. It also measures commits, and announces all writes to the watch over the disk.
+ * open. It also measures commits, announces all writes to the watch over the disk, and records the
+ * damage that reads find.
  *
  * <p>Thread-safe like its engines. {@link #replace} and {@link #commit} belong to one thread.
  */
 public final class ReplaceableEngine implements StorageEngine {
   /** Reference count of an engine. The current engine holds one reference to itself. */
-  private static final class Shared implements AutoCloseable {
+  private final class Shared implements AutoCloseable {
     private final StorageEngine engine;
     private final AtomicInteger references = new AtomicInteger(1);
     private final CountDownLatch unused = new CountDownLatch(1);
@@ -41,6 +43,24 @@ public final class ReplaceableEngine implements StorageEngine {
     /** Adds a reference. Returns false if the engine is no longer in use. */
     boolean retain() {
       return references.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
+    }
+
+    /** Records a failure, unless this engine was replaced. Returns the failure. */
+    StorageException failed(StorageException failure) {
+      if (equals(current)) {
+        damage.failed(failure);
+      }
+      return failure;
+    }
+
+    Runnable watched(Runnable verification) {
+      return () -> {
+        try {
+          verification.run();
+        } catch (StorageException e) {
+          throw failed(e);
+        }
+      };
     }
 
     /** Drops a reference. */
@@ -56,12 +76,20 @@ public final class ReplaceableEngine implements StorageEngine {
       implements StorageView {
     @Override
     public Optional<byte[]> get(Keyspace keyspace, byte[] key) {
-      return view.get(keyspace, key);
+      try {
+        return view.get(keyspace, key);
+      } catch (StorageException e) {
+        throw shared.failed(e);
+      }
     }
 
     @Override
     public Optional<byte[]> getPrefix(Keyspace keyspace, byte[] key, int length) {
-      return view.getPrefix(keyspace, key, length);
+      try {
+        return view.getPrefix(keyspace, key, length);
+      } catch (StorageException e) {
+        throw shared.failed(e);
+      }
     }
 
     @Override
@@ -71,7 +99,11 @@ public final class ReplaceableEngine implements StorageEngine {
 
     @Override
     public Cursor scan(Keyspace keyspace, KeyRange range, ScanDirection direction) {
-      return view.scan(keyspace, range, direction);
+      try {
+        return new Scan(view.scan(keyspace, range, direction), shared);
+      } catch (StorageException e) {
+        throw shared.failed(e);
+      }
     }
 
     @Override
@@ -80,6 +112,50 @@ public final class ReplaceableEngine implements StorageEngine {
         view.close();
         shared.close();
       }
+    }
+  }
+
+  private record Scan(Cursor cursor, Shared shared) implements Cursor {
+    @Override
+    public boolean next() {
+      try {
+        return cursor.next();
+      } catch (StorageException e) {
+        throw shared.failed(e);
+      }
+    }
+
+    @Override
+    public byte[] key() {
+      return cursor.key();
+    }
+
+    @Override
+    public byte[] value() {
+      try {
+        return cursor.value();
+      } catch (StorageException e) {
+        throw shared.failed(e);
+      }
+    }
+
+    @Override
+    public byte[] valuePrefix(int length) {
+      try {
+        return cursor.valuePrefix(length);
+      } catch (StorageException e) {
+        throw shared.failed(e);
+      }
+    }
+
+    @Override
+    public int valueLength() {
+      return cursor.valueLength();
+    }
+
+    @Override
+    public void close() {
+      cursor.close();
     }
   }
 
@@ -100,6 +176,7 @@ public final class ReplaceableEngine implements StorageEngine {
 
   private final NodeMetrics metrics;
   private final WatchedDisk disk;
+  private final StoreDamage damage = new StoreDamage();
   private volatile Shared current;
   // Replaced engines that are not closed yet.
   private final Set<Shared> retired = ConcurrentHashMap.newKeySet();
@@ -120,8 +197,14 @@ public final class ReplaceableEngine implements StorageEngine {
     Shared before = current;
     retired.add(before);
     current = new Shared(next);
+    damage.known().ifPresent(damage::forget);
     before.close();
     return new Retired(before);
+  }
+
+  /** Returns the record of damage to the current engine. */
+  public StoreDamage damage() {
+    return damage;
   }
 
   private void closeRetired(Shared shared) {
@@ -191,6 +274,13 @@ public final class ReplaceableEngine implements StorageEngine {
   public CompletableFuture<Void> reclaimSpace() {
     try (Shared shared = acquire()) {
       return shared.engine.reclaimSpace();
+    }
+  }
+
+  @Override
+  public List<Runnable> verifications() {
+    try (Shared shared = acquire()) {
+      return shared.engine.verifications().stream().map(shared::watched).toList();
     }
   }
 

@@ -1,6 +1,9 @@
 package io.metastore.raft.divergence;
 
+import io.metastore.api.storage.StorageException;
 import io.metastore.core.message.HashKVResponse;
+import io.metastore.core.task.Failures;
+import io.metastore.protocol.logging.LogLine;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -8,6 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Hashes of this member's whole history of keys, at revisions that the leader chooses. All members
@@ -16,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe; no method blocks.
  */
 public final class WholeHashes {
+  private static final Logger LOG = LoggerFactory.getLogger(WholeHashes.class);
+
   /** Number of hashes that are kept for members that take longer. */
   private static final int KEPT_MAX = 4;
 
@@ -104,7 +111,19 @@ public final class WholeHashes {
     } finally {
       lock.unlock();
     }
-    var unused = hasher.apply(chosen).whenComplete((response, failure) -> add(hashed, response));
+    var unused =
+        hasher
+            .apply(chosen)
+            .whenComplete(
+                (response, failure) -> {
+                  add(hashed, response);
+                  if (failure != null
+                      && Failures.cause(failure) instanceof StorageException unreadable) {
+                    LogLine.error(LOG)
+                        .addKeyValue("because", String.valueOf(unreadable.getMessage()))
+                        .log("the store cannot be read for the comparison with other members");
+                  }
+                });
   }
 
   /** Forgets the hashes of a store that was replaced. */

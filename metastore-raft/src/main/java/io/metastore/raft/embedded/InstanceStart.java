@@ -4,12 +4,12 @@ import io.metastore.api.AutoCluster;
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.core.task.Failures;
 import io.metastore.raft.Node;
+import io.metastore.raft.ProgramGate;
 import io.metastore.raft.options.MisplacedException;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Start of an embedded instance, which returns when the instance is ready. Stateless. */
@@ -24,8 +24,7 @@ final class InstanceStart {
       Node node = Node.startWith(options, settings, backups);
       boolean ready = false;
       try {
-        long left = settings.startTimeout().toNanos() - (System.nanoTime() - began);
-        node.ready().get(left, TimeUnit.NANOSECONDS);
+        ProgramGate.of(node).awaitReady(began, settings.startTimeout());
         ready = true;
         return node;
       } catch (TimeoutException e) {

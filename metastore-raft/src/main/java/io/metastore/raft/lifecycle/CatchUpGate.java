@@ -31,12 +31,19 @@ import org.jspecify.annotations.Nullable;
  * <p>The barrier is repeated at an interval. An entry that is applied now was committed after the
  * last passed one began, which limits the age of the tokens in it without a comparison of clocks.
  *
+ * <p>A current store may still be seconds behind. The member is <i>catching up</i> from its start,
+ * a snapshot or a failed barrier until a barrier passes promptly. A barrier that is only slow does
+ * not begin that state, or a heavy load would make all members unready.
+ *
  * <p>Thread-safe; only {@link #run} blocks.
  */
 @SuppressWarnings("UndefinedEquals") // Futures are compared by identity.
 public final class CatchUpGate implements AutoCloseable {
   /** Largest number of calls that wait for the store. */
   public static final int WAITING_MAX = 1 << 14;
+
+  /** Time within which a barrier is prompt, unless the election timeout is longer. */
+  private static final Duration PROMPT = Duration.ofSeconds(1);
 
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(20);
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(100);
@@ -46,6 +53,7 @@ public final class CatchUpGate implements AutoCloseable {
   private final PublishedViews views;
   private final BooleanSupplier leaderKnown;
   private final long intervalNanos;
+  private final long promptNanos;
   private final ScopeTimer timer;
   private final ReplicaLag replicaLag;
   private final Semaphore wake = new Semaphore(0);
@@ -60,6 +68,8 @@ public final class CatchUpGate implements AutoCloseable {
   private volatile boolean acceptedWithoutLeader;
   // Since when barriers have waited although a leader is known; null after one has passed.
   private volatile @Nullable Long stalledAtNanos;
+  // Written by the threads that see a barrier end, and under lock at a snapshot.
+  private volatile boolean catchingUp = true;
 
   /**
    * Creates the gate of a member that starts.
@@ -74,7 +84,9 @@ public final class CatchUpGate implements AutoCloseable {
       BooleanSupplier leaderKnown,
       ScopeTimer timer,
       Duration interval,
+      Duration electionTimeout,
       ReplicaLag replicaLag) {
+    this.promptNanos = Math.max(PROMPT.toNanos(), electionTimeout.toNanos());
     this.replicaLag = replicaLag;
     this.barrier = barrier;
     this.views = views;
@@ -106,10 +118,11 @@ public final class CatchUpGate implements AutoCloseable {
       } while (!passesSoon(passing));
     } catch (ExecutionException e) {
       // There is no leader, or the member has not caught up yet. The caller tries again.
+      catchingUp = true;
       return false;
     }
     passed(beganNanos);
-    return confirmed;
+    return confirmed && !catchingUp;
   }
 
   private void observeStall() {
@@ -140,6 +153,9 @@ public final class CatchUpGate implements AutoCloseable {
       }
       if (beganNanos - behindAtNanos >= 0) {
         confirmed = true;
+        if (System.nanoTime() - beganNanos <= promptNanos) {
+          catchingUp = false;
+        }
       }
     } finally {
       lock.unlock();
@@ -153,6 +169,7 @@ public final class CatchUpGate implements AutoCloseable {
     try {
       behindAtNanos = System.nanoTime();
       confirmed = false;
+      catchingUp = true;
       acceptedWithoutLeader = false;
     } finally {
       lock.unlock();
@@ -187,6 +204,11 @@ public final class CatchUpGate implements AutoCloseable {
     return since != null
         && System.nanoTime() - since > time.toNanos()
         && leaderKnown.getAsBoolean();
+  }
+
+  /** Returns true until a barrier has passed promptly. */
+  public boolean isCatchingUp() {
+    return catchingUp;
   }
 
   /** Returns true for a replica that is not ready because of its lag. */

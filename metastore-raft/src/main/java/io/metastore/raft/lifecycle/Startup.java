@@ -105,7 +105,7 @@ public final class Startup implements AutoCloseable {
           recordJoin(true);
           recorded = true;
         }
-        if (!ready.isDone() && !catchUp.isFarBehind() && isPublished()) {
+        if (!ready.isDone() && !catchUp.isCatchingUp() && !catchUp.isFarBehind() && isPublished()) {
           ready.complete(null);
         }
       }

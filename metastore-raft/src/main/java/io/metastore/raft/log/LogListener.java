@@ -61,9 +61,10 @@ public interface LogListener {
    * that this member needs next, or because this member's store is wrong.
    *
    * @param address address of the leader's peer port
+   * @param firstInLog index of the first entry in the leader's log; -1 if it is unknown
    * @return the state in the snapshot
    */
-  CompletableFuture<StoreState> fetchSnapshot(long leader, String address);
+  CompletableFuture<StoreState> fetchSnapshot(long leader, String address, long firstInLog);
 
   /** Called when the last requested snapshot is no longer needed. */
   void snapshotDropped();

@@ -21,7 +21,8 @@ public record LogDemand(
         log::purge,
         flusher::loggedBytes,
         this::neededElsewhere,
-        new LogRetention.Answering(this::neededByAnswering, this::answeringBytesMax));
+        new LogRetention.Answering(this::neededByAnswering, this::answeringBytesMax),
+        this::isSpaceScarce);
   }
 
   /**
@@ -31,9 +32,7 @@ public record LogDemand(
   private long neededByAnswering() {
     long followers = log.lowestMatchIndexOfActiveFollowers();
     long replicas = log.lowestMatchIndexOfRecoveringReplicas();
-    return replicas < followers && !disks.areScarce(engine.sizes().totalBytes())
-        ? replicas
-        : followers;
+    return replicas < followers && !isSpaceScarce() ? replicas : followers;
   }
 
   /**
@@ -41,9 +40,9 @@ public record LogDemand(
    * ones, or as much as the store has. Beyond that, a snapshot is the shorter way to catch up.
    */
   private long answeringBytesMax() {
-    long silentBytesMax = LogRetention.FLUSHES_MAX * Flusher.FLUSH_BYTES;
+
     return Math.min(
-        Math.max(silentBytesMax, engine.sizes().totalBytes()),
+        Math.max(LogRetention.BYTES_MAX, engine.sizes().totalBytes()),
         disks.log().path().toFile().getUsableSpace());
   }
 
@@ -52,5 +51,9 @@ public record LogDemand(
     long members = log.lowestCommitIndex();
 
     return archiver == null ? members : Math.min(members, archiver.archivedIndex());
+  }
+
+  private boolean isSpaceScarce() {
+    return disks.areScarce(engine.sizes().totalBytes());
   }
 }

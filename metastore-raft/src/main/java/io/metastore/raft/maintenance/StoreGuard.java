@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +31,9 @@ import org.slf4j.LoggerFactory;
  * Guard against a store that differs from that of the majority (ADR 39). When it finds this
  * member's store to be wrong, clients no longer see it, and the member replaces it by a snapshot of
  * the leader's, or ends. A file in the data directory remembers this, also for the next start.
+ *
+ * <p>A store with damaged files is replaced in the same way, but without that file: the next start
+ * must serve if no other member can send a copy any more.
  *
  * <p>Runs as one task.
  */
@@ -39,8 +43,9 @@ public final class StoreGuard {
   private static final Duration HANDOVER_MAX = Duration.ofSeconds(1);
   private static final Duration STEP_INTERVAL = Duration.ofMillis(100);
 
-  /** The comparison with other members, and the hashes that it uses. */
-  public record Checks(DivergenceCheck check, WholeHashes hashes, TableHashes tables) {}
+  /** The comparison with other members, the hashes that it uses, and the response to damage. */
+  public record Checks(
+      DivergenceCheck check, WholeHashes hashes, TableHashes tables, DamageResponse damage) {}
 
   private final String name;
   private final DivergenceOptions options;
@@ -53,6 +58,7 @@ public final class StoreGuard {
   private final TableHashes tables;
   private final HashSchedule schedule;
   private final DivergenceCheck check;
+  private final DamageResponse damage;
   private final Consumer<Throwable> failed;
 
   /**
@@ -82,6 +88,7 @@ public final class StoreGuard {
     this.schedule =
         new HashSchedule(options, wallNanos(), parts.views().state().compactedRevision());
     this.check = checks.check();
+    this.damage = checks.damage();
   }
 
   /** Starts the task in a scope. */
@@ -91,13 +98,12 @@ public final class StoreGuard {
   }
 
   private void run() throws InterruptedException {
-    boolean wrong = Files.exists(mark);
-    while (true) {
-      if (wrong && !handle()) {
-        return;
+    boolean goesOn = !Files.exists(mark) || handle(null);
+    while (goesOn) {
+      StorageException found = damage.await(options.interval()).orElse(null);
+      if (found != null || check()) {
+        goesOn = handle(found);
       }
-      TaskScope.pause(options.interval().toNanos());
-      wrong = check();
     }
   }
 
@@ -132,16 +138,24 @@ public final class StoreGuard {
     return found.wrongHere();
   }
 
-  /** Keeps clients from the store, and replaces it. Returns false if the member ends instead. */
-  private boolean handle() throws InterruptedException {
+  /**
+   * Keeps clients from the store, and replaces it. Returns false if the member ends instead.
+   *
+   * @param found the damage; null if the store differs from that of the majority
+   */
+  private boolean handle(@Nullable StorageException found) throws InterruptedException {
     parts.views().distrust(true);
     parts.watches().distrusted();
     try {
-      Files.writeString(mark, "The store of this member differs from that of the majority.\n");
+      if (found == null) {
+        Files.writeString(mark, "The store of this member differs from that of the majority.\n");
+      }
       if (!options.rebuild()) {
-        throw new StorageException(
-            "the store differs from that of the majority; start with --on-corruption=rebuild to"
-                + " replace it by a snapshot of the leader's");
+        throw found != null
+            ? found
+            : new StorageException(
+                "the store differs from that of the majority; start with --on-corruption=rebuild to"
+                    + " replace it by a snapshot of the leader's");
       }
       while (parts.log().status().isLeader()) {
         parts.membership().transferLeadership(HANDOVER_MAX);
@@ -154,7 +168,7 @@ public final class StoreGuard {
       }
       hashes.forget();
       tables.forget();
-      Files.delete(mark);
+      Files.deleteIfExists(mark);
       parts.views().distrust(false);
       LogLine.info(LOG)
           .addKeyValue("name", name)

@@ -175,7 +175,10 @@ public final class RatisStateMachine extends BaseStateMachine {
       RoleInfoProto role, TermIndex firstInLog) {
     RaftPeerProto leader = role.getFollowerInfo().getLeaderInfo().getId();
     return listener
-        .fetchSnapshot(RatisIds.member(RaftPeerId.valueOf(leader.getId())), leader.getAddress())
+        .fetchSnapshot(
+            RatisIds.member(RaftPeerId.valueOf(leader.getId())),
+            leader.getAddress(),
+            firstInLog.getIndex())
         .thenApply(state -> TermIndex.valueOf(state.appliedTerm(), state.appliedIndex()));
   }
 

@@ -49,8 +49,9 @@ final class FetchBackoff {
   }
 
   private static boolean isUnreachable(Throwable failure) {
-    return failure.getCause() instanceof ExecutionException failed
-        && failed.getCause() instanceof MetastoreException refused
-        && refused.code() == ErrorCode.LEADER_CHANGED;
+    return failure instanceof Download.SilenceException
+        || (failure.getCause() instanceof ExecutionException failed
+            && failed.getCause() instanceof MetastoreException refused
+            && refused.code() == ErrorCode.LEADER_CHANGED);
   }
 }

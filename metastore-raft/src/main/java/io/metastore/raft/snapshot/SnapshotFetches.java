@@ -25,22 +25,39 @@ import org.slf4j.LoggerFactory;
 final class SnapshotFetches {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotFetches.class);
 
+  /** Time for which an unfinished download waits for the next fetch. The log may need none. */
+  static final Duration KEEP_MAX = Duration.ofMinutes(1);
+
   private static final class Fetch {
+    final long indexMin;
     final CompletableFuture<SnapshotInstaller.Installed> snapshot = new CompletableFuture<>();
     // Set while the fetch runs.
     volatile @Nullable Thread thread;
+
+    Fetch(long indexMin) {
+      this.indexMin = indexMin;
+    }
   }
 
   private final TaskScope scope;
   private final boolean replica;
+  private final Duration keepMax;
   // Held during a fetch, because all use the same folder.
   private final ReentrantLock fetching = new ReentrantLock();
   // Guarded by fetching.
   private final FetchBackoff backoff = new FetchBackoff();
+  // Guarded by fetching: the fetch that has run last.
+  private @Nullable Fetch last;
+
   private final AtomicReference<@Nullable Fetch> newest = new AtomicReference<>();
 
   /** Creates fetches that run as tasks of a scope. */
   SnapshotFetches(TaskScope scope, boolean replica) {
+    this(scope, replica, KEEP_MAX);
+  }
+
+  SnapshotFetches(TaskScope scope, boolean replica, Duration keepMax) {
+    this.keepMax = keepMax;
     this.scope = scope;
     this.replica = replica;
   }
@@ -48,10 +65,12 @@ final class SnapshotFetches {
   /**
    * Starts to fetch a snapshot, after the running fetch.
    *
+   * @param indexMin see {@link SnapshotInstaller#fetch}
    * @return completes with the state in the snapshot, or fails
    */
-  CompletableFuture<StoreState> start(SnapshotInstaller installer, PeerAddress from) {
-    Fetch fetch = new Fetch();
+  CompletableFuture<StoreState> start(
+      SnapshotInstaller installer, PeerAddress from, long indexMin) {
+    Fetch fetch = new Fetch(indexMin);
     newest.set(fetch);
     try {
       // A platform thread: engines restore a snapshot with long native calls.
@@ -68,6 +87,7 @@ final class SnapshotFetches {
     try {
       fetching.lockInterruptibly();
       try {
+        last = fetch;
         fetch(fetch, installer, from);
       } finally {
         fetching.unlock();
@@ -76,6 +96,27 @@ final class SnapshotFetches {
       fetch.snapshot.completeExceptionally(e);
     } finally {
       fetch.thread = null;
+    }
+    if (installer.hasUnfinished()) {
+      try {
+        scope.forkRetrying("snapshot-unfinished", () -> expire(fetch, installer));
+      } catch (IllegalStateException stopping) {
+        LOG.debug("unfinished snapshot is left to the node's close", stopping);
+      }
+    }
+  }
+
+  /** Removes the download that a fetch has left, unless another fetch takes it up in time. */
+  private void expire(Fetch fetch, SnapshotInstaller installer)
+      throws IOException, InterruptedException {
+    TaskScope.pause(keepMax.toNanos());
+    fetching.lockInterruptibly();
+    try {
+      if (fetch.equals(last)) {
+        installer.abandon(false);
+      }
+    } finally {
+      fetching.unlock();
     }
   }
 
@@ -86,7 +127,7 @@ final class SnapshotFetches {
     }
     backoff.await();
     try {
-      SnapshotInstaller.Installed installed = installer.fetch(from);
+      SnapshotInstaller.Installed installed = installer.fetch(from, fetch.indexMin);
       backoff.succeeded();
       if (!fetch.snapshot.complete(installed)) {
         installer.discard(installed);
@@ -115,7 +156,7 @@ final class SnapshotFetches {
     LOG.debug("snapshot not received", failure);
   }
 
-  /** Drops the newest snapshot: cancels its fetch, or discards it if it is complete. */
+  /** Drops the newest snapshot: interrupts its fetch, or discards it if it is complete. */
   void drop(SnapshotInstaller installer) {
     Fetch fetch = newest.getAndSet(null);
     if (fetch == null) {

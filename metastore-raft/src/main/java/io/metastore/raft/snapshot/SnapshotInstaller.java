@@ -7,13 +7,13 @@ import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryShare;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageEngineProvider;
+import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageOptions;
+import io.metastore.backup.checkpoint.CheckpointFolder;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.message.PeerNothing;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
-import io.metastore.core.message.SnapshotFile;
-import io.metastore.core.message.SnapshotPiece;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.core.mvcc.StoreState;
@@ -21,15 +21,13 @@ import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.options.DescriptorShares;
+import io.metastore.raft.options.FileErrors;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.peer.PeerClient;
 import io.metastore.raft.transport.PeerAddress;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -47,7 +45,8 @@ import org.slf4j.LoggerFactory;
  * which does not change.
  *
  * <p>{@link #fetch} is called by one thread at a time. It discards the store of the previous call
- * unless {@link #take} has returned that.
+ * unless {@link #take} has returned that. It goes on with the download of a call that was
+ * interrupted, or whose sender fell silent.
  */
 public final class SnapshotInstaller {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotInstaller.class);
@@ -55,11 +54,7 @@ public final class SnapshotInstaller {
   /** Longest time for the leader's checkpoint, which the memory engine makes as a full copy. */
   static final Duration BEGIN_MAX = PeerClient.TIMEOUT_MAX;
 
-  private static final Duration PIECE_MAX = Duration.ofSeconds(30);
   private static final Duration TURN_INTERVAL = Duration.ofMillis(250);
-
-  /** Bytes between two log lines about the progress. A large store takes many minutes. */
-  private static final long REPORT_BYTES = 512L << 20;
 
   /** Open store with the contents of a snapshot. */
   record Installed(StorageEngine engine, StoreState state, Path directory) {}
@@ -80,6 +75,10 @@ public final class SnapshotInstaller {
   private final Map<String, String> settings;
   private final long engineBytes;
   private final NodeMetrics metrics;
+  private final CopyProgress progress = new CopyProgress();
+
+  // Its files are in the folder for incoming snapshots.
+  private final AtomicReference<@Nullable Download> unfinished = new AtomicReference<>();
   // Received, but not yet the member's store.
   private final AtomicReference<@Nullable Installed> ready = new AtomicReference<>();
   // The member's store, but not yet in use.
@@ -104,33 +103,80 @@ public final class SnapshotInstaller {
   /**
    * Fetches a snapshot and opens a store with its contents.
    *
+   * @param indexMin log index that the snapshot of an unfinished download must have to be of use
    * @throws IOException if the member does not send it, or a file is damaged on the way
    * @throws StartException if the member has another engine
    */
-  Installed fetch(PeerAddress from) throws IOException, InterruptedException, StartException {
+  Installed fetch(PeerAddress leader, long indexMin)
+      throws IOException, InterruptedException, StartException {
     metrics.snapshotInstalling(true);
     try {
-      return install(from);
+      discardStores();
+      Download earlier = unfinished.get();
+
+      return restore(
+          earlier != null && earlier.reaches(indexMin) && resume(earlier, leader)
+              ? earlier
+              : download(leader));
+    } catch (IOException | RuntimeException e) {
+      // An interrupt also shows as the failure of a file.
+      if (!(e instanceof Download.SilenceException) && !Thread.currentThread().isInterrupted()) {
+        // A part of a snapshot must not keep the disk full until the next attempt.
+        abandon(e instanceof StorageException && !FetchBackoff.isFullDisk(e));
+      }
+      throw e;
     } finally {
       metrics.snapshotInstalling(false);
-      // A part of a snapshot must not keep the disk full until the next attempt.
-      FileTrees.delete(folders.incoming());
     }
   }
 
-  private Installed install(PeerAddress from)
-      throws IOException, InterruptedException, StartException {
-    discard();
-    Path snapshot = folders.incoming();
-    FileTrees.delete(snapshot);
-    Files.createDirectories(snapshot);
-    long started = System.nanoTime();
-    long bytes = receive(from, snapshot);
+  /**
+   * Completes an earlier download. Returns false if the leader must make a new snapshot instead.
+   */
+  private boolean resume(Download earlier, PeerAddress leader)
+      throws IOException, InterruptedException {
+    if (earlier.from().equals(leader)) {
+      earlier.run(Download.PIECE_MAX, progress::advanced);
+      return true;
+    }
+    try {
+      earlier.run(earlier.patience(), progress::advanced);
+    } catch (IOException e) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw e;
+      }
+      LogLine.info(LOG)
+          .addKeyValue("from", earlier.from())
+          .addKeyValue("because", FileErrors.describeRootCause(e))
+          .log("snapshot of the former leader given up");
+      return false;
+    }
+    LOG.debug("snapshot of the former leader completed");
+    return true;
+  }
+
+  private Installed restore(Download download) throws IOException {
+    boolean opened = false;
+    progress.restoring();
+    try {
+      Installed installed = open(download);
+      opened = true;
+
+      return installed;
+    } finally {
+      progress.restored(!opened && !Thread.currentThread().isInterrupted());
+    }
+  }
+
+  private Installed open(Download download) throws IOException {
     Path store = folders.next();
     StorageEngine engine;
     try {
-      provider.restore(snapshot, store);
-      FileTrees.delete(snapshot);
+      provider.restore(folders.incoming(), store);
+      // The store may need the room. After an interrupt, the next fetch needs the files.
+      if (!Thread.currentThread().isInterrupted()) {
+        abandon(false);
+      }
       engine =
           provider.open(
               new StorageOptions(
@@ -148,11 +194,11 @@ public final class SnapshotInstaller {
       Installed installed = new Installed(engine, state, store);
       ready.set(installed);
       LogLine.info(LOG)
-          .addKeyValue("from", from)
+          .addKeyValue("from", download.from())
           .addKeyValue("applied-index", state.appliedIndex())
           .addKeyValue("revision", state.revision())
-          .addKeyValue("bytes", bytes)
-          .addKeyValue("took-ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started))
+          .addKeyValue("bytes", download.bytes())
+          .addKeyValue("took-ms", download.age().toMillis())
           .log("snapshot received");
       return installed;
     } catch (RuntimeException e) {
@@ -183,8 +229,9 @@ public final class SnapshotInstaller {
     }
   }
 
-  private long receive(PeerAddress from, Path into)
+  private Download download(PeerAddress from)
       throws IOException, InterruptedException, StartException {
+    abandon(false);
     PeerResponse begun = begin(from);
     if (!begun.getOtherEngine().isEmpty()) {
       throw new StartException(
@@ -194,29 +241,12 @@ public final class SnapshotInstaller {
               + " read; empty the data directory, and start with --storage="
               + begun.getOtherEngine());
     }
-    try {
-      long bytes = begun.getFilesList().stream().mapToLong(SnapshotFile::getBytes).sum();
-      requireRoom(into, bytes);
-      long received = 0;
-      long nextReport = 0;
-      for (SnapshotFile file : begun.getFilesList()) {
-        if (received >= nextReport) {
-          LogLine.info(LOG)
-              .addKeyValue("from", from)
-              .addKeyValue("received-bytes", received)
-              .addKeyValue("bytes", bytes)
-              .log("receiving the leader's snapshot");
-          nextReport = received + REPORT_BYTES;
-        }
-        receive(from, begun.getNumber(), file, into);
-        received += file.getBytes();
-      }
-      return bytes;
-    } finally {
-      // Not awaited, because the leader removes an idle snapshot anyway.
-      CompletableFuture<PeerResponse> unused =
-          peers.ask(from, PeerRequest.newBuilder().setSnapshotEnd(begun.getNumber()), PIECE_MAX);
-    }
+    Download download = new Download(peers, from, begun, new CheckpointFolder(folders.incoming()));
+    unfinished.set(download);
+    requireRoom(Files.createDirectories(folders.incoming()), download.bytes());
+    download.prepare();
+    download.run(Download.PIECE_MAX, progress::advanced);
+    return download;
   }
 
   private static void requireRoom(Path folder, long bytes) throws IOException {
@@ -234,39 +264,27 @@ public final class SnapshotInstaller {
     }
   }
 
-  private void receive(PeerAddress from, long snapshot, SnapshotFile file, Path into)
-      throws IOException, InterruptedException {
-    Path target = into.resolve(file.getName()).normalize();
-    if (!target.startsWith(into)) {
-      throw new IOException("the snapshot has a file outside its folder: " + file.getName());
+  /** Returns true if the next fetch may go on with a download. */
+  boolean hasUnfinished() {
+    return unfinished.get() != null;
+  }
+
+  /**
+   * Ends the download, if there is one, and removes its files. No other thread may be fetching.
+   *
+   * @param refused true if the engine has refused the files
+   */
+  void abandon(boolean refused) throws IOException {
+    Download download = unfinished.getAndSet(null);
+    if (download != null) {
+      download.end(refused);
     }
-    Files.createDirectories(target.getParent());
-    try (FileChannel channel =
-        FileChannel.open(target, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-      long at = 0;
-      while (at < file.getBytes()) {
-        PeerResponse answer =
-            ask(
-                from,
-                PeerRequest.newBuilder()
-                    .setSnapshotPiece(
-                        SnapshotPiece.newBuilder()
-                            .setSnapshot(snapshot)
-                            .setFile(file.getName())
-                            .setOffset(at)),
-                PIECE_MAX);
-        ByteBuffer piece = answer.getPiece().asReadOnlyByteBuffer();
-        if (!piece.hasRemaining()
-            || StoreSnapshots.crc(piece.duplicate()) != answer.getPieceCrc()) {
-          throw new IOException(
-              "snapshot file " + file.getName() + " was damaged on the way, at byte " + at);
-        }
-        while (piece.hasRemaining()) {
-          at += channel.write(piece);
-        }
-      }
-      channel.force(true);
-    }
+    FileTrees.delete(folders.incoming());
+  }
+
+  /** Returns the progress of the fetches. */
+  public CopyProgress progress() {
+    return progress;
   }
 
   private PeerResponse ask(PeerAddress from, PeerRequest.Builder request, Duration timeout)
@@ -304,9 +322,17 @@ public final class SnapshotInstaller {
   }
 
   /**
-   * Closes the stores that were not taken. Removes their files, except those of the current one.
+   * Ends the download, and closes the stores that were not taken. Removes their files, except those
+   * of the current one.
    */
   public void discard() throws IOException {
+    discardStores();
+    if (hasUnfinished()) {
+      abandon(false);
+    }
+  }
+
+  private void discardStores() throws IOException {
     take().ifPresent(store -> store.engine().close());
     Installed received = ready.get();
     if (received != null) {

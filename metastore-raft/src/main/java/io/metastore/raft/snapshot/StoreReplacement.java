@@ -38,6 +38,7 @@ public final class StoreReplacement {
   private final Parts parts;
   private final TaskScope scope;
   private final SnapshotFetches fetches;
+  private final Runnable fellBehind;
   // True if the files of the present store must be kept when it is replaced.
   private final AtomicBoolean keeps = new AtomicBoolean();
   // Folder of the engine's files. Used by the apply thread only.
@@ -49,9 +50,16 @@ public final class StoreReplacement {
    * @param folder folder of the present store
    * @param scope scope of the tasks that fetch a snapshot and remove a store
    * @param replica true if this member stops when its disk has no room for a snapshot
+   * @param fellBehind called before each fetch; must not block
    */
   public StoreReplacement(
-      SnapshotInstaller installer, Path folder, Parts parts, TaskScope scope, boolean replica) {
+      SnapshotInstaller installer,
+      Path folder,
+      Parts parts,
+      TaskScope scope,
+      boolean replica,
+      Runnable fellBehind) {
+    this.fellBehind = fellBehind;
     this.installer = installer;
     this.folder = folder;
     this.parts = parts;
@@ -59,9 +67,15 @@ public final class StoreReplacement {
     this.fetches = new SnapshotFetches(scope, replica);
   }
 
-  /** Fetches a snapshot from the member at an address. Returns the state in it. */
-  public CompletableFuture<StoreState> fetch(PeerAddress address) {
-    return fetches.start(installer, address);
+  /**
+   * Fetches a snapshot from the leader, or completes that of a former leader. Returns its state.
+   *
+   * @param firstInLog index of the first entry in the leader's log; -1 if it is unknown
+   */
+  public CompletableFuture<StoreState> fetch(PeerAddress leader, long firstInLog) {
+    fellBehind.run();
+    long indexMin = Math.max(firstInLog - 1, parts.flusher().flushed().appliedIndex());
+    return fetches.start(installer, leader, indexMin);
   }
 
   /** Drops the newest snapshot. */

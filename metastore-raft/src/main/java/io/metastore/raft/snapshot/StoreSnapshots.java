@@ -5,31 +5,32 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.file.FileTrees;
 import io.metastore.api.storage.StorageEngine;
+import io.metastore.backup.BackupException;
+import io.metastore.backup.checkpoint.CheckpointFolder;
 import io.metastore.core.consensus.Backlog;
 import io.metastore.core.message.PeerRequest;
 import io.metastore.core.message.PeerResponse;
-import io.metastore.core.message.SnapshotFile;
 import io.metastore.core.message.SnapshotPiece;
+import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.mvcc.StoreMeta;
+import io.metastore.core.task.Failures;
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.task.ThreadPool;
 import io.metastore.protocol.logging.LogLine;
-import java.io.File;
+import io.metastore.raft.apply.StoreDamage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,18 +63,19 @@ public final class StoreSnapshots implements AutoCloseable {
   /** Two, so that pieces of one snapshot are read while the checkpoint of another is made. */
   private static final int THREADS = 2;
 
-  /** Maximum number of waiting requests. A member sends one at a time. */
+  /** Maximum number of waiting requests. A member sends a few at a time. */
   private static final int WAITING_MAX = 256;
 
   private record Snapshot(Path directory, AtomicLong usedNanos, boolean ofReplica) {}
 
   private final StorageEngine engine;
+  private final StoreDamage damage;
   private final String engineName;
   private final Path directory;
   private final Duration idleMax;
   // Checkpoints and reads are native calls and file access: they would pin virtual threads.
   private final ExecutorService executor;
-  private final AtomicLong numbers = new AtomicLong();
+  private final AtomicLong folders = new AtomicLong();
   private final Map<Long, Snapshot> snapshots = new ConcurrentHashMap<>();
 
   /**
@@ -82,9 +84,15 @@ public final class StoreSnapshots implements AutoCloseable {
    * @param directory directory of the snapshots; created if it does not exist
    * @param idleMax time without requests after which a snapshot is removed
    */
-  public StoreSnapshots(StorageEngine engine, String engineName, Path directory, Duration idleMax) {
+  public StoreSnapshots(
+      StorageEngine engine,
+      StoreDamage damage,
+      String engineName,
+      Path directory,
+      Duration idleMax) {
     this.engineName = engineName;
     this.engine = engine;
+    this.damage = damage;
     this.directory = directory;
     this.idleMax = idleMax;
     // Platform threads: a checkpoint is a long native call.
@@ -105,12 +113,12 @@ public final class StoreSnapshots implements AutoCloseable {
         });
   }
 
-  /** Returns the room that open snapshots take, each with one piece of its files. */
+  /** Returns the room that open snapshots take, each with its pieces in flight. */
   public Backlog backlog() {
     return new Backlog(
         "member_snapshots",
-        (long) snapshots.size() * PIECE_BYTES_MAX,
-        (long) SNAPSHOTS_MAX * PIECE_BYTES_MAX);
+        (long) snapshots.size() * Download.IN_FLIGHT_BYTES_MAX,
+        (long) SNAPSHOTS_MAX * Download.IN_FLIGHT_BYTES_MAX);
   }
 
   /** Answers a request for a snapshot. Makes none that the sender's engine could not read. */
@@ -125,24 +133,29 @@ public final class StoreSnapshots implements AutoCloseable {
     return run(
         () -> {
           removeIdle();
+          requireIntact();
           long ofReplicas = snapshots.values().stream().filter(Snapshot::ofReplica).count();
           if (snapshots.size() >= SNAPSHOTS_MAX || (forReplica && ofReplicas >= OF_REPLICAS_MAX)) {
             throw MetastoreException.of(ErrorCode.REQUEST_TOO_MANY_REQUESTS);
           }
           long started = System.nanoTime();
-          long number = numbers.incrementAndGet();
+          // Random, so that no transfer goes on with other files of the same names after a restart.
+          long number = new SecureRandom().nextLong() >>> 1;
           Files.createDirectories(directory);
           // Counts as in use while the checkpoint is made.
           Snapshot snapshot =
               new Snapshot(
-                  directory.resolve(Long.toString(number)),
+                  directory.resolve(Long.toString(folders.incrementAndGet())),
                   new AtomicLong(started + SnapshotInstaller.BEGIN_MAX.toNanos()),
                   forReplica);
           snapshots.put(number, snapshot);
           PeerResponse.Builder response = PeerResponse.newBuilder().setNumber(number);
           try {
+            try (PublishedView view = StoreMeta.publish(engine)) {
+              response.setSnapshotIndex(view.state().appliedIndex());
+            }
             engine.checkpoint(snapshot.directory());
-            response.addAllFiles(files(snapshot.directory()));
+            response.addAllFiles(new CheckpointFolder(snapshot.directory()).files());
           } catch (IOException | RuntimeException e) {
             remove(number);
             throw e;
@@ -158,18 +171,10 @@ public final class StoreSnapshots implements AutoCloseable {
         });
   }
 
-  private static List<SnapshotFile> files(Path snapshot) throws IOException {
-    List<SnapshotFile> files = new ArrayList<>();
-    try (Stream<Path> walk = Files.walk(snapshot)) {
-      for (Path file : walk.filter(Files::isRegularFile).sorted().toList()) {
-        files.add(
-            SnapshotFile.newBuilder()
-                .setName(snapshot.relativize(file).toString().replace(File.separatorChar, '/'))
-                .setBytes(Files.size(file))
-                .build());
-      }
+  private void requireIntact() {
+    if (damage.known().isPresent()) {
+      throw MetastoreException.of(ErrorCode.CORRUPT);
     }
-    return files;
   }
 
   /** Reads a piece of a file. At the end of the file the piece is empty. */
@@ -181,21 +186,20 @@ public final class StoreSnapshots implements AutoCloseable {
             throw MetastoreException.of(ErrorCode.KEY_NOT_FOUND);
           }
           snapshot.usedNanos().set(System.nanoTime());
-          Path file = snapshot.directory().resolve(piece.getFile()).normalize();
-          if (!file.startsWith(snapshot.directory())) {
-            throw MetastoreException.of(ErrorCode.KEY_NOT_FOUND);
+          requireIntact();
+          int wanted =
+              piece.getBytes() > 0 ? Math.min(piece.getBytes(), PIECE_BYTES_MAX) : PIECE_BYTES_MAX;
+          ByteBuffer bytes;
+          try {
+            bytes =
+                new CheckpointFolder(snapshot.directory())
+                    .read(piece.getFile(), piece.getOffset(), wanted);
+          } catch (BackupException | NoSuchFileException unknown) {
+            throw Failures.withCause(MetastoreException.of(ErrorCode.KEY_NOT_FOUND), unknown);
+          } catch (IOException e) {
+            damage.suspect();
+            throw e;
           }
-          ByteBuffer bytes = ByteBuffer.allocate(PIECE_BYTES_MAX);
-          try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            long at = piece.getOffset();
-            while (bytes.hasRemaining()) {
-              int read = channel.read(bytes, at + bytes.position());
-              if (read < 0) {
-                break;
-              }
-            }
-          }
-          bytes.flip();
           return PeerResponse.newBuilder()
               .setPieceCrc(crc(bytes.duplicate()))
               .setPiece(UnsafeByteOperations.unsafeWrap(bytes));
@@ -209,8 +213,15 @@ public final class StoreSnapshots implements AutoCloseable {
     return (int) crc.getValue();
   }
 
-  /** Removes a snapshot. */
-  public CompletableFuture<PeerResponse.Builder> end(long number) {
+  /**
+   * Removes a snapshot.
+   *
+   * @param refused true if the receiver's engine has refused it. The cause may be on either side
+   */
+  public CompletableFuture<PeerResponse.Builder> end(long number, boolean refused) {
+    if (refused) {
+      damage.suspect();
+    }
     return run(
         () -> {
           remove(number);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -12,12 +13,14 @@ class LogRetentionTest {
   private final AtomicLong slowest = new AtomicLong(Long.MAX_VALUE);
   private final AtomicLong logBytes = new AtomicLong();
   private final AtomicLong answering = new AtomicLong(Long.MAX_VALUE);
+  private final AtomicBoolean scarce = new AtomicBoolean(true);
   private final LogRetention retention =
       new LogRetention(
           purged::add,
           logBytes::get,
           slowest::get,
-          new LogRetention.Answering(answering::get, () -> 1000));
+          new LogRetention.Answering(answering::get, () -> 1000),
+          scarce::get);
 
   @Test
   void whatOneMoreFlushCoversIsKept() {
@@ -29,7 +32,21 @@ class LogRetentionTest {
   }
 
   @Test
-  void whatTheSlowestMemberLacksIsKeptUntilItIsTooMuch() {
+  void theLogIsKeptByItsSizeHoweverOftenTheEngineIsFlushed() {
+    scarce.set(false);
+    slowest.set(50);
+    for (long flush = 1; flush <= 65; flush++) {
+      logBytes.addAndGet(LogRetention.BYTES_MAX / 64);
+      retention.flushed(100 * flush);
+    }
+    assertEquals(List.of(50L), purged.stream().distinct().toList());
+    logBytes.addAndGet(LogRetention.BYTES_MAX / 64);
+    retention.flushed(6600);
+    assertEquals(200, purged.getLast());
+  }
+
+  @Test
+  void aNearlyFullDiskKeepsTheLogForFewFlushes() {
     slowest.set(50);
     for (long index = 100; index <= 100L * LogRetention.FLUSHES_MAX; index += 100) {
       retention.flushed(index);

@@ -119,6 +119,9 @@ final class Connection implements AutoCloseable {
         if (first && packet.kind() == RequestKind.QUESTION) {
           introduction = Optional.of(packet);
         }
+        if (packet.asksForPiece()) {
+          prolongTransfer();
+        }
         sent(Request.of(packet));
       }
     } catch (IOException ended) {
@@ -126,6 +129,31 @@ final class Connection implements AutoCloseable {
     } finally {
       requests.add(Optional.empty());
     }
+  }
+
+  /** May hold a piece of a snapshot until its receiver is in the next term. */
+  private void prolongTransfer() {
+    Decision hold =
+        stage.choices.at(
+            from + ">" + to + " piece",
+            dice ->
+                dice.chance(0.6)
+                    ? Decision.of(Fates.AFTER_NEXT_TERM, dice.between(1, 200))
+                    : Decision.NONE);
+    if (hold.equals(Decision.NONE)) {
+      return;
+    }
+    long term = stage.links.term(from);
+    Write wait =
+        () -> {
+          stage.links.awaitTermAfter(from, term, HOLD_MILLIS_MAX);
+          if (stage.links.term(from) > term) {
+            stage.trace.count("transfers that outlast a term");
+          }
+          stage.links.delay(hold.millis());
+        };
+    requests.add(Optional.of(new Held(Decision.NONE, term, wait)));
+    stage.moment(Moment.PIECE, from);
   }
 
   private void sent(Request request) {

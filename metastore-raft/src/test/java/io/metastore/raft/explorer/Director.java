@@ -112,6 +112,10 @@ final class Director implements Moment.Listener {
       depose(named(member));
       return;
     }
+    if (moment == Moment.PIECE) {
+      named(member).forEach(receiver -> stage.tasks.fork(() -> beginTermWithout(receiver)));
+      return;
+    }
     replicaSteps.at(moment, member);
     if (ofReplica) {
       return;

@@ -7,6 +7,8 @@ enum Moment {
   ELECTED,
   CONFIGURATION,
   SNAPSHOT,
+  /** A member waits for a piece of a snapshot, which is held until the next term. */
+  PIECE,
   /** A leader sends entries. That is frequent, so only a fault that waits for it follows. */
   ENTRIES,
   /** A follower is about to append entries, which is as frequent. */

@@ -53,6 +53,10 @@ final class Packet {
     return kind() == RequestKind.QUESTION && PeerRequest.parseFrom(body).hasAddresses();
   }
 
+  boolean asksForPiece() throws IOException {
+    return kind() == RequestKind.QUESTION && PeerRequest.parseFrom(body).hasSnapshotPiece();
+  }
+
   /** Returns the address that an instance names in a survey or an enrolment; else an empty text. */
   String instanceAddress() throws IOException {
     if (kind() != RequestKind.QUESTION) {

@@ -19,6 +19,7 @@ import io.metastore.core.watch.WatchHubOptions;
 import io.metastore.raft.PeerServices;
 import io.metastore.raft.apply.ApplyLoop;
 import io.metastore.raft.apply.Flusher;
+import io.metastore.raft.apply.StoreDamage;
 import io.metastore.raft.log.Proposer;
 import io.metastore.raft.log.ReadBarrier;
 import io.metastore.raft.membership.Membership;
@@ -156,7 +157,8 @@ final class Member {
         PeerServices.of(
             new LeaseRenewer(consensus, expirer[0], LeasePeers.NONE, timer, NodeMetrics.NONE),
             membership,
-            new StoreSnapshots(disk, "memory", Path.of("."), StoreSnapshots.IDLE_MAX),
+            new StoreSnapshots(
+                disk, new StoreDamage(), "memory", Path.of("."), StoreSnapshots.IDLE_MAX),
             stateMachine);
     store =
         newStore(

@@ -25,6 +25,7 @@ import io.metastore.raft.Figures;
 import io.metastore.raft.HookedProvider;
 import io.metastore.raft.Nodes;
 import io.metastore.raft.apply.ReplaceableEngine;
+import io.metastore.raft.apply.StoreDamage;
 import io.metastore.raft.directory.StoreFolders;
 import io.metastore.raft.disk.WatchedDisk;
 import io.metastore.raft.transport.PeerAddress;
@@ -38,10 +39,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -56,6 +59,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class SnapshotTransferTest {
   private static final PeerAddress LEADER = new PeerAddress(1, "127.0.0.1:1");
+  private static final PeerAddress NEXT_LEADER = new PeerAddress(2, "127.0.0.1:2");
   private static final byte[] KEY = {1};
   private static final int VALUE_BYTES = 3 * StoreSnapshots.PIECE_BYTES_MAX / 2;
 
@@ -64,6 +68,11 @@ final class SnapshotTransferTest {
   private StoreSnapshots snapshots;
   private StoreFolders folders;
   private final TaskScope scope = TaskScope.open("test");
+  private final StoreDamage damage = new StoreDamage();
+  private final List<PeerRequest> asked = new CopyOnWriteArrayList<>();
+  // Pieces from this offset on wait for the gate.
+  private volatile long heldFrom = Long.MAX_VALUE;
+  private final CompletableFuture<Void> gate = new CompletableFuture<>();
   private final Figures figures = new Figures();
   private final Semaphore restores = new Semaphore(0);
   private final AtomicBoolean restoreFails = new AtomicBoolean();
@@ -83,7 +92,8 @@ final class SnapshotTransferTest {
     batch.put(Keyspace.META, KEY, new byte[VALUE_BYTES]);
     source.commit(batch);
     snapshots =
-        new StoreSnapshots(source, engine, temp.resolve("snapshots"), StoreSnapshots.IDLE_MAX);
+        new StoreSnapshots(
+            source, damage, engine, temp.resolve("snapshots"), StoreSnapshots.IDLE_MAX);
     folders = new StoreFolders(Files.createDirectories(temp.resolve("member")));
     Path unused = Files.createDirectories(folders.current());
   }
@@ -123,10 +133,14 @@ final class SnapshotTransferTest {
   }
 
   private CompletableFuture<PeerResponse.Builder> answer(PeerRequest.Builder question) {
+    asked.add(question.build());
     return switch (question.getCallCase()) {
       case SNAPSHOT_BEGIN -> snapshots.begin(question.build());
-      case SNAPSHOT_PIECE -> snapshots.piece(question.getSnapshotPiece());
-      case SNAPSHOT_END -> snapshots.end(question.getSnapshotEnd());
+      case SNAPSHOT_PIECE ->
+          question.getSnapshotPiece().getOffset() < heldFrom
+              ? snapshots.piece(question.getSnapshotPiece())
+              : gate.thenCompose(open -> snapshots.piece(question.getSnapshotPiece()));
+      case SNAPSHOT_END -> snapshots.end(question.getSnapshotEnd(), question.getSnapshotRefused());
       default -> throw new IllegalStateException(question.toString());
     };
   }
@@ -161,7 +175,7 @@ final class SnapshotTransferTest {
   @Test
   void whatWasSentIsInTheStore() throws Exception {
     SnapshotInstaller installer = installer();
-    SnapshotInstaller.Installed snapshot = installer.fetch(LEADER);
+    SnapshotInstaller.Installed snapshot = installer.fetch(LEADER, 0);
     try (StorageView view = snapshot.engine().view()) {
       assertEquals(VALUE_BYTES, view.get(Keyspace.META, KEY).orElseThrow().length);
     }
@@ -179,7 +193,7 @@ final class SnapshotTransferTest {
             isPiece(answer)
                 ? answer.toBuilder().setPieceCrc(answer.getPieceCrc() + 1).build()
                 : answer;
-    IOException refused = assertThrows(IOException.class, () -> installer().fetch(LEADER));
+    IOException refused = assertThrows(IOException.class, () -> installer().fetch(LEADER, 0));
     assertTrue(refused.toString().contains("was damaged on the way"), refused::toString);
     assertEquals(0, restores.availablePermits());
     assertEquals(List.of(true, false), figures.snapshots());
@@ -200,7 +214,7 @@ final class SnapshotTransferTest {
             isPiece(answer) && ahead.decrementAndGet() == 0
                 ? flipped(answer, beforeChecksum)
                 : answer;
-    installer.discard(installer.fetch(LEADER));
+    installer.discard(installer.fetch(LEADER, 0));
     int pieces = -ahead.get();
     assertTrue(pieces > 1);
     Class<? extends Exception> refusal =
@@ -208,7 +222,8 @@ final class SnapshotTransferTest {
     for (int piece = 1; piece <= pieces; piece++) {
       TestThreads.await("the leader's snapshot is gone", this::leaderHasNone);
       ahead.set(piece);
-      assertThrows(refusal, () -> installer.fetch(LEADER), "piece " + piece);
+      assertThrows(refusal, () -> installer.fetch(LEADER, 0), "piece " + piece);
+      assertEquals(beforeChecksum, damage.awaitSuspicion(0), "the sender verifies its files");
       assertNothingCounts();
     }
   }
@@ -223,23 +238,101 @@ final class SnapshotTransferTest {
         .build();
   }
 
+  private long count(Predicate<PeerRequest> kind) {
+    return asked.stream().filter(kind).count();
+  }
+
+  /** Drops a fetch that has got no further than its first piece. */
+  private void dropHalfWay(SnapshotFetches fetches, SnapshotInstaller installer) {
+    heldFrom = Download.PIECE_BYTES;
+    var unused = fetches.start(installer, LEADER, 0);
+    TestThreads.await("pieces in flight", () -> count(PeerRequest::hasSnapshotPiece) >= 2);
+    fetches.drop(installer);
+    TestThreads.await("the fetch has ended", () -> figures.snapshots().contains(false));
+    heldFrom = Long.MAX_VALUE;
+  }
+
   @Test
-  void whatIsHalfReceivedWhenTheLeaderIsLostIsDiscarded() throws Exception {
+  void aPieceIsAskedForBeforeTheLastOneHasCome() {
+    heldFrom = 0;
+    var unused = new SnapshotFetches(scope, false).start(installer(), LEADER, 0);
+    TestThreads.await("two pieces in flight", () -> count(PeerRequest::hasSnapshotPiece) == 2);
+  }
+
+  @ParameterizedTest(name = "the next leader needs index {0}, the former one answers: {1}")
+  @CsvSource({"0, true, 1", "1, true, 2", "0, false, 2"})
+  void aTransferOutlastsItsLeaderIfThatHelps(long indexMin, boolean answers, int made)
+      throws Exception {
+    SnapshotFetches fetches = new SnapshotFetches(scope, false);
+    SnapshotInstaller installer = installer();
+    dropHalfWay(fetches, installer);
+    if (answers) {
+      gate.complete(null);
+    }
+    fetches.start(installer, NEXT_LEADER, indexMin).get();
+    assertEquals(made, count(PeerRequest::hasSnapshotBegin));
+    assertEquals(
+        made, count(one -> one.hasSnapshotPiece() && one.getSnapshotPiece().getOffset() == 0));
+    TestThreads.await("the leader's snapshot is gone", this::leaderHasNone);
+    installer.discard();
+  }
+
+  @Test
+  void aTransferDoesNotGoOnWithTheFilesOfASenderThatHasRestarted() throws Exception {
+    SnapshotFetches fetches = new SnapshotFetches(scope, false);
+    SnapshotInstaller installer = installer();
+    dropHalfWay(fetches, installer);
+    snapshots.close();
+    snapshots =
+        new StoreSnapshots(
+            source, damage, "memory", temp.resolve("again"), StoreSnapshots.IDLE_MAX);
+    snapshots.begin(false).get(); // with the same names and sizes
+    gate.complete(null);
+    fetches.start(installer, NEXT_LEADER, 0).get();
+    assertEquals(2, count(PeerRequest::hasSnapshotBegin));
+    installer.discard();
+  }
+
+  @Test
+  void aTransferThatNoLeaderTakesUpIsRemovedOnBothSides() {
+    dropHalfWay(new SnapshotFetches(scope, false, Duration.ZERO), installer());
+    TestThreads.await("it is gone", () -> leaderHasNone() && !Files.exists(folders.incoming()));
+  }
+
+  @Test
+  void aTransferGoesOnAfterALostConnection() throws Exception {
+    AtomicInteger pieces = new AtomicInteger();
+    wire =
+        answer -> {
+          if (isPiece(answer) && pieces.incrementAndGet() % 3 == 0) {
+            throw MetastoreException.of(ErrorCode.LEADER_CHANGED);
+          }
+          return answer;
+        };
+    SnapshotInstaller installer = installer();
+    installer.discard(installer.fetch(LEADER, 0));
+    assertEquals(1, count(PeerRequest::hasSnapshotBegin));
+  }
+
+  /** Up to release 0.4.0, the same id may name another snapshot after the connection is back. */
+  @Test
+  void whatIsHalfReceivedWhenALeaderOfAnEarlierReleaseIsLostIsDiscarded() throws Exception {
     Semaphore pieces = new Semaphore(1);
     wire =
         answer -> {
           if (isPiece(answer) && !pieces.tryAcquire()) {
             throw MetastoreException.of(ErrorCode.LEADER_CHANGED);
           }
-          return answer;
+          return answer.toBuilder().clearSnapshotIndex().build();
         };
     SnapshotInstaller installer = installer();
-    IOException lost = assertThrows(IOException.class, () -> installer.fetch(LEADER));
+    IOException lost = assertThrows(IOException.class, () -> installer.fetch(LEADER, 0));
     assertTrue(lost.toString().contains("does not send its snapshot"), lost::toString);
     assertEquals(0, restores.availablePermits());
     // The next attempt starts from the beginning.
-    wire = UnaryOperator.identity();
-    SnapshotInstaller.Installed snapshot = installer.fetch(LEADER);
+    assertFalse(Files.exists(folders.incoming()));
+    wire = answer -> answer.toBuilder().clearSnapshotIndex().build();
+    SnapshotInstaller.Installed snapshot = installer.fetch(LEADER, 0);
     installer.discard(snapshot);
     assertNothingCounts();
   }
@@ -248,7 +341,7 @@ final class SnapshotTransferTest {
   void aRestoreThatFailsLeavesNothingAndNobodyWaiting() throws Exception {
     restoreFails.set(true);
     SnapshotFetches fetches = new SnapshotFetches(scope, false);
-    CompletableFuture<?> fetched = fetches.start(installer(), LEADER);
+    CompletableFuture<?> fetched = fetches.start(installer(), LEADER, 0);
     TestThreads.await("it has failed", fetched::isCompletedExceptionally);
     assertTrue(scope.failure().isEmpty(), "the leader asks again");
     assertFalse(Files.exists(temp.resolve("member").resolve("store-2")));
@@ -259,7 +352,7 @@ final class SnapshotTransferTest {
   void aSnapshotThatIsDroppedIsClosedBeforeAndAfterItHasCome() throws Exception {
     SnapshotFetches fetches = new SnapshotFetches(scope, false);
     SnapshotInstaller installer = installer();
-    CompletableFuture<?> late = fetches.start(installer, LEADER);
+    CompletableFuture<?> late = fetches.start(installer, LEADER, 0);
     TestThreads.await("it has come", late::isDone);
     fetches.drop(installer);
     Path store = temp.resolve("member").resolve("store-2");
@@ -277,12 +370,12 @@ final class SnapshotTransferTest {
             Map.of(),
             MemoryBudget.ofHeap(),
             figures);
-    CompletableFuture<?> early = fetches.start(waiting, LEADER);
+    CompletableFuture<?> early = fetches.start(waiting, LEADER, 0);
     asked.acquire();
     fetches.drop(waiting);
     assertTrue(early.isCompletedExceptionally());
     // The dropped fetch does not delay the next one.
-    CompletableFuture<?> next = fetches.start(installer, LEADER);
+    CompletableFuture<?> next = fetches.start(installer, LEADER, 0);
     TestThreads.await("the next one has come", next::isDone);
     assertFalse(next.isCompletedExceptionally());
     installer.discard();
@@ -291,7 +384,7 @@ final class SnapshotTransferTest {
 
   @Test
   void aMemberWithAnotherEngineStopsBeforeTheLeaderMakesASnapshot() throws Exception {
-    var unused = new SnapshotFetches(scope, false).start(installer("rocksdb"), LEADER);
+    var unused = new SnapshotFetches(scope, false).start(installer("rocksdb"), LEADER, 0);
     TestThreads.await("the member stops", () -> scope.failure().isPresent());
     assertTrue(scope.failure().toString().contains("start with --storage=memory"));
     assertFalse(Files.exists(temp.resolve("snapshots")));
@@ -301,12 +394,12 @@ final class SnapshotTransferTest {
   void aSnapshotThatDoesNotFitIsNotFetchedAndStopsOnlyAReplica() throws Exception {
     var huge = SnapshotFile.newBuilder().setName("huge").setBytes(1L << 62).build();
     wire = answer -> answer.toBuilder().addFiles(huge).build();
-    var ofVoter = new SnapshotFetches(scope, false).start(installer(), LEADER);
+    var ofVoter = new SnapshotFetches(scope, false).start(installer(), LEADER, 0);
     var refusal = assertThrows(ExecutionException.class, ofVoter::get);
     assertTrue(refusal.toString().contains("MiB are free"), refusal::toString);
     scope.join();
 
-    var unused = new SnapshotFetches(scope, true).start(installer(), LEADER);
+    var unused = new SnapshotFetches(scope, true).start(installer(), LEADER, 0);
     TestThreads.await("the replica stops", () -> scope.failure().isPresent());
     assertTrue(scope.failure().toString().contains("needs a larger disk"));
   }
@@ -317,7 +410,7 @@ final class SnapshotTransferTest {
     SnapshotFetches fetches = new SnapshotFetches(scope, true);
     long began = System.nanoTime();
     for (int i = 0; i < 3; i++) {
-      assertThrows(ExecutionException.class, fetches.start(installer(), LEADER)::get);
+      assertThrows(ExecutionException.class, fetches.start(installer(), LEADER, 0)::get);
     }
     assertTrue(System.nanoTime() - began >= Duration.ofMillis(250 + 500).toNanos());
   }
@@ -328,7 +421,7 @@ final class SnapshotTransferTest {
     snapshots.begin(true).get();
     assertThrows(ExecutionException.class, () -> snapshots.begin(true).get());
     assertTrue(snapshots.begin(false).get().getFilesCount() > 0);
-    snapshots.end(first).get();
+    snapshots.end(first, false).get();
     assertTrue(snapshots.begin(true).get().getFilesCount() > 0);
   }
 
@@ -347,7 +440,7 @@ final class SnapshotTransferTest {
             Map.of(),
             MemoryBudget.ofHeap(),
             figures);
-    IOException failure = assertThrows(IOException.class, () -> patient.fetch(LEADER));
+    IOException failure = assertThrows(IOException.class, () -> patient.fetch(LEADER, 0));
     assertTrue(
         String.valueOf(failure.getCause()).contains(ErrorCode.CORRUPT.text()), "it asks again");
   }
@@ -355,13 +448,11 @@ final class SnapshotTransferTest {
   @Test
   void aSnapshotThatNobodyAsksForAnyMoreIsRemoved() throws Exception {
     try (StoreSnapshots idle =
-        new StoreSnapshots(source, "memory", temp.resolve("idle"), Duration.ofMillis(50))) {
+        new StoreSnapshots(source, damage, "memory", temp.resolve("idle"), Duration.ofMillis(50))) {
       PeerResponse begun = idle.begin(false).get().build();
       assertTrue(begun.getFilesCount() > 0);
       idle.start(scope);
-      TestThreads.await(
-          "it is removed",
-          () -> !Files.exists(temp.resolve("idle").resolve("" + begun.getNumber())));
+      TestThreads.await("it is removed", () -> !Files.exists(temp.resolve("idle").resolve("1")));
     }
   }
 

@@ -38,12 +38,14 @@ final class CheckpointReader {
   private final Path file;
   private final DataInputStream in;
   private final long fileBytes;
+  private final boolean keepsEntries;
   private final Map<Keyspace, TreeBuilder> builders = new EnumMap<>(Keyspace.class);
   private byte[] buffer = new byte[CheckpointFormat.BLOCK_BYTES];
   private int blocks;
   private long entries;
 
-  private CheckpointReader(Path file, FileInputStream in) throws IOException {
+  private CheckpointReader(Path file, FileInputStream in, boolean keepsEntries) throws IOException {
+    this.keepsEntries = keepsEntries;
     this.file = file;
     // No buffer below: the file is read in whole blocks.
     this.in = new DataInputStream(in);
@@ -57,8 +59,17 @@ final class CheckpointReader {
    * @throws StorageException when the file cannot be read or is damaged
    */
   static Contents read(Path file) {
+    return open(file, true);
+  }
+
+  /** Checks a file like {@link #read(Path)}, without the memory for its contents. */
+  static void verify(Path file) {
+    Contents unused = open(file, false);
+  }
+
+  private static Contents open(Path file, boolean keepsEntries) {
     try (FileInputStream in = new FileInputStream(file.toFile())) {
-      return new CheckpointReader(file, in).read();
+      return new CheckpointReader(file, in, keepsEntries).readAll();
     } catch (EOFException | BufferUnderflowException e) {
       throw damaged(file, "the file is truncated", e);
     } catch (IOException e) {
@@ -66,7 +77,7 @@ final class CheckpointReader {
     }
   }
 
-  private Contents read() throws IOException {
+  private Contents readAll() throws IOException {
     long magic = in.readLong();
     if (magic > CheckpointFormat.MAGIC && magic <= (CheckpointFormat.MAGIC | 0xFF)) {
       Matcher release =
@@ -113,7 +124,10 @@ final class CheckpointReader {
       checkCount(body.getLong());
       return false;
     }
-    readEntries(keyspace(name), body, blockEntries);
+    if (keepsEntries) {
+      readEntries(keyspace(name), body, blockEntries);
+    }
+    entries += blockEntries;
     return true;
   }
 
@@ -129,7 +143,6 @@ final class CheckpointReader {
     if (body.hasRemaining()) {
       throw damaged(file, "block " + blocks + " has data after its entries", null);
     }
-    entries += count;
   }
 
   private Keyspace keyspace(byte[] name) {
@@ -158,6 +171,6 @@ final class CheckpointReader {
 
   private static StorageException damaged(Path file, String what, @Nullable Throwable cause) {
     String message = file + " is damaged: " + what + DAMAGE_ADVICE;
-    return cause == null ? new StorageException(message) : new StorageException(message, cause);
+    return StorageException.damage(message, cause);
   }
 }

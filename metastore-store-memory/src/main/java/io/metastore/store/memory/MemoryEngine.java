@@ -9,6 +9,7 @@ import io.metastore.api.storage.WriteBatch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -134,6 +135,33 @@ final class MemoryEngine implements StorageEngine {
               + " ("
               + e
               + "); name a new directory in an existing parent, on a disk with enough free space",
+          e);
+    } finally {
+      checkpointLock.unlock();
+    }
+  }
+
+  @Override
+  public List<Runnable> verifications() {
+    checkOpen();
+    return List.of(this::verify);
+  }
+
+  private void verify() {
+    checkpointLock.lock();
+    try {
+      if (!closed) {
+        CheckpointReader.verify(LockedDirectory.storedFile(directory.path()));
+      }
+    } catch (StorageException e) {
+      if (!e.isDamage() && !e.isNewerFormat()) {
+        throw e;
+      }
+      // The heap has the only intact copy, which must not end with the process.
+      flushedEdit = -1;
+      flush();
+      throw StorageException.damage(
+          directory.checkpointFile() + " was damaged, and has been written anew; check the disk",
           e);
     } finally {
       checkpointLock.unlock();

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.rocksdb.RocksDBException;
 
 /** Restorer of an engine's directory from a checkpoint. Stateless. */
@@ -13,6 +14,12 @@ final class CheckpointRestorer {
   private CheckpointRestorer() {}
 
   static void restore(Path checkpoint, Path directory) {
+    Thread caller = Thread.currentThread();
+    restore(checkpoint, directory, caller.isInterrupted() ? () -> false : caller::isInterrupted);
+  }
+
+  /** Restores, but gives up between two data files if {@code interrupted} says so. */
+  static void restore(Path checkpoint, Path directory, BooleanSupplier interrupted) {
     boolean created = !Files.exists(directory);
     // False until the directory is known to hold nobody's files, and again after the restore.
     boolean clears = false;
@@ -27,7 +34,9 @@ final class CheckpointRestorer {
       for (String name : files) {
         take(checkpoint.resolve(name), directory.resolve(name));
       }
-      verifyData(checkpoint, directory);
+      if (!verifyData(checkpoint, directory, interrupted)) {
+        throw new StorageException("the restore into " + directory + " was interrupted");
+      }
       // Marked as a store last: the directory of an interrupted restore does not open.
       StoreMarkers.beginCreation(directory);
       StoreMarkers.endCreation(directory);
@@ -58,9 +67,16 @@ final class CheckpointRestorer {
     DurableFiles.syncContent(to);
   }
 
-  private static void verifyData(Path checkpoint, Path directory) {
+  /** Returns false if it was interrupted. */
+  private static boolean verifyData(Path checkpoint, Path directory, BooleanSupplier interrupted) {
     try (Database database = Database.openReadOnly(directory)) {
-      database.rocks().verifyChecksum();
+      for (Path file : FileChecks.dataFiles(directory, database)) {
+        if (interrupted.getAsBoolean()) {
+          return false;
+        }
+        FileChecks.verify(file);
+      }
+      return true;
     } catch (RocksDBException e) {
       throw new StorageException(
           checkpoint + " is damaged: " + RocksDbErrors.text(e) + "; take another checkpoint", e);

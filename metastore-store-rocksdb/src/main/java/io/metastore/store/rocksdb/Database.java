@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
@@ -41,9 +42,10 @@ final class Database implements AutoCloseable {
     return open(directory, settings, create, false);
   }
 
-  /** Opens a database without changing its data. */
+  /** Opens a database without changing its data, with the least memory and open files. */
   static Database openReadOnly(Path directory) {
-    return open(directory, RocksDbSettings.of(StorageOptions.of(directory)), false, true);
+    return open(
+        directory, RocksDbSettings.of(new StorageOptions(directory, Map.of(), 0, 0)), false, true);
   }
 
   private static Database open(

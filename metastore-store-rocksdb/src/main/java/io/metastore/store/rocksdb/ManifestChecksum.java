@@ -75,11 +75,11 @@ final class ManifestChecksum {
     }
   }
 
-  private static StorageException damaged(Path file) {
-    return new StorageException(file + " is damaged" + RocksDbErrors.DAMAGE_ADVICE);
+  static StorageException damaged(Path file) {
+    return StorageException.damage(file + " is damaged" + RocksDbErrors.DAMAGE_ADVICE, null);
   }
 
-  private static String current(Path directory) throws IOException {
+  static String current(Path directory) throws IOException {
     return Files.readString(directory.resolve(CURRENT), StandardCharsets.ISO_8859_1).strip();
   }
 

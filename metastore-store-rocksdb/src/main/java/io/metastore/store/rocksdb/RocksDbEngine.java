@@ -9,6 +9,7 @@ import io.metastore.api.storage.WriteBatch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -198,6 +199,16 @@ final class RocksDbEngine implements StorageEngine {
     enter();
     try {
       return merges.request();
+    } finally {
+      gate.leave();
+    }
+  }
+
+  @Override
+  public List<Runnable> verifications() {
+    enter();
+    try {
+      return new FileChecks(directory, database, gate).steps();
     } finally {
       gate.leave();
     }

@@ -39,9 +39,10 @@ final class RocksDbErrors {
 
   /** Returns the exception for a failure of an open engine. */
   static StorageException using(Path directory, String action, RocksDBException e) {
-    String advice = isDamage(e) ? DAMAGE_ADVICE : "; check free space and the health of the disk";
-    return new StorageException(
-        "cannot " + action + " in " + directory + ": " + text(e) + advice, e);
+    String problem = "cannot " + action + " in " + directory + ": " + text(e);
+    return isDamage(e) || isUnreadable(e)
+        ? StorageException.damage(problem + DAMAGE_ADVICE, e)
+        : new StorageException(problem + "; check free space and the health of the disk", e);
   }
 
   /** Returns true if a read that was limited to the caches needs a file. */
@@ -53,6 +54,11 @@ final class RocksDbErrors {
   private static boolean isDamage(RocksDBException e) {
     Status status = e.getStatus();
     return status != null && status.getCode() == Status.Code.Corruption;
+  }
+
+  /** Returns true if the disk fails to read a part of an open file, as at a bad sector. */
+  private static boolean isUnreadable(RocksDBException e) {
+    return text(e).contains("While pread");
   }
 
   static String text(RocksDBException e) {

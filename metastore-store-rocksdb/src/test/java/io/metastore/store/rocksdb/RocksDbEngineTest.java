@@ -316,4 +316,24 @@ final class RocksDbEngineTest {
     }
     assertTrue(Files.size(directory.resolve("LOG")) < 200_000);
   }
+
+  @Test
+  void anInterruptedRestoreLeavesNothingAndClaimsNoDamage(@TempDir Path folder) throws Exception {
+    Path checkpoint = folder.resolve("checkpoint");
+    Path restored = folder.resolve("restored");
+    try (StorageEngine source =
+        new RocksDbEngineProvider()
+            .open(StorageOptions.of(Files.createDirectory(folder.resolve("source"))))) {
+      WriteBatch batch = new WriteBatch();
+      batch.put(Keyspace.CURRENT, new byte[1], new byte[1]);
+      source.commit(batch);
+      source.checkpoint(checkpoint);
+    }
+    StorageException end =
+        assertThrows(
+            StorageException.class,
+            () -> CheckpointRestorer.restore(checkpoint, restored, () -> true));
+    assertEquals("the restore into " + restored + " was interrupted", end.getMessage());
+    assertFalse(Files.exists(restored));
+  }
 }

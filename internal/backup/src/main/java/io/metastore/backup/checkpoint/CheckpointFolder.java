@@ -5,6 +5,7 @@ import io.metastore.core.message.SnapshotFile;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -55,5 +56,27 @@ public record CheckpointFolder(Path path) {
     Path file = resolve(name);
     Files.createDirectories(Objects.requireNonNull(file.getParent()));
     return FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+  }
+
+  /** Reads a piece of a file. The piece is shorter than wanted only at the end of the file. */
+  public ByteBuffer read(String name, long offset, int bytes) throws IOException {
+    ByteBuffer piece = ByteBuffer.allocate(bytes);
+    try (FileChannel file = FileChannel.open(resolve(name), StandardOpenOption.READ)) {
+      int read = 0;
+      while (piece.hasRemaining() && read >= 0) {
+        read = file.read(piece, offset + piece.position());
+      }
+    }
+    return piece.flip();
+  }
+
+  /** Writes a piece of a file that {@link #create} has made. The caller forces it to the disk. */
+  public void write(String name, long offset, ByteBuffer piece) throws IOException {
+    try (FileChannel file = FileChannel.open(resolve(name), StandardOpenOption.WRITE)) {
+      long at = offset;
+      while (piece.hasRemaining()) {
+        at += file.write(piece, at);
+      }
+    }
   }
 }

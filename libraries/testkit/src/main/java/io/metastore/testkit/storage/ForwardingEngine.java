@@ -5,6 +5,7 @@ import io.metastore.api.storage.StorageSizes;
 import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -43,6 +44,11 @@ public abstract class ForwardingEngine implements StorageEngine {
   @Override
   public CompletableFuture<Void> reclaimSpace() {
     return engine.reclaimSpace();
+  }
+
+  @Override
+  public List<Runnable> verifications() {
+    return engine.verifications();
   }
 
   @Override

@@ -87,6 +87,19 @@ public abstract class StorageEngineContract {
   }
 
   @Nested
+  final class Verification extends VerificationContract {
+    @Override
+    StorageEngineProvider provider() {
+      return StorageEngineContract.this.provider();
+    }
+
+    @Override
+    boolean isData(Path file) {
+      return StorageEngineContract.this.isData(file);
+    }
+  }
+
+  @Nested
   final class Opening extends OpeningContract {
     @Override
     Map<String, String> badSettings() {

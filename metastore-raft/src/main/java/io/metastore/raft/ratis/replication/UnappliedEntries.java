@@ -22,7 +22,7 @@ public final class UnappliedEntries {
   /**
    * As much as a leader keeps for a slow member, which needs a snapshot when it is further behind.
    */
-  public static final long BYTES_MAX = LogRetention.FLUSHES_MAX * Flusher.FLUSH_BYTES;
+  public static final long BYTES_MAX = LogRetention.BYTES_MAX;
 
   private static final CompletableFuture<Void> AT_ONCE = CompletableFuture.completedFuture(null);
 

@@ -3,6 +3,7 @@ package io.metastore.core.backup.store;
 import io.metastore.api.file.FileTrees;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageEngineProvider;
+import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageOptions;
 import io.metastore.api.storage.StorageView;
 import io.metastore.backup.checkpoint.CheckpointFolder;
@@ -14,6 +15,7 @@ import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.core.version.ClusterVersion;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Map;
@@ -38,6 +40,7 @@ public final class StoreCheckpoints {
   private final Path directory;
   private final long clusterId;
   private final InstantSource clock;
+  private final Runnable suspect;
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, which also lets only one trial run.
   private long folders;
@@ -46,13 +49,16 @@ public final class StoreCheckpoints {
    * Creates the maker.
    *
    * @param directory gets the folders; on the disk of the engine
+   * @param suspect called if the engine refuses a checkpoint, so that the member verifies its files
    */
   public StoreCheckpoints(
       StorageEngineProvider provider,
       StorageEngine engine,
       Path directory,
       long clusterId,
-      InstantSource clock) {
+      InstantSource clock,
+      Runnable suspect) {
+    this.suspect = suspect;
     this.provider = provider;
     this.engine = engine;
     this.directory = directory;
@@ -71,7 +77,7 @@ public final class StoreCheckpoints {
   /**
    * Makes a checkpoint, which the caller closes.
    *
-   * @throws io.metastore.api.storage.StorageException if a file of the store is damaged
+   * @throws StorageException if a file of the store is damaged
    */
   public CheckpointBackup take() throws IOException {
     lock.lock();
@@ -95,6 +101,9 @@ public final class StoreCheckpoints {
   }
 
   private BackupHeader tryOut(CheckpointFolder checkpoint, Path trial) throws IOException {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new InterruptedIOException("the backup was interrupted");
+    }
     try {
       provider.restore(checkpoint.path(), trial);
       var options = new StorageOptions(trial, Map.of(), TRIAL_OPEN_FILES, TRIAL_MEMORY_BYTES);
@@ -102,6 +111,11 @@ public final class StoreCheckpoints {
           PublishedView view = StoreMeta.publish(copy)) {
         return new StoreSource(view, clusterId).header();
       }
+    } catch (StorageException e) {
+      if (!Thread.currentThread().isInterrupted()) {
+        suspect.run();
+      }
+      throw e;
     } finally {
       FileTrees.delete(trial);
     }

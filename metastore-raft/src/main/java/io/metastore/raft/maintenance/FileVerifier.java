@@ -1,0 +1,88 @@
+package io.metastore.raft.maintenance;
+
+import io.metastore.api.storage.StorageException;
+import io.metastore.core.task.Pace;
+import io.metastore.core.task.TaskScope;
+import io.metastore.protocol.logging.LogLine;
+import io.metastore.raft.apply.ReplaceableEngine;
+import io.metastore.raft.apply.StoreDamage;
+import java.time.Duration;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Task that verifies the engine's files, so that damage is found while other members still have
+ * intact data (ADR 89). It works slowly, unless damage is suspected.
+ */
+public final class FileVerifier {
+  private static final Logger LOG = LoggerFactory.getLogger(FileVerifier.class);
+
+  /** Time before the first round, and after a round that has not shown all files to be intact. */
+  public static final Duration SOON = Duration.ofMinutes(10);
+
+  private static final Duration INTERVAL = Duration.ofDays(1);
+
+  /** Length of the pause after a step, as a multiple of the step's time. */
+  private static final int PAUSE_FACTOR = 49;
+
+  private final String name;
+  private final ReplaceableEngine engine;
+  private final StoreDamage damage;
+  private final Duration soon;
+
+  /**
+   * Creates the task without starting it.
+   *
+   * @param soon see {@link #SOON}
+   */
+  public FileVerifier(String name, ReplaceableEngine engine, Duration soon) {
+    this.name = name;
+    this.engine = engine;
+    this.damage = engine.damage();
+    this.soon = soon;
+  }
+
+  /** Starts the task in a scope. */
+  public void start(TaskScope scope) {
+    // A platform thread: a step is a long native call.
+    scope.forkPlatformRetrying("verify", this::run);
+  }
+
+  private void run() throws InterruptedException {
+    long dueNanos = System.nanoTime();
+    while (true) {
+      boolean urgent = damage.awaitSuspicion(soon.toNanos());
+      Optional<StorageException> before = damage.known();
+      if ((urgent || before.isPresent() || System.nanoTime() - dueNanos >= 0) && verify(urgent)) {
+        before.ifPresent(damage::forget);
+        dueNanos = System.nanoTime() + INTERVAL.toNanos();
+      }
+    }
+  }
+
+  /** Runs one round. Returns true if all files are intact. */
+  private boolean verify(boolean urgent) throws InterruptedException {
+    Pace pace = new Pace(PAUSE_FACTOR, Duration.ZERO);
+    for (Runnable step : engine.verifications()) {
+      long began = System.nanoTime();
+      try {
+        step.run();
+      } catch (StorageException e) {
+        if (!e.isDamage()) { // The engine has passed damage on to the guard.
+          LogLine.warn(LOG)
+              .addKeyValue("name", name)
+              .addKeyValue("because", String.valueOf(e.getMessage()))
+              .log("files of the store not verified, trying again later");
+        }
+        return false;
+      }
+      if (urgent) {
+        TaskScope.pause(1); // ends the round of a member that stops
+      } else if (damage.awaitSuspicion(pace.pauseNanos(System.nanoTime() - began))) {
+        return verify(true);
+      }
+    }
+    return true;
+  }
+}

@@ -12,12 +12,15 @@ import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -93,6 +96,40 @@ final class ArchiveIT {
     }
   }
 
+  @Test
+  void aFullArchiveRecoversWhenItsRetentionIsLowered() throws Exception {
+    Path archive = temp.resolve("archive");
+    Optional<SmallDisk> mounted = SmallDisk.mount(archive, DISK_MEGABYTES);
+    assumeTrue(mounted.isPresent(), "a file system of its own needs root, and unshare and nsenter");
+    try (SmallDisk disk = mounted.orElseThrow()) {
+      int port = FreePorts.next();
+      // Each snapshot of this engine takes new room.
+      String engine = "--storage=memory";
+      String often = "--archive-snapshot-interval=1s";
+      try (ServerProcess server = launch(disk.wrapper(), archive, port, engine, often);
+          TestClient client = TestClient.of(server)) {
+        Random random = new Random(1);
+        for (int i = 0; i < 30; i++) {
+          client.put("key" + i, new BigInteger(800_000, random).toString(32));
+        }
+        Await.until(
+            "the archive is full",
+            () -> {
+              client.put("steady", "1");
+              return disk.directory().toFile().getUsableSpace() < 4 << 20;
+            });
+        disk.fill();
+        server.awaitLine("archive cannot be written");
+      }
+      Instant restart = Instant.now();
+      try (ServerProcess server =
+          launch(disk.wrapper(), archive, port, engine, often, "--archive-retention=0s")) {
+        put(server, "later");
+        archived(disk.directory(), restart);
+      }
+    }
+  }
+
   private static void writeWhileFull(SmallDisk disk, ServerProcess server) throws Exception {
     disk.fill();
     put(server, "while the archive is full");
@@ -100,10 +137,13 @@ final class ArchiveIT {
     disk.free();
   }
 
-  private ServerProcess launch(List<String> wrapper, Path archive, int port) throws Exception {
-    ServerProcess server =
-        ServerProcess.launch(
-            wrapper, temp, port, Map.of(), "--archive-dir=" + archive, "--archive-interval=1s");
+  private ServerProcess launch(List<String> wrapper, Path archive, int port, String... more)
+      throws Exception {
+    String[] flags =
+        Stream.concat(
+                Stream.of("--archive-dir=" + archive, "--archive-interval=1s"), Stream.of(more))
+            .toArray(String[]::new);
+    ServerProcess server = ServerProcess.launch(wrapper, temp, port, Map.of(), flags);
     server.awaitServing();
     return server;
   }

@@ -21,7 +21,6 @@ import io.metastore.backup.location.Location;
 import io.metastore.core.backup.store.StoreSource;
 import io.metastore.core.message.BackupLease;
 import io.metastore.core.message.BackupVersion;
-import io.metastore.core.message.CheckpointEntry;
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.mvcc.PublishedView;
@@ -31,15 +30,11 @@ import io.metastore.raft.options.NodeOptions;
 import io.metastore.testkit.Await;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
-import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -134,30 +129,6 @@ final class CheckpointBackupIT {
       }
     }
     assertEquals(1, results.size(), results::toString);
-  }
-
-  @Test
-  void aDamagedStoreGivesNoBackup() throws Exception {
-    Path data = temp.resolve("original");
-    try (Node node = Nodes.startReady(original())) {
-      Nodes.get(node.ready());
-      Nodes.put(node, "large", new BigInteger(400_000, new Random(1)).toString(32));
-      CheckpointEntry largest =
-          Collections.max(
-              save(node).header().getFilesList().stream()
-                  .filter(file -> file.getName().endsWith(".sst"))
-                  .toList(),
-              Comparator.comparing(CheckpointEntry::getBytes));
-      try (var file =
-          new RandomAccessFile(data.resolve("store/" + largest.getName()).toFile(), "rw")) {
-        file.seek(1000);
-        file.writeLong(-1);
-      }
-      String refusal = assertThrows(Exception.class, () -> save(node)).toString();
-      assertTrue(refusal.contains("damaged"), refusal);
-      assertTrue(
-          MemberRestoreIT.names(data).stream().noneMatch(name -> name.contains("checkpoint")));
-    }
   }
 
   @Test

@@ -16,11 +16,11 @@ import io.metastore.core.message.BackupLease;
 import io.metastore.core.message.BackupVersion;
 import io.metastore.core.message.CheckpointEntry;
 import io.metastore.core.message.OriginRecord;
+import io.metastore.protocol.file.SteadyStream;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -152,7 +152,7 @@ public final class BackupFile implements BackupSource {
    * @throws BackupException if one is damaged or missing
    */
   public void unpack(CheckpointFolder folder) throws IOException {
-    copyFiles(name -> Channels.newOutputStream(folder.create(name)));
+    copyFiles(name -> new SteadyStream(folder.create(name)));
     for (CheckpointEntry entry : header.getFilesList()) {
       DurableFiles.syncContent(folder.resolve(entry.getName()));
     }

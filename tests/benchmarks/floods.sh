@@ -19,16 +19,17 @@ stop_greedy_generator() {
   WORK=$WORK/greedy generator=$greedy_generator stop_generator
 }
 
-# Runs the greedy client of a row, with one connection to the first member of AT.
+# Runs the greedy client of a row, on the first member of AT.
 flood() { # json-file row seconds
-  local load
+  local load clients=${2#*:} conns=1
+  [[ $2 != *pool-* ]] || conns=$((clients < 100 ? clients : 100))
   case $(kind "$2") in
     putflood) load='put --key-prefix flood/ --val-size 102400' ;;
     smallflood) load="mix $(keys mix:1) --gets 1 --puts 1" ;;
     listflood) load="range --all-keys $listed_keys" ;;
   esac
   WORK=$WORK/greedy AT=${AT%%[!0-9]*} generate "$1" \
-    "$load --clients ${2#*:} --conns 1 --give-up 60s --warmup 0s --duration $(as_duration "$3")" 4>&6 5<&7
+    "$load --clients $clients --conns $conns --give-up 60s --warmup 0s --duration $(as_duration "$3")" 4>&6 5<&7
 }
 
 fill_for_flood() { # server row

@@ -69,6 +69,7 @@ row_lines() { # row
   local n=${1#*:} with=''
   if [[ $1 == tls-* ]]; then with='mutual TLS, '; fi
   if [[ $1 == *new-* ]]; then with+='new members, '; fi
+  if [[ $1 == *pool-* ]]; then with+='a pool of connections, '; fi
   if [[ $1 == *far-* ]]; then with+="${ROUND_TRIP/%ms/ ms} between members, "; fi
   case $(kind "$1") in
     random)

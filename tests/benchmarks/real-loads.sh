@@ -22,6 +22,7 @@
 #     putflood:C       50 puts per second beside a greedy client that sends C puts of 100 KiB at a time
 #     smallflood:C     the same beside C small gets and puts at a time
 #     listflood:C      the same beside C lists of 20 MB at a time
+#                      With pool- before these three, the greedy client has 100 connections, or C if that is fewer.
 #     start            from the start of a new cluster until all members are healthy
 #     kill, silent     the first put after SIGKILL or SIGSTOP of the leader
 #     stop             the longest pause of puts at SIGTERM of the leader
@@ -80,7 +81,7 @@ read -rd '' -a servers <<<"${SERVERS//,/ }" || true
 read -rd '' -a rows <<<"${ROWS//,/ }" || true
 read -rd '' -a warmup_loads <<<"${WARMUP_LOADS//,/ }" || true
 load_pattern='(random|mix|cas|put|get|large|blob|bulk|connect):[1-9][0-9]*'
-flood_pattern='(put|small|list)flood:[1-9][0-9]*'
+flood_pattern='(pool-)?(put|small|list)flood:[1-9][0-9]*'
 proxy='' stage=''
 
 check_settings() {

@@ -27,6 +27,9 @@ module io.metastore.core {
   exports io.metastore.core.consensus;
   exports io.metastore.core.count to
       io.metastore.raft;
+  exports io.metastore.core.fair to
+      io.metastore.app,
+      io.metastore.raft;
   exports io.metastore.core.hash to
       io.metastore.raft;
   exports io.metastore.core.keyindex to

@@ -3,16 +3,15 @@ package io.metastore.app;
 import com.google.protobuf.ByteString;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
-import io.metastore.app.account.Account;
 import io.metastore.app.version.Versions;
 import io.metastore.backup.BackupSink;
 import io.metastore.backup.BackupSource;
 import io.metastore.backup.file.BackupFile;
-import io.metastore.core.CallerTurn;
 import io.metastore.core.KeyStream;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.backup.send.SnapshotStream;
+import io.metastore.core.fair.Ticket;
 import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.AlarmResponse;
@@ -80,7 +79,7 @@ public final class FakeStore implements MetadataStore {
   private final Queue<Runnable> held = new ConcurrentLinkedQueue<>();
   private final Queue<FakeWatchStream> streams = new ConcurrentLinkedQueue<>();
   private volatile @Nullable Throwable failure;
-  private volatile @Nullable Account lastCaller;
+  private volatile @Nullable Ticket lastTicket;
   private volatile boolean holding;
   private volatile Duration lastTimeout = Duration.ZERO;
 
@@ -129,11 +128,11 @@ public final class FakeStore implements MetadataStore {
     return lastTimeout;
   }
 
-  /** Returns and forgets the client that was the last to call with a turn of its own. */
-  public Optional<Account> takeLastCaller() {
-    Account caller = lastCaller;
-    lastCaller = null;
-    return Optional.ofNullable(caller);
+  /** Returns and forgets the ticket of the last call. */
+  public Optional<Ticket> takeLastTicket() {
+    Ticket ticket = lastTicket;
+    lastTicket = null;
+    return Optional.ofNullable(ticket);
   }
 
   private ResponseHeader header() {
@@ -147,9 +146,6 @@ public final class FakeStore implements MetadataStore {
 
   private <R> CompletableFuture<R> answer(R response, Duration timeout) {
     lastTimeout = timeout;
-    if (CallerTurn.current().caller() instanceof Account account) {
-      lastCaller = account;
-    }
     Throwable cause = failure;
     if (cause != null) {
       return CompletableFuture.failedFuture(cause);
@@ -165,6 +161,12 @@ public final class FakeStore implements MetadataStore {
   @Override
   public MetadataStore as(Identity caller) {
     return this; // The fake store does not check permissions.
+  }
+
+  @Override
+  public MetadataStore as(Identity caller, Ticket ticket) {
+    lastTicket = ticket;
+    return this;
   }
 
   @Override

@@ -130,9 +130,14 @@ final class LargeRepliesIT {
   }
 
   private ManagedChannel channel() {
+    return channel("test");
+  }
+
+  private ManagedChannel channel(String program) {
     ManagedChannel channel =
         NettyChannelBuilder.forAddress("127.0.0.1", server.clientPort())
             .usePlaintext()
+            .userAgent(program)
             .flowControlWindow(1 << 20)
             .maxInboundMessageSize(Integer.MAX_VALUE)
             .build();
@@ -202,7 +207,7 @@ final class LargeRepliesIT {
   void stalledReadersHoldUpNoSmallRequestAndLoseTheirTurns() throws Exception {
     for (int i = 0; i < TURNS; i++) {
       ClientCall<RangeRequest, RangeResponse> call =
-          channel().newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
+          channel("stalled-" + i).newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
       call.start(new ClientCall.Listener<>() {}, new Metadata());
       call.sendMessage(range("list/").setLimit(40).build());
       call.halfClose(); // and it requests no message

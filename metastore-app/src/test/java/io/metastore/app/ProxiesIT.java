@@ -1,6 +1,7 @@
 package io.metastore.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.app.differential.OurNode;
@@ -140,6 +141,14 @@ final class ProxiesIT {
     }
     assertLargeValuePasses();
     assertWebSocketOpens();
+    assertClientsAreToldApart();
+  }
+
+  /** The watches over gRPC and HTTP are still open. */
+  private void assertClientsAreToldApart() throws Exception {
+    String report = run("curl", curl("/top"));
+    assertTrue(report.contains("127.0.0.1 via 127.0.0.1"), report);
+    assertFalse(report.substring(report.indexOf("\"watches\":[")).contains("\"127.0.0.1:"), report);
   }
 
   /** The value is above nginx's default limit, and below that of a member. */

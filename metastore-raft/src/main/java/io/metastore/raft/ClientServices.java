@@ -4,7 +4,6 @@ import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryShare;
 import io.metastore.core.AuthFacade;
 import io.metastore.core.ReplicatedStore;
-import io.metastore.core.ScanPool;
 import io.metastore.core.apply.ApplyListeners;
 import io.metastore.core.apply.PublicationListener;
 import io.metastore.core.apply.PublishedStore;
@@ -81,13 +80,7 @@ final class ClientServices {
     store =
         new ReplicatedStore(
             new ReplicatedStore.Parts(
-                views,
-                consensus,
-                watches,
-                leases,
-                new ScanPool(readers.scans),
-                maintenance,
-                settings),
+                views, consensus, watches, leases, readers.scans, maintenance, settings),
             readers.replies,
             replication::isStalled);
     auth = new AuthFacade(views, consensus, store, tokens);

@@ -1,14 +1,17 @@
 package io.metastore.raft;
 
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.storage.StorageEngine;
-import io.metastore.core.ScanPool;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.hash.StoreHash;
 import io.metastore.core.message.HashKVResponse;
 import io.metastore.core.mvcc.DiskReaders;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.reply.LargeReplies;
+import io.metastore.core.task.Failures;
+import io.metastore.core.task.TaskScope;
 import io.metastore.core.task.ThreadPool;
 import io.metastore.raft.options.NodeOptions;
 import java.util.ArrayList;
@@ -32,6 +35,7 @@ final class Readers implements AutoCloseable {
   final ThreadPool scans;
   final LargeReplies replies;
   final DiskReaders disk;
+  private final TaskScope replyTasks;
   private final ExecutorService lists;
   private final ExecutorService hashes;
   private final List<ThreadPool> diskPools = new ArrayList<>();
@@ -44,18 +48,27 @@ final class Readers implements AutoCloseable {
     lists = new ThreadPool(member + "/list", THREADS, WAITING_MAX);
     // A platform thread too, because a hash scans the whole store.
     hashes = new ThreadPool(member + "/hash", 1, WAITING_MAX);
-    replies = new LargeReplies(lists, LargeReplies.Limits.of(memory));
+    replyTasks = TaskScope.open(member);
+    replies = new LargeReplies(lists, this::forkReply, LargeReplies.Limits.of(memory));
     long records = memory.bytes() / DISK_SHARE / options.tuning().limits().requestBytesMax();
     int threads = Math.clamp(records, DISK_THREADS_MIN, DISK_THREADS_MAX);
     disk =
         new DiskReaders(
             engine::hasSlowReads,
             diskPool(member + "/disk-get", threads),
-            new ScanPool(diskPool(member + "/disk-scan", threads / 2)),
+            diskPool(member + "/disk-scan", threads / 2),
             diskPool(member + "/short-scan", 1),
             diskPool(member + "/client-hash", 1),
             diskPool(member + "/disk-drain", threads),
             threads);
+  }
+
+  private void forkReply(Runnable task) {
+    try {
+      replyTasks.fork("reply", task::run);
+    } catch (IllegalStateException closed) {
+      throw Failures.withCause(MetastoreException.of(ErrorCode.STOPPED), closed);
+    }
   }
 
   private ThreadPool diskPool(String name, int threads) {
@@ -79,6 +92,7 @@ final class Readers implements AutoCloseable {
   @Override
   public void close() {
     replies.close();
+    replyTasks.close();
     scans.close();
     lists.close();
     hashes.close();

@@ -3,15 +3,17 @@ package io.metastore.core;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.auth.Permissions;
+import io.metastore.core.fair.Ticket;
 import io.metastore.core.message.Proposal;
 
 /**
  * Caller of a request, with access to the permissions that it has at present. Thread-safe.
  *
  * @param identity the caller's identity
+ * @param ticket stands for the request in the queues
  * @param views holds users and roles
  */
-record Caller(Identity identity, PublishedViews views) {
+record Caller(Identity identity, Ticket ticket, PublishedViews views) {
   /** Returns true if the caller's permissions must be checked. Costs one volatile read. */
   boolean isChecked() {
     return identity.client() && views.auth().enabled();

@@ -34,7 +34,8 @@ public interface KeyStream {
 
   /**
    * Frees what a sorted stream holds until its last piece. Any thread may call this at any time. A
-   * sorted stream that is neither read nor closed ends after 30 s.
+   * sorted stream that is neither read nor closed ends when its memory is needed, or after 15
+   * minutes.
    */
   default void close() {}
 }

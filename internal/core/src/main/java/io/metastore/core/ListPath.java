@@ -25,6 +25,7 @@ import io.metastore.core.reply.WriteCheck;
 import io.metastore.core.task.Failures;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -42,6 +43,10 @@ import java.util.function.Function;
 final class ListPath {
   /** Size of a reply for which its write gets another second, to delete or to compare the keys. */
   private static final long BYTES_PER_SECOND = 16L << 20;
+
+  /** Errors after which clients send a request again. */
+  private static final Set<ErrorCode> REPEATABLE =
+      Set.of(ErrorCode.STOPPED, ErrorCode.REQUEST_TOO_MANY_REQUESTS);
 
   private final ReadPath reads;
   private final WritePath writes;
@@ -219,7 +224,7 @@ final class ListPath {
       WriteCheck check,
       ReplyLimit limit,
       CompletableFuture<?> result) {
-    ReplyCollector collector = replies.collector(reader);
+    ReplyCollector collector = replies.collector(reads.ticket(), reader);
     var unused = result.whenComplete((response, failure) -> collector.close());
     return reads
         .beforeWrite(txn, check.ranges(), timeout, view -> check.collect(view, collector))
@@ -291,7 +296,7 @@ final class ListPath {
             CompletableFuture.failedFuture(
                 Failures.cause(failure) instanceof MetastoreException lost
                     ? new UnknownOutcomeException(
-                        lost.code() == ErrorCode.STOPPED ? ErrorCode.TIMEOUT : lost.code(),
+                        REPEATABLE.contains(lost.code()) ? ErrorCode.TIMEOUT : lost.code(),
                         lost.getMessage() + "; the request was executed")
                     : failure));
   }
@@ -313,7 +318,7 @@ final class ListPath {
    */
   private <R extends Message> CompletableFuture<OpenResponse<R>> collect(
       BiFunction<ReplyCollector, CompletableFuture<?>, CompletableFuture<OpenResponse<R>>> work) {
-    ReplyCollector collector = replies.collector(reader);
+    ReplyCollector collector = replies.collector(reads.ticket(), reader);
     CompletableFuture<OpenResponse<R>> result = new CompletableFuture<>();
     CompletableFuture<?> unused =
         result.whenComplete(

@@ -4,6 +4,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.backup.send.SnapshotStream;
+import io.metastore.core.fair.Ticket;
 import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.AlarmResponse;
@@ -69,6 +70,11 @@ public interface MetadataStore {
    */
   MetadataStore as(Identity caller);
 
+  /** Returns the same store for one call, whose work waits and is charged with a ticket. */
+  default MetadataStore as(Identity caller, Ticket ticket) {
+    return as(caller);
+  }
+
   /**
    * Reads keys. Linearizable unless the request is serializable. A response above an eighth of the
    * member's memory is refused, here and for deletes and transactions, which are then not executed.
@@ -77,7 +83,7 @@ public interface MetadataStore {
 
   /**
    * Reads keys like {@link #range}, for a response of up to 2 GiB. A large response waits for its
-   * turn. The caller must close the response, or cancel the future.
+   * place. The caller must close the response, or cancel the future.
    */
   default CompletableFuture<OpenResponse<RangeResponse>> openRange(
       RangeRequest request, Duration timeout) {

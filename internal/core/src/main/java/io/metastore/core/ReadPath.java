@@ -7,6 +7,8 @@ import io.metastore.api.storage.StorageView;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.auth.Permissions;
 import io.metastore.core.consensus.Consensus;
+import io.metastore.core.fair.FairPool;
+import io.metastore.core.fair.Ticket;
 import io.metastore.core.hash.StoreHash;
 import io.metastore.core.member.Downgrades;
 import io.metastore.core.message.AlarmMember;
@@ -35,13 +37,11 @@ import io.metastore.core.mvcc.range.RangeCollector;
 import io.metastore.core.mvcc.range.RangeReader;
 import io.metastore.core.quota.Admission;
 import io.metastore.core.quota.Alarms;
-import io.metastore.core.task.ThreadPool;
 import io.metastore.core.txn.TxnRecords;
 import io.metastore.core.txn.Txns;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -71,12 +71,12 @@ final class ReadPath {
   ReadPath(
       PublishedViews views,
       Consensus consensus,
-      Executor scans,
+      ScanThreads scans,
       Caller caller,
       long replyBytesMax) {
     this.views = views;
     this.consensus = consensus;
-    this.scans = new ScanThreads(views, scans);
+    this.scans = scans;
     this.caller = caller;
     this.replyBytesMax = replyBytesMax;
   }
@@ -84,26 +84,28 @@ final class ReadPath {
   /** Reads keys with a collector. The request must have been checked. */
   CompletableFuture<RangeResponse> range(
       RangeRequest request, Duration timeout, RangeCollector ranges) {
-    if (views.isDistrusted()) {
-      return distrusted(); // its read barrier would wait
-    }
-    CallerTurn turn = CallerTurn.current();
-    return request.getSerializable()
-        ? start(turn, request, ranges)
-        : consensus
-            .readBarrier()
-            .await(timeout)
-            .thenCompose(passed -> start(turn, request, ranges));
+    return awaitIndex(request.getSerializable(), timeout)
+        .thenCompose(passed -> start(request, ranges));
   }
 
-  private CompletableFuture<RangeResponse> start(
-      CallerTurn turn, RangeRequest request, RangeCollector ranges) {
+  /** Waits until this member has applied the log up to the read index. */
+  private CompletableFuture<Void> awaitIndex(boolean serializable, Duration timeout) {
+    if (views.isDistrusted()) {
+      // Its read barrier would wait.
+      return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.CORRUPT));
+    }
+    return serializable
+        ? CompletableFuture.completedFuture(null)
+        : consensus.readBarrier().await(timeout);
+  }
+
+  private CompletableFuture<RangeResponse> start(RangeRequest request, RangeCollector ranges) {
     Supplier<RangeResponse> read = () -> read(request, ranges);
     if (RangeReader.isSingleKey(request)) {
       return runGet(view -> isCached(view, request), read);
     }
     List<RangeRequest> one = List.of(request);
-    return scans.run(turn, ScanThreads.isSmall(one, ranges), probe -> probe.fits(one), read);
+    return runScan(ScanThreads.isSmall(one, ranges), probe -> probe.fits(one), read);
   }
 
   private static boolean isCached(StorageView view, RangeRequest get) {
@@ -111,8 +113,7 @@ final class ReadPath {
     return get.getRevision() <= 0 && view.isCached(Keyspace.CURRENT, get.getKey().toByteArray());
   }
 
-  private CompletableFuture<TxnResponse> start(
-      CallerTurn turn, TxnRequest request, RangeCollector ranges) {
+  private CompletableFuture<TxnResponse> start(TxnRequest request, RangeCollector ranges) {
     List<RangeRequest> gets = Txns.reads(request);
     if (gets.size() <= TXN_GETS_MAX && gets.stream().allMatch(RangeReader::isSingleKey)) {
       // Clients check in this way whether they still hold a lock.
@@ -128,21 +129,13 @@ final class ReadPath {
                     branch ->
                         ScanThreads.isSmall(
                             branch.stream().map(RequestOp::getRequestRange).toList(), ranges));
-    return scans.run(turn, small, probe -> probe.fits(gets), read);
+    return runScan(small, probe -> probe.fits(gets), read);
   }
 
   /** Runs a transaction that only reads, with a collector. The request must have been checked. */
   CompletableFuture<TxnResponse> txn(TxnRequest request, Duration timeout, RangeCollector ranges) {
-    if (views.isDistrusted()) {
-      return distrusted();
-    }
-    CallerTurn turn = CallerTurn.current();
-    return Txns.isSerializable(request)
-        ? start(turn, request, ranges)
-        : consensus
-            .readBarrier()
-            .await(timeout)
-            .thenCompose(passed -> start(turn, request, ranges));
+    return awaitIndex(Txns.isSerializable(request), timeout)
+        .thenCompose(passed -> start(request, ranges));
   }
 
   /** Returns a collector that refuses a reply above the limit. */
@@ -180,17 +173,10 @@ final class ReadPath {
         .thenCompose(passed -> runScan(probe -> probe.fits(ranges), checked));
   }
 
-  private static <R> CompletableFuture<R> distrusted() {
-    return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.CORRUPT));
-  }
-
   /** Reads keys in their order, in pieces. The request must have been checked. */
   KeyStream rangeStream(RangeRequest request, Duration timeout) {
     RangeChunks chunks = new RangeChunks(request);
-    CompletableFuture<Void> barrier =
-        request.getSerializable()
-            ? CompletableFuture.completedFuture(null)
-            : consensus.readBarrier().await(timeout);
+    CompletableFuture<Void> barrier = awaitIndex(request.getSerializable(), timeout);
     return new KeyStream() {
       @Override
       public CompletableFuture<RangeStreamResponse> next() {
@@ -253,9 +239,8 @@ final class ReadPath {
             return read.apply(view);
           }
         };
-    return views.isDistrusted()
-        ? distrusted()
-        : consensus.readBarrier().await(timeout).thenCompose(passed -> runOnScanThread(checked));
+    return awaitIndex(/* serializable= */ false, timeout)
+        .thenCompose(passed -> runOnScanThread(checked));
   }
 
   /** Reads a page of the sizes of keys. */
@@ -276,13 +261,15 @@ final class ReadPath {
   }
 
   private <R> CompletableFuture<R> runOnHashThread(Function<PublishedView, R> hash) {
-    return ThreadPool.supply(
-        () -> {
-          try (PublishedView view = views.acquire()) {
-            return hash.apply(view);
-          }
-        },
-        views.diskReaders().hashes());
+    return scans
+        .hashes()
+        .run(
+            caller.ticket(),
+            () -> {
+              try (PublishedView view = views.acquire()) {
+                return hash.apply(view);
+              }
+            });
   }
 
   private RangeResponse read(RangeRequest request, RangeCollector ranges) {
@@ -353,19 +340,36 @@ final class ReadPath {
     return consensus.status().header(partial.getRevision());
   }
 
-  /** Runs a read on the scan executor; see {@link ThreadPool#supply}. */
+  /** Runs a read on the scan executor; see {@link FairPool#run}. */
   <R> CompletableFuture<R> runOnScanThread(Supplier<R> read) {
-    return ThreadPool.supply(read, scans.scans());
+    return scans.scans().run(caller.ticket(), read);
   }
 
   /** Runs a read on the scan executor, or beside it if the read is short. */
   <R> CompletableFuture<R> runScan(Predicate<ScanProbe> isShort, Supplier<R> read) {
-    return scans.run(CallerTurn.current(), /* small= */ false, isShort, read);
+    return runScan(/* small= */ false, isShort, read);
+  }
+
+  /** A small scan needs little memory, so many of them may wait for a slow disk at a time. */
+  private <R> CompletableFuture<R> runScan(
+      boolean small, Predicate<ScanProbe> isShort, Supplier<R> read) {
+    FairPool pool = small && views.diskReaders().areNeeded() ? scans.diskScans() : scans.scans();
+    BooleanSupplier probe =
+        () -> {
+          try (PublishedView view = views.acquire()) {
+            return isShort.test(new ScanProbe(view.view()));
+          }
+        };
+    return pool.run(caller.ticket(), read, scans.shortScans(), probe);
+  }
+
+  Ticket ticket() {
+    return caller.ticket();
   }
 
   /** Runs a few seeks on threads that no client's scan occupies. */
   <R> CompletableFuture<R> runBesideScans(Supplier<R> read) {
-    return ThreadPool.supply(read, views.diskReaders().gets());
+    return scans.gets().run(caller.ticket(), read);
   }
 
   /** Runs a read of one record on this thread, unless it would wait for a slow disk. */

@@ -10,6 +10,7 @@ import io.metastore.core.backup.send.SnapshotSender;
 import io.metastore.core.backup.send.SnapshotStream;
 import io.metastore.core.compact.Compactor;
 import io.metastore.core.consensus.Consensus;
+import io.metastore.core.fair.Ticket;
 import io.metastore.core.lease.LeaseRenewer;
 import io.metastore.core.message.AlarmMember;
 import io.metastore.core.message.AlarmRequest;
@@ -78,6 +79,7 @@ public final class ReplicatedStore implements MetadataStore {
   private final Identity identity;
   private final WritePath writes;
   private final ReadPath reads;
+  private final ScanThreads scans;
   private final LargeReplies replies;
   private final BooleanSupplier stalled;
   private final KeyFacade keys;
@@ -102,23 +104,28 @@ public final class ReplicatedStore implements MetadataStore {
 
   /** Creates the façade of a member that can tell when it does not keep up with its leader. */
   public ReplicatedStore(Parts parts, LargeReplies replies, BooleanSupplier stalled) {
-    this(parts, replies, stalled, Identity.TRUSTED);
+    this(
+        parts,
+        replies,
+        stalled,
+        new ScanThreads(parts.scans(), parts.views().diskReaders()),
+        new Caller(Identity.TRUSTED, Ticket.MEMBER, parts.views()));
   }
 
   private ReplicatedStore(
-      Parts parts, LargeReplies replies, BooleanSupplier stalled, Identity identity) {
-    Caller caller = new Caller(identity, parts.views());
+      Parts parts,
+      LargeReplies replies,
+      BooleanSupplier stalled,
+      ScanThreads scans,
+      Caller caller) {
+    this.scans = scans;
     this.parts = parts;
-    this.identity = identity;
+    this.identity = caller.identity();
     this.writes =
         new WritePath(parts.consensus(), parts.maintenance().quota(), parts.settings(), caller);
     this.reads =
         new ReadPath(
-            parts.views(),
-            parts.consensus(),
-            parts.scans(),
-            caller,
-            parts.settings().replyBytesMax());
+            parts.views(), parts.consensus(), scans, caller, parts.settings().replyBytesMax());
     this.replies = replies;
     this.stalled = stalled;
     this.keys = new KeyFacade(reads, writes, replies, parts.settings());
@@ -201,7 +208,13 @@ public final class ReplicatedStore implements MetadataStore {
 
   @Override
   public ReplicatedStore as(Identity identity) {
-    return new ReplicatedStore(parts, replies, stalled, identity);
+    return as(identity, Ticket.MEMBER);
+  }
+
+  @Override
+  public ReplicatedStore as(Identity identity, Ticket ticket) {
+    return new ReplicatedStore(
+        parts, replies, stalled, scans, new Caller(identity, ticket, parts.views()));
   }
 
   /** Returns the path into the log, for the façades beside this one. */

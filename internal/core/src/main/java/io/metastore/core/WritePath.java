@@ -18,6 +18,7 @@ import io.metastore.core.quota.Alarms;
 import io.metastore.core.quota.DiskAlarm;
 import io.metastore.core.quota.Quota;
 import io.metastore.core.reply.ExpectedReplies;
+import io.metastore.core.reply.ReplyCollector;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -65,7 +66,8 @@ final class WritePath {
   }
 
   /** Returns the path for one command, whose records the apply thread passes to a collector. */
-  WritePath collectingWith(RangeCollector ranges) {
+  WritePath collectingWith(ReplyCollector ranges) {
+    ranges.chargeCollection();
     return new WritePath(consensus, quota, settings, caller, ranges);
   }
 
@@ -156,13 +158,13 @@ final class WritePath {
 
   private CompletableFuture<Reply> append(Proposal proposal, Duration timeout) {
     if (collector == null) {
-      return consensus.log().propose(proposal, timeout);
+      return consensus.log().propose(proposal, timeout, caller.ticket());
     }
     ExpectedReplies expected = caller.views().expectedReplies();
     expected.add(proposal, collector);
     return consensus
         .log()
-        .propose(proposal, timeout)
+        .propose(proposal, timeout, caller.ticket())
         .whenComplete((reply, failure) -> expected.remove(proposal));
   }
 

@@ -10,6 +10,8 @@ import com.google.protobuf.ByteString;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.memory.MemoryPool;
+import io.metastore.core.auth.Identity;
+import io.metastore.core.fair.Ticket;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.RequestOp;
@@ -22,25 +24,24 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Lists that need the same threads, or the same four turns. */
+/** Lists that need the same threads, or the same four places. */
 final class CompetingListsTest {
   private static final int KEYS = 12;
   private static final RangeRequest ALL = Texts.everything().setSerializable(true).build();
 
-  private record Reader(String caller, boolean isStalled) implements ReplyReader {}
+  private record Reader(boolean isStalled) implements ReplyReader {}
 
-  private final MemoryPool turns = MemoryPool.of(16 << 20);
+  private final MemoryPool places = MemoryPool.of(16 << 20);
   private final LargeReplies replies =
       new LargeReplies(
           Runnable::run,
-          new LargeReplies.Limits(MemoryPool.of(0), turns, MemoryPool.of(0), 0, 64 << 20));
+          new LargeReplies.Limits(MemoryPool.of(0), places, MemoryPool.of(0), 0, 64 << 20));
   private final StoreRig rig;
   private final ReplicatedStore store;
 
@@ -55,17 +56,19 @@ final class CompetingListsTest {
   @AfterEach
   void close() {
     replies.close();
-    assertEquals(0, turns.bytes());
+    assertEquals(0, places.bytes());
     rig.disk.awaitScans();
     rig.close();
   }
 
   private CompletableFuture<OpenResponse<RangeResponse>> list(String caller, boolean stalled) {
-    return store.openRange(ALL, TIMEOUT, new Reader(caller, stalled));
+    return store
+        .as(Identity.TRUSTED, Ticket.of(caller, ""))
+        .openRange(ALL, TIMEOUT, new Reader(stalled));
   }
 
   @Test
-  void aCallerWithManyListsLeavesATurnToOthers() {
+  void aCallerWithManyListsLeavesAPlaceToOthers() {
     var greedy = Stream.generate(() -> list("greedy", false)).limit(6).toList();
     var second = list("second", false);
     assertTrue(second.isDone());
@@ -78,7 +81,7 @@ final class CompetingListsTest {
   }
 
   @Test
-  void aSortedStreamThatIsClosedBeforeItsTurnEndsAsCancelled() {
+  void aSortedStreamThatIsClosedBeforeItsPlaceEndsAsCancelled() {
     List.of("a", "b", "c", "d").forEach(caller -> assertTrue(list(caller, false).isDone()));
     KeyStream stream =
         store.rangeStream(ALL.toBuilder().setSortTarget(RangeRequest.SortTarget.MOD).build());
@@ -96,29 +99,11 @@ final class CompetingListsTest {
     var dropped = new StringBuilder();
     list("slow", false).join().onDrop(() -> dropped.append("slow"));
     list("stalled", true).join().onDrop(() -> dropped.append("stalled"));
+    List.of("a", "b", "waits").forEach(caller -> assertFalse(list(caller, false).isCancelled()));
     for (int i = 0; i < 100; i++) {
       replies.tick();
     }
     assertEquals("stalled", dropped.toString());
-  }
-
-  @Test
-  void callersGetTheirLongScansInRotation() {
-    List<String> order = new CopyOnWriteArrayList<>();
-    CompletableFuture<Void> busy = new CompletableFuture<>();
-    try (ThreadPool scans = new ThreadPool("scan", 1, 10)) {
-      scans.execute(busy::join);
-      scans.execute(busy::join);
-      ReplicatedStore queued = rig.over(new ScanPool(scans));
-      for (String caller : List.of("greedy", "greedy", "other")) {
-        var unused =
-            new CallerTurn(caller, () -> {})
-                .start(() -> queued.range(ALL, TIMEOUT))
-                .thenRun(() -> order.add(caller));
-      }
-      busy.complete(null);
-    }
-    assertEquals(List.of("greedy", "other", "greedy"), order);
   }
 
   @Test
@@ -136,7 +121,7 @@ final class CompetingListsTest {
     try (ThreadPool scans = new ThreadPool("scan", 1, 10)) {
       scans.execute(busy::join);
       scans.execute(busy::join);
-      ReplicatedStore queued = rig.over(new ScanPool(scans));
+      ReplicatedStore queued = rig.over(scans);
       var longScan = queued.range(newest, TIMEOUT);
       try {
         assertEquals(2, queued.range(few, TIMEOUT).get(1, TimeUnit.MINUTES).getKvsCount());

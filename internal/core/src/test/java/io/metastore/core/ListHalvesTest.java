@@ -85,7 +85,9 @@ final class ListHalvesTest {
       MemoryPool turns = MemoryPool.of(4 * MIB);
       LargeReplies replies =
           new LargeReplies(
-              pool, new LargeReplies.Limits(records, turns, MemoryPool.of(0), MIB, 64 * MIB));
+              pool,
+              Runnable::run,
+              new LargeReplies.Limits(records, turns, MemoryPool.of(0), MIB, 64 * MIB));
       ReplicatedStore store = rig.withLargeRequests(replies, 64 * MIB);
       for (int round = 0; round < 30; round++) {
         RangeRequest range =

@@ -10,7 +10,9 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.memory.MemoryPool;
+import io.metastore.core.auth.Identity;
 import io.metastore.core.consensus.Reply;
+import io.metastore.core.fair.Ticket;
 import io.metastore.core.message.CompactionRequest;
 import io.metastore.core.message.DeleteRangeRequest;
 import io.metastore.core.message.DeleteRangeResponse;
@@ -48,7 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests of replies with many records. Each also checks that no view and no memory is left. */
 final class ListPathTest {
   private static final int MIB = 1 << 20;
-  private static final int TURN_BYTES = 4 * MIB;
+  private static final int PLACE_BYTES = 4 * MIB;
   private static final int SORT_BYTES = MIB;
   private static final int VALUE_BYTES = 100_000;
   private static final int KEYS = 60;
@@ -73,16 +75,16 @@ final class ListPathTest {
     store = rig.withLargeRequests(replies, 64 * MIB);
   }
 
-  private LargeReplies.Limits limits(long recordBytes, int turns, int replyBytes) {
+  private LargeReplies.Limits limits(long recordBytes, int places, int replyBytes) {
     MemoryPool records = MemoryPool.of(recordBytes);
-    MemoryPool transfers = MemoryPool.of((long) turns * TURN_BYTES);
+    MemoryPool transfers = MemoryPool.of((long) places * PLACE_BYTES);
     pools.clear();
     pools.addAll(List.of(records, transfers));
     return new LargeReplies.Limits(records, transfers, MemoryPool.of(0), SORT_BYTES, replyBytes);
   }
 
-  private void limit(long recordBytes, int turns, int replyBytes) {
-    replies = new LargeReplies(Runnable::run, limits(recordBytes, turns, replyBytes));
+  private void limit(long recordBytes, int places, int replyBytes) {
+    replies = new LargeReplies(Runnable::run, limits(recordBytes, places, replyBytes));
     store = rig.withLargeRequests(replies, replyBytes);
   }
 
@@ -146,7 +148,7 @@ final class ListPathTest {
     return range.setMinModRevision(random.nextInt(5) == 0 ? random.nextInt(200) : 0);
   }
 
-  /** Returns operations that read what they change. Puts and deletes have different keys. */
+  /** Replaces operations that read what they change. Puts and deletes have different keys. */
   private static List<RequestOp> randomOperations(Random random, List<Integer> unput, int depth) {
     List<RequestOp> operations = new ArrayList<>();
     for (int i = random.nextInt(6); i >= 0; i--) {
@@ -228,7 +230,7 @@ final class ListPathTest {
   }
 
   @Test
-  void largeRepliesWaitForTheirTurnAndSmallOnesDoNot() throws IOException {
+  void largeRepliesWaitForTheirPlaceAndSmallOnesDoNot() throws IOException {
     limit(MIB, 1, 64 * MIB);
     fill();
     OpenResponse<RangeResponse> first = done(store.openRange(ALL, TIMEOUT));
@@ -243,7 +245,7 @@ final class ListPathTest {
   }
 
   @Test
-  void aSingleRecordWithoutMemoryWaitsForItsTurn() throws IOException {
+  void aSingleRecordWithoutMemoryWaitsForItsPlace() throws IOException {
     fill();
     OpenResponse<RangeResponse> first = done(store.openRange(ALL, TIMEOUT));
     var get = passBarriers(store.openRange(Texts.range(key(1)).build(), TIMEOUT));
@@ -256,12 +258,12 @@ final class ListPathTest {
   }
 
   @Test
-  void aListWithAVeryLargeRecordWaitsForALargerTurn() throws IOException {
+  void aListWithAVeryLargeRecordWaitsForALargerPlace() throws IOException {
     limit(0, 2, 64 * MIB);
     put("a", VALUE_BYTES);
     OpenResponse<RangeResponse> first = done(store.openRange(ALL, TIMEOUT));
     put("b", 5 * MIB);
-    var second = store.openRange(ALL, TIMEOUT);
+    var second = store.as(Identity.TRUSTED, Ticket.of("second", "")).openRange(ALL, TIMEOUT);
     assertFalse(second.isDone());
     first.close();
     assertEquals(2, RangeResponse.parseFrom(encoding(done(second))).getKvsCount());
@@ -276,6 +278,7 @@ final class ListPathTest {
               tasks.add(task);
               task.run();
             },
+            Runnable::run,
             limits(0, 1, 64 * MIB));
     put("a", 200);
     RequestOp get = RequestOp.newBuilder().setRequestRange(Texts.range("a")).build();
@@ -332,21 +335,22 @@ final class ListPathTest {
   }
 
   @Test
-  void aReaderIsDroppedAfterThirtySecondsWithoutProgress() {
+  void aStalledReaderIsDroppedOnlyWhenItsMemoryIsNeeded() {
     limit(MIB, 1, 64 * MIB);
     fill();
-    OpenResponse<RangeResponse> large = done(store.openRange(ALL, TIMEOUT));
-    AtomicBoolean largeDropped = dropOf(large);
-    AtomicBoolean wholeDropped =
-        dropOf(done(store.openRange(ALL.toBuilder().setLimit(3).build(), TIMEOUT)));
-    KeyValue rest = large.outline().getKvsList().getLast();
-    tick(30);
+    RangeRequest page = ALL.toBuilder().setLimit(5).build();
+    AtomicBoolean wholeDropped = dropOf(done(store.openRange(page, TIMEOUT)));
+    tick(600);
     assertFalse(wholeDropped.get());
-    done(large.next(rest));
-    tick(30);
+    OpenResponse<RangeResponse> large = done(store.openRange(page, TIMEOUT));
+    AtomicBoolean largeDropped = dropOf(large);
+    KeyValue rest = large.outline().getKvsList().getLast();
+    tick(600);
     assertTrue(wholeDropped.get());
     assertFalse(largeDropped.get());
+    var waiting = store.openRange(ALL, TIMEOUT);
     tick(1);
+    done(waiting).close();
     assertTrue(largeDropped.get());
     assertEquals(ErrorCode.CANCELED, StoreRig.refusal(large.next(rest)));
   }
@@ -366,14 +370,15 @@ final class ListPathTest {
   }
 
   @Test
-  void aStalledReaderLosesItsTurnAfterFiveSecondsIfAnotherNeedsIt() {
+  void aStalledReaderLosesItsPlaceAfterFiveSecondsIfAnotherNeedsIt() {
     limit(0, 2, 64 * MIB);
     fill();
     AtomicBoolean longest = dropOf(done(store.openRange(ALL, TIMEOUT)));
     tick(1);
-    try (OpenResponse<RangeResponse> second = done(store.openRange(ALL, TIMEOUT))) {
+    try (OpenResponse<RangeResponse> second =
+        done(store.as(Identity.TRUSTED, Ticket.of("second", "")).openRange(ALL, TIMEOUT))) {
       AtomicBoolean notNeeded = dropOf(second);
-      var waiting = store.openRange(ALL, TIMEOUT);
+      var waiting = store.as(Identity.TRUSTED, Ticket.of("third", "")).openRange(ALL, TIMEOUT);
       tick(4);
       assertFalse(waiting.isDone());
       tick(10);

@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What tells one caller from another. The clients of a proxy share its connections, so two headers
- * count too. A client may send any headers, so an origin must never decide a permission.
+ * What tells one connection from another. The clients of a proxy share its connections, so two
+ * headers count too. A client may send any headers, so an origin must never decide a permission.
  *
  * @param connection the client's end of the connection; null if it has no address
  * @param forwardedFor the client's address as a proxy reports it, or empty

@@ -6,7 +6,7 @@ import io.metastore.core.message.TrafficRow;
  * Costs per second.
  *
  * @param bytes size of the requests and responses
- * @param millis sum of the durations of the requests
+ * @param millis work for the requests, without their waits
  */
 record CostRates(double requests, double bytes, double millis) {
   static final CostRates NONE = new CostRates(0, 0, 0);
@@ -27,11 +27,9 @@ record CostRates(double requests, double bytes, double millis) {
     return new CostRates(requests * factor, bytes * factor, millis * factor);
   }
 
-  /** Returns the sum of the three shares in a total, so that a lead in any measure ranks high. */
+  /** Returns the share in all work. Requests only order the rows that the sample of work lacks. */
   double weightIn(CostRates total) {
-    return share(requests, total.requests)
-        + share(bytes, total.bytes)
-        + share(millis, total.millis);
+    return share(millis, total.millis) + share(requests, total.requests) / 1000;
   }
 
   private static double share(double part, double total) {

@@ -1,6 +1,8 @@
 package io.metastore.app.account;
 
 import com.google.protobuf.MessageLite;
+import io.metastore.core.MetadataStore;
+import io.metastore.core.auth.Identity;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchResponse;
 import io.metastore.raft.embedded.NodeMonitor;
@@ -15,17 +17,19 @@ public final class ProgramCalls {
   /** Opens the program's account. */
   public ProgramCalls(Accounts accounts) {
     this.accounts = accounts;
-    account = new Account(CallOrigin.PROGRAM, accounts.nowNanos());
+    account = new Account(CallOrigin.PROGRAM, "", "");
   }
 
   /** Begins to measure a request. */
   public NodeMonitor.RequestMeter request(String method, MessageLite request) {
     CallMeter meter = new CallMeter(accounts, account, method);
     meter.started(request);
+    long began = accounts.nowNanos();
     return new NodeMonitor.RequestMeter() {
       @Override
-      public void admitted() {
-        meter.turnGranted();
+      public MetadataStore admitted(MetadataStore store) {
+        meter.waited(accounts.nowNanos() - began);
+        return store.as(Identity.TRUSTED, meter);
       }
 
       @Override

@@ -37,28 +37,51 @@ public final class TrafficReports {
   public static TrafficReport ofMember(Accounts accounts) {
     List<TrafficRow> costs = new ArrayList<>();
     List<TrafficRow> ofHosts = new ArrayList<>();
+    List<TrafficRow> ofCallers = new ArrayList<>();
     Map<Account, TrafficRow> callers = new HashMap<>();
-    for (RecentCosts.SampledCost cost : accounts.costs().read(accounts.nowNanos())) {
+    List<RecentCosts.SampledCost> sample = accounts.costs().read(accounts.nowNanos());
+    Map<Object, String> addresses = addresses(sample);
+    for (RecentCosts.SampledCost cost : sample) {
       Account account = cost.source().account();
       TrafficRow caller = callers.computeIfAbsent(account, TrafficReports::caller);
       TrafficRow.Builder row =
           withKey(caller, cost.source().prefix()).setCall(cost.source().call());
       costs.add(cost.rates().setIn(row).build());
+      ofCallers.add(
+          row.setAddress(addresses.getOrDefault(account.flow().caller(), account.address(false)))
+              .build());
       ofHosts.add(row.setAddress(account.host()).clearProgram().build());
     }
     TrafficRows rows = new TrafficRows(TrafficRows.sum(costs));
     return TrafficReport.newBuilder()
         .setTotal(rows.total().setIn(TrafficRow.newBuilder()))
-        .addAllCallers(rows.byCaller(costs))
+        .addAllCallers(rows.byCaller(ofCallers))
         .addAllHosts(rows.byCaller(ofHosts))
         .addAllPrefixes(rows.byPrefix(costs, /* nested= */ false))
         .addAllWatches(watches(accounts.watching(), costs, rows))
         .build();
   }
 
+  /** Returns, by caller, the address of the connection that has caused most of its work. */
+  private static Map<Object, String> addresses(List<RecentCosts.SampledCost> sample) {
+    Map<Account, Double> connections = new HashMap<>();
+    Map<Object, Double> callers = new HashMap<>();
+    sample.forEach(
+        cost -> connections.merge(cost.source().account(), cost.rates().millis(), Double::sum));
+    connections.forEach((one, work) -> callers.merge(one.flow().caller(), work, Double::sum));
+    Map<Object, String> addresses = new HashMap<>();
+    connections.forEach(
+        (one, work) -> {
+          if (work > callers.getOrDefault(one.flow().caller(), 0.0) / 2) {
+            addresses.put(one.flow().caller(), one.address(true));
+          }
+        });
+    return addresses;
+  }
+
   private static TrafficRow caller(Account account) {
     return TrafficRow.newBuilder()
-        .setAddress(account.reportedAddress())
+        .setAddress(account.address(true))
         .setUser(account.user())
         .setProgram(account.program())
         .build();

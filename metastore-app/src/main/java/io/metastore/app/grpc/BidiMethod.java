@@ -10,6 +10,7 @@ import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.app.account.CallMeter;
 import io.metastore.app.port.GrpcConnections;
+import io.metastore.core.fair.Ticket;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.Set;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +39,7 @@ final class BidiMethod<Q extends MessageLite, R extends MessageLite>
   private static final int PIPELINED_BYTES_MAX = 64;
 
   private final ServedMethod method;
-  private final UnaryMethod.Action<Q, R> action;
+  private final Function<Ticket, UnaryMethod.Action<Q, R>> action;
   private final LeaderMonitor leaders;
   private final Set<Call> open = ConcurrentHashMap.newKeySet();
   private final AtomicInteger allPending = new AtomicInteger();
@@ -48,7 +50,10 @@ final class BidiMethod<Q extends MessageLite, R extends MessageLite>
    *
    * @param leaders ends the streams of clients that demand a leader when there is none
    */
-  BidiMethod(ServedMethod method, UnaryMethod.Action<Q, R> action, LeaderMonitor leaders) {
+  BidiMethod(
+      ServedMethod method,
+      Function<Ticket, UnaryMethod.Action<Q, R>> action,
+      LeaderMonitor leaders) {
     this.method = method;
     this.action = action;
     this.leaders = leaders;
@@ -75,8 +80,7 @@ final class BidiMethod<Q extends MessageLite, R extends MessageLite>
     ErrorCode refusal = method.start(headers);
     Call active = new Call(call, headers, Context.current().getDeadline());
     IncomingRequests.receivedBy(
-        () -> active.end(ErrorCode.REQUEST_TOO_MANY_REQUESTS),
-        method.callers().account(call, headers));
+        () -> active.end(ErrorCode.REQUEST_TOO_MANY_REQUESTS), active.meter.flow());
     if (refusal != null) {
       active.end(refusal);
       return active;
@@ -125,9 +129,10 @@ final class BidiMethod<Q extends MessageLite, R extends MessageLite>
       }
       meter.received(message);
       CallAudit audit = method.audit(call, headers, message);
+      UnaryMethod.Action<Q, R> own = action.apply(meter);
       CompletableFuture<R> result =
-          (audit == null ? action : audit.observe(action))
-              .execute(method, method.admit(deadline), message, call, headers, deadline);
+          (audit == null ? own : audit.observe(own))
+              .execute(method, method.admit(deadline), message, call, headers, meter, deadline);
       CompletableFuture<R> response = audit == null ? result : result.whenComplete(audit::ended);
       lock.lock();
       try {
@@ -213,6 +218,7 @@ final class BidiMethod<Q extends MessageLite, R extends MessageLite>
 
     @Override
     public void onCancel() {
+      meter.left();
       lock.lock();
       try {
         if (!ended) {

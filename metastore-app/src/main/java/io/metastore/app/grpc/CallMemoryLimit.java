@@ -12,15 +12,16 @@ import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryPool;
 import io.metastore.api.memory.MemoryShare;
 import io.metastore.api.memory.Reservation;
-import io.metastore.app.account.Account;
 import io.metastore.app.grpc.stub.LeaseGrpc;
+import io.metastore.core.fair.Flow;
+import io.metastore.core.fair.Holdings;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reserves the memory of each open call, from its start until the client has received the response.
  *
- * <p>A client can open any number of calls. While their memory is full, each caller still gets a
- * few spare calls for requests and renewals. So one client's calls keep no other client out.
+ * <p>A client can open any number of calls. While their memory is full, each connection still gets
+ * a few spare calls for requests and renewals. So one client's calls keep no other client out.
  *
  * <p>Thread-safe.
  */
@@ -34,6 +35,7 @@ final class CallMemoryLimit implements ServerInterceptor {
   private final MemoryPool calls;
   private final MemoryPool spare;
   private final Callers callers;
+  private final Holdings spareCalls = new Holdings();
 
   CallMemoryLimit(MemoryBudget memory, Callers callers) {
     this.callers = callers;
@@ -41,43 +43,38 @@ final class CallMemoryLimit implements ServerInterceptor {
     this.spare = memory.pool(MemoryShare.SPARE_CALLS);
   }
 
-  /** Takes the memory of a call. Returns the pool that has it; null if there is no memory. */
-  private @Nullable MemoryPool reserve(MethodDescriptor<?, ?> method, Account account, long bytes) {
+  /** Takes the memory of a call. Returns the action that frees it; null if there is no memory. */
+  private @Nullable Runnable reserve(ServerCall<?, ?> call, Metadata headers) {
+    long bytes = CALL_BYTES + RequestHeaders.bytes(headers);
     if (calls.tryAdd(bytes)) {
-      return calls;
+      return () -> calls.add(-bytes);
     }
-    if (method.getType() != MethodDescriptor.MethodType.UNARY
-        && !method.getFullMethodName().equals(RENEWALS)) {
+    MethodDescriptor<?, ?> method = call.getMethodDescriptor();
+    Flow flow = callers.account(call, headers).flow();
+    if ((method.getType() != MethodDescriptor.MethodType.UNARY
+            && !method.getFullMethodName().equals(RENEWALS))
+        || spareCalls.ofConnection(flow) >= SPARE_CALLS_MAX
+        || !spare.hasRoom(bytes * (1 + spareCalls.spared(flow)))
+        || !spare.tryAdd(bytes)) {
       return null;
     }
-    if (account.spareCalls().incrementAndGet() <= SPARE_CALLS_MAX && spare.tryAdd(bytes)) {
-      return spare;
-    }
-    account.spareCalls().decrementAndGet();
-    return null;
+    spareCalls.add(flow, 1);
+    return () -> {
+      spare.add(-bytes);
+      spareCalls.add(flow, -1);
+    };
   }
 
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-    Account account = callers.account(call, headers);
-    long bytes = CALL_BYTES + RequestHeaders.bytes(headers);
-    MemoryPool pool = reserve(call.getMethodDescriptor(), account, bytes);
-    if (pool == null) {
+    Runnable free = reserve(call, headers);
+    if (free == null) {
       String method = call.getMethodDescriptor().getFullMethodName();
       Status full = ClientRetries.status(method, ErrorCode.REQUEST_TOO_MANY_REQUESTS);
       call.close(ClientRetries.repeatableIfLogin(method, full, headers), new Metadata());
       return new ServerCall.Listener<>() {};
     }
-    account.openCalls().incrementAndGet();
-    Runnable free =
-        () -> {
-          pool.add(-bytes);
-          account.openCalls().decrementAndGet();
-          if (pool.equals(spare)) {
-            account.spareCalls().decrementAndGet();
-          }
-        };
     // gRPC calls exactly one of these two methods, when the call has ended.
     return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
       @Override

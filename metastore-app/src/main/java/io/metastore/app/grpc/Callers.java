@@ -1,13 +1,11 @@
 package io.metastore.app.grpc;
 
 import io.grpc.Attributes;
-import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.metastore.app.account.Account;
 import io.metastore.app.account.Accounts;
 import io.metastore.app.account.CallMeter;
-import io.metastore.app.account.CallOrigin;
 import io.metastore.app.audit.AuditLog;
 import io.metastore.app.auth.CertificateUser;
 import io.metastore.core.MetadataStore;
@@ -15,8 +13,8 @@ import io.metastore.core.auth.AuthStore;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.auth.Permissions;
 import io.metastore.core.auth.Tokens;
+import io.metastore.core.fair.Ticket;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -38,11 +36,6 @@ final class Callers {
   private static final Metadata.Key<String> AUTHORIZATION =
       Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
-  private static final Metadata.Key<String> FORWARDED_FOR =
-      Metadata.Key.of("x-forwarded-for", Metadata.ASCII_STRING_MARSHALLER);
-
-  private static final int FORWARDED_CHARS_MAX = 64;
-
   private static final String BEARER = "Bearer ";
 
   private static final CompletableFuture<Identity> ANONYMOUS =
@@ -51,7 +44,6 @@ final class Callers {
   private final AuthStore auth;
   private final Tokens tokens;
   private final MetadataStore store;
-  private final MetadataStore anonymousStore;
   private final Accounts accounts;
   private final Currency currency;
   private final boolean authenticating;
@@ -81,7 +73,6 @@ final class Callers {
     this.auth = auth;
     this.tokens = tokens;
     this.store = store;
-    this.anonymousStore = store.as(Identity.ANONYMOUS);
     this.accounts = accounts;
     this.authenticating = authenticating;
   }
@@ -129,8 +120,8 @@ final class Callers {
   }
 
   /** Returns the store with the permissions of a caller. */
-  MetadataStore store(Identity caller) {
-    return caller.equals(Identity.ANONYMOUS) ? anonymousStore : store.as(caller);
+  MetadataStore store(Identity caller, Ticket ticket) {
+    return store.as(caller, ticket);
   }
 
   /**
@@ -140,7 +131,7 @@ final class Callers {
    *
    * @param connection attributes of the call's connection; empty for a call without one
    */
-  CompletableFuture<Identity> identify(Attributes connection, Metadata headers) {
+  CompletableFuture<Identity> identify(Attributes connection, Metadata headers, CallMeter meter) {
     if (!authenticationRequired()) {
       return ANONYMOUS;
     }
@@ -150,37 +141,25 @@ final class Callers {
     }
     CompletableFuture<Identity> known =
         tokens.identify(token.startsWith(BEARER) ? token.substring(BEARER.length()) : token);
-    Account account = account(connection, headers, token);
-    var unused = known.thenAccept(caller -> account.identify(caller.user()));
-    return known;
+    return known.thenApply(
+        caller -> {
+          meter.identified(caller.user());
+          return caller;
+        });
   }
 
   /**
    * Identifies the caller of a stream, which may outlast the enabling of authentication. So a
    * certificate counts even while it is disabled.
    */
-  CompletableFuture<Identity> identifyForStream(Attributes connection, Metadata headers) {
-    return authenticationRequired() ? identify(connection, headers) : certified(connection);
+  CompletableFuture<Identity> identifyForStream(
+      Attributes connection, Metadata headers, CallMeter meter) {
+    return authenticationRequired() ? identify(connection, headers, meter) : certified(connection);
   }
 
   /** Returns the account of a call's caller, who need not be identified yet. */
   Account account(ServerCall<?, ?> call, Metadata headers) {
-    return account(call.getAttributes(), headers, token(headers));
-  }
-
-  private Account account(Attributes connection, Metadata headers, @Nullable String token) {
-    String forwarded = Objects.requireNonNullElse(headers.get(FORWARDED_FOR), "");
-    Account account =
-        accounts.of(
-            new CallOrigin(
-                connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
-                forwarded.substring(0, Math.min(forwarded.length(), FORWARDED_CHARS_MAX)),
-                Objects.hashCode(token)));
-    if (account.isNew()) {
-      account.introduce(
-          connection.get(CertificateUser.KEY), headers.get(RequestHeaders.USER_AGENT));
-    }
-    return account;
+    return Account.of(call.getAttributes(), headers, token(headers));
   }
 
   /** Returns a new meter for a call. */

@@ -4,27 +4,66 @@ import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.grpc.ServerCall;
 import io.metastore.api.memory.MemoryPool;
+import io.metastore.api.memory.Reservation;
+import io.metastore.core.fair.SlowReaders;
 import io.metastore.core.task.TaskScope;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Memory and threads that the responses of all unary methods share. Thread-safe. */
 final class Deliveries implements AutoCloseable {
   private final MemoryPool unsent;
+  private final Executor later;
+  private final SlowReaders unread = new SlowReaders();
+  private final AtomicInteger checksLeft = new AtomicInteger();
   private final TaskScope transfers = TaskScope.open("large-replies");
 
-  /** Creates the deliveries with the memory for the messages that clients have not received. */
-  Deliveries(MemoryPool unsent) {
+  /**
+   * Creates the deliveries.
+   *
+   * @param unsent memory for the messages that clients have not received
+   * @param later runs a task after the interval between two checks of slow readers
+   */
+  Deliveries(MemoryPool unsent, Executor later) {
     this.unsent = unsent;
+    this.later = later;
+  }
+
+  Reservation reservation() {
+    return unsent.reservation();
+  }
+
+  SlowReaders unread() {
+    return unread;
+  }
+
+  /**
+   * Reports a refused reply, and looks for stalled clients for as long as it takes to find them.
+   */
+  void lacksMemory() {
+    if (checksLeft.getAndSet(SlowReaders.IDLE_CHECKS_MAX + 1) == 0) {
+      later.execute(this::check);
+    }
+  }
+
+  private void check() {
+    unread.check(/* lacking= */ true);
+    if (checksLeft.decrementAndGet() > 0) {
+      later.execute(this::check);
+    }
   }
 
   /** Returns the delivery for a call whose response is one message in memory. */
-  <R extends MessageLite> MessageDelivery<R> ofMessage(ServedMethod method, ServerCall<?, R> call) {
-    return new MessageDelivery<>(method, call, unsent);
+  <R extends MessageLite> MessageDelivery<R> ofMessage(
+      ServedMethod method, ServerCall<?, R> call, Recipient recipient) {
+    return new MessageDelivery<>(method, call, this, recipient);
   }
 
   /** Returns the delivery for a call whose response may be large. */
   <R extends Message> OpenDelivery<R> ofList(
       ServedMethod method, ServerCall<?, R> call, Recipient recipient) {
-    return new OpenDelivery<>(method, call, unsent, transfers, recipient);
+    return new OpenDelivery<>(
+        method, call, ofMessage(method, call, recipient), transfers, recipient);
   }
 
   /** Ends the running transfers. */

@@ -24,6 +24,7 @@ import io.metastore.core.MetadataStore;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.auth.Permissions;
 import io.metastore.core.backup.send.SnapshotStream;
+import io.metastore.core.fair.SlowReaders;
 import io.metastore.core.member.ClusterStore;
 import io.metastore.core.member.Upgrades;
 import io.metastore.core.message.AlarmRequest;
@@ -39,6 +40,7 @@ import io.metastore.protocol.EtcdHash;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -101,7 +103,12 @@ public final class EtcdServices implements AutoCloseable {
     var callers = new Callers(stores, accounts);
     open = new CallMemoryLimit(memory, callers);
     incoming = new IncomingRequests(memory.pool(MemoryShare.REQUESTS));
-    untaken = UntakenResponses.of(memory.pool(MemoryShare.UNTAKEN_RESPONSES), callers, timer);
+    Executor later =
+        check -> {
+          var unused = timer.delay(SlowReaders.CHECK_INTERVAL).thenRun(check);
+        };
+    untaken =
+        new UntakenResponses(memory.pool(MemoryShare.UNTAKEN_RESPONSES), callers::account, later);
     this.stores = stores;
     this.methods =
         new Methods(
@@ -109,7 +116,7 @@ public final class EtcdServices implements AutoCloseable {
             learner,
             leaderKnown,
             ReceiveLimit.of(limits.requestBytesMax(), memory.pool(MemoryShare.MESSAGES)),
-            new Deliveries(memory.pool(MemoryShare.UNSENT_REPLIES)),
+            new Deliveries(memory.pool(MemoryShare.UNSENT_REPLIES), later),
             limits.requestTimeout(),
             metrics);
     leaders = new LeaderMonitor(leaderKnown, limits.electionTimeout());
@@ -117,12 +124,12 @@ public final class EtcdServices implements AutoCloseable {
     keepAlive =
         new BidiMethod<>(
             methods.served(LeaseGrpc.getLeaseKeepAliveMethod()),
-            UnaryMethod.Action.stored(methods.callers(), MetadataStore::leaseKeepAlive),
+            methods.stored(MetadataStore::leaseKeepAlive),
             leaders);
     snapshot =
         new ServerStreamMethod<>(
             methods.served(MaintenanceGrpc.getSnapshotMethod()),
-            this::snapshot,
+            (caller, ticket, request) -> snapshot(caller, request),
             SnapshotStream::isLast,
             leaders);
     locks = new LockServices(methods, leaders, timer);
@@ -272,32 +279,43 @@ public final class EtcdServices implements AutoCloseable {
             callers.requiring(
                 Permissions::requireUser,
                 (caller, request, timeout) -> CompletableFuture.completedFuture(store.status())));
-    methods.add(
+    methods.addQueued(
         service,
         MaintenanceGrpc.getAlarmMethod(),
-        (caller, request, timeout) -> {
-          if (request.getAction() == AlarmRequest.AlarmAction.GET) {
-            callers.permissions(caller).requireUser();
-          } else {
-            callers.permissions(caller).requireAdmin();
-          }
-          return callers.store(caller).alarm(request, timeout);
-        });
-    methods.add(
+        ticket ->
+            (caller, request, timeout) -> {
+              if (request.getAction() == AlarmRequest.AlarmAction.GET) {
+                callers.permissions(caller).requireUser();
+              } else {
+                callers.permissions(caller).requireAdmin();
+              }
+              return callers.store(caller, ticket).alarm(request, timeout);
+            });
+    methods.addQueued(
         service,
         MaintenanceGrpc.getHashMethod(),
-        admin((caller, request, timeout) -> store.hash(request, timeout)));
-    methods.add(
+        ticket ->
+            admin(
+                (caller, request, timeout) ->
+                    callers.store(caller, ticket).hash(request, timeout)));
+    methods.addQueued(
         service,
         MaintenanceGrpc.getHashKVMethod(),
-        admin(
-            (caller, request, timeout) ->
-                store.hashKv(request, timeout).thenApply(EtcdHash::forClients)));
+        ticket ->
+            admin(
+                (caller, request, timeout) ->
+                    callers
+                        .store(caller, ticket)
+                        .hashKv(request, timeout)
+                        .thenApply(EtcdHash::forClients)));
     methods.add(service, MaintenanceGrpc.getMoveLeaderMethod(), moveLeader());
-    methods.add(
+    methods.addQueued(
         service,
         MaintenanceGrpc.getDowngradeMethod(),
-        admin((caller, request, timeout) -> callers.store(caller).downgrade(request, timeout)));
+        ticket ->
+            admin(
+                (caller, request, timeout) ->
+                    callers.store(caller, ticket).downgrade(request, timeout)));
     // etcd's response has no header either.
     methods.add(
         service,
@@ -314,10 +332,13 @@ public final class EtcdServices implements AutoCloseable {
   private ServerServiceDefinition mirror() {
     var service = ServerServiceDefinition.builder(MirrorGrpc.SERVICE_NAME);
     Callers callers = methods.callers();
-    methods.add(
+    methods.addQueued(
         service,
         MirrorGrpc.getChangeMethod(),
-        admin((caller, request, timeout) -> callers.store(caller).mirror(request, timeout)));
+        ticket ->
+            admin(
+                (caller, request, timeout) ->
+                    callers.store(caller, ticket).mirror(request, timeout)));
     return service.build();
   }
 

@@ -5,7 +5,9 @@ import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.metastore.api.memory.MemoryPool;
-import io.metastore.app.account.Account;
+import io.metastore.core.fair.Flow;
+import io.metastore.core.fair.Holdings;
+import io.metastore.core.fair.Ticket;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,17 +28,18 @@ final class IncomingRequests extends ServerStreamTracer.Factory {
   private static final Context.Key<Incoming> INCOMING = Context.key("metastore-incoming");
 
   private final MemoryPool pool;
+  private final Holdings holdings = new Holdings();
 
   IncomingRequests(MemoryPool pool) {
     this.pool = pool;
   }
 
   /** Sets the receiver of the call that is being started on the current thread. */
-  static void receivedBy(Receiver receiver, Account caller) {
+  static void receivedBy(Receiver receiver, Flow flow) {
     Incoming incoming = INCOMING.get();
     if (incoming != null) {
       incoming.receiver = receiver;
-      incoming.memory = new RequestMemory(incoming.memory.pool(), caller);
+      incoming.chargeTo(flow);
     }
   }
 
@@ -57,8 +60,12 @@ final class IncomingRequests extends ServerStreamTracer.Factory {
   private final class Incoming extends ServerStreamTracer {
     // All fields belong to the event loop.
     private long bytes;
-    private RequestMemory memory = new RequestMemory(pool, null);
+    private RequestMemory memory = new RequestMemory(pool, holdings, Ticket.MEMBER.flow());
     private @Nullable Receiver receiver;
+
+    void chargeTo(Flow flow) {
+      memory = new RequestMemory(pool, holdings, flow);
+    }
 
     @Override
     public Context filterContext(Context context) {

@@ -19,8 +19,9 @@ record KeyStreamSource(KeyStream keys) implements ServerStreamMethod.Source<Rang
       ReplyReader reader = UntakenResponses.readerOf(call);
       return new ServerStreamMethod<RangeRequest, RangeStreamResponse>(
               method,
-              (caller, request) ->
-                  new KeyStreamSource(method.callers().store(caller).rangeStream(request, reader)),
+              (caller, ticket, request) ->
+                  new KeyStreamSource(
+                      method.callers().store(caller, ticket).rangeStream(request, reader)),
               message -> message.getRangeResponse().hasHeader(),
               leaders)
           .startCall(call, headers);

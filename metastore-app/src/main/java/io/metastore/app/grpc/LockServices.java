@@ -109,7 +109,8 @@ final class LockServices {
     ServerStreamMethod<Q, R> served =
         new ServerStreamMethod<>(
             methods.served(method),
-            (caller, request) -> opener.apply(methods.callers().store(caller), request),
+            (caller, ticket, request) ->
+                opener.apply(methods.callers().store(caller, ticket), request),
             response -> single,
             leaders);
     waiting.add(served);

@@ -5,20 +5,26 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
-import io.metastore.api.memory.MemoryPool;
 import io.metastore.api.memory.Reservation;
+import io.metastore.core.fair.Flow;
+import io.metastore.core.fair.SlowReaders;
 
 /** Delivery of a response that is one message in memory. Thread-safe. */
-final class MessageDelivery<R extends MessageLite> implements UnaryMethod.Delivery<R> {
+final class MessageDelivery<R extends MessageLite>
+    implements UnaryMethod.Delivery<R>, SlowReaders.Unread {
   private final ServedMethod method;
   private final ServerCall<?, R> call;
   // A reply stays in memory until its client reads it, and a client need not read.
   private final Reservation unsent;
+  private final Deliveries all;
+  private final Recipient recipient;
 
-  MessageDelivery(ServedMethod method, ServerCall<?, R> call, MemoryPool unsent) {
+  MessageDelivery(ServedMethod method, ServerCall<?, R> call, Deliveries all, Recipient recipient) {
     this.method = method;
     this.call = call;
-    this.unsent = unsent.reservation();
+    this.all = all;
+    this.recipient = recipient;
+    this.unsent = all.reservation();
   }
 
   @Override
@@ -34,9 +40,19 @@ final class MessageDelivery<R extends MessageLite> implements UnaryMethod.Delive
       method.cancelled(); // onCancel does not count a call that was already executing
       return false;
     }
-    if (!unsent.tryResize(bytes)) {
+    if (recipient.changes()) {
+      // A client would repeat an executed write. The memory of its request covers the reply.
+      unsent.resize(bytes);
+    } else if (!unsent.tryResize(bytes)) {
+      all.lacksMemory();
       method.close(call, Statuses.of(ErrorCode.REQUEST_TOO_MANY_REQUESTS));
       return false;
+    }
+    if (heldBytes() > 0) {
+      all.unread().add(this);
+      if (heldBytes() == 0) {
+        ended(); // the client has left meanwhile
+      }
     }
     return true;
   }
@@ -51,5 +67,26 @@ final class MessageDelivery<R extends MessageLite> implements UnaryMethod.Delive
   @Override
   public void ended() {
     unsent.close();
+    all.unread().remove(this);
+  }
+
+  @Override
+  public Flow flow() {
+    return recipient.flow();
+  }
+
+  @Override
+  public long heldBytes() {
+    return unsent.bytes();
+  }
+
+  @Override
+  public boolean isStalled() {
+    return recipient.isStalled();
+  }
+
+  @Override
+  public void drop() {
+    recipient.shed();
   }
 }

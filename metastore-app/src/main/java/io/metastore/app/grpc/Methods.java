@@ -7,11 +7,13 @@ import io.grpc.ServerServiceDefinition;
 import io.metastore.app.account.CallMeter;
 import io.metastore.app.metrics.CallMetrics;
 import io.metastore.core.MetadataStore;
+import io.metastore.core.fair.Ticket;
 import io.metastore.core.reply.OpenResponse;
 import io.metastore.core.reply.ReplyReader;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /**
  * Factory of served methods. Thread-safe.
@@ -84,7 +86,15 @@ record Methods(
       ServerServiceDefinition.Builder service,
       MethodDescriptor<Q, R> method,
       StoreAction<Q, R> action) {
-    add(service, method, UnaryMethod.Action.stored(callers, action));
+    addQueued(service, method, stored(action));
+  }
+
+  /**
+   * Returns, for a call's ticket, an action that the store executes with the caller's permissions.
+   */
+  <Q, R> Function<Ticket, UnaryMethod.Action<Q, R>> stored(StoreAction<Q, R> action) {
+    return ticket ->
+        (caller, request, timeout) -> action.start(callers.store(caller, ticket), request, timeout);
   }
 
   /** Adds a unary method that the store executes, and whose response may be large. */
@@ -97,12 +107,12 @@ record Methods(
         FramedResponse.writing(RequestMarshaller.reading(method)),
         (call, headers) -> {
           CallMeter meter = callers.meter(call, headers);
-          Recipient recipient = new Recipient(call, meter.account());
+          Recipient recipient = new Recipient(call, meter::account);
           return new UnaryMethod<Q, R, OpenResponse<R>>(
                   served,
                   (caller, request, timeout) -> {
                     recipient.requested(request);
-                    return action.start(callers.store(caller), request, timeout, recipient);
+                    return action.start(callers.store(caller, meter), request, timeout, recipient);
                   },
                   started -> deliveries.ofList(served, started, recipient))
               .start(call, headers, meter);
@@ -114,9 +124,28 @@ record Methods(
       ServerServiceDefinition.Builder service,
       MethodDescriptor<Q, R> method,
       UnaryMethod.Action<Q, R> action) {
+    addQueued(service, method, ticket -> action);
+  }
+
+  /** Adds a unary method whose work needs the ticket of its call. */
+  <Q extends MessageLite, R extends MessageLite> void addQueued(
+      ServerServiceDefinition.Builder service,
+      MethodDescriptor<Q, R> method,
+      Function<Ticket, UnaryMethod.Action<Q, R>> action) {
     ServedMethod served = served(method);
     service.addMethod(
         RequestMarshaller.reading(method),
-        new UnaryMethod<Q, R, R>(served, action, call -> deliveries.ofMessage(served, call)));
+        (call, headers) -> {
+          CallMeter meter = callers.meter(call, headers);
+          Recipient recipient = new Recipient(call, meter::account);
+          return new UnaryMethod<Q, R, R>(
+                  served,
+                  (caller, request, timeout) -> {
+                    recipient.requested(request);
+                    return action.apply(meter).start(caller, request, timeout);
+                  },
+                  started -> deliveries.ofMessage(served, started, recipient))
+              .start(call, headers, meter);
+        });
   }
 }

@@ -2,7 +2,6 @@ package io.metastore.app.grpc;
 
 import com.google.protobuf.Message;
 import io.grpc.ServerCall;
-import io.metastore.api.memory.MemoryPool;
 import io.metastore.core.reply.OpenResponse;
 import io.metastore.core.task.TaskScope;
 import java.util.concurrent.CompletableFuture;
@@ -29,12 +28,12 @@ final class OpenDelivery<R extends Message> implements UnaryMethod.Delivery<Open
   OpenDelivery(
       ServedMethod method,
       ServerCall<?, R> call,
-      MemoryPool unsent,
+      MessageDelivery<R> messages,
       TaskScope transfers,
       Recipient recipient) {
     this.method = method;
     this.call = call;
-    this.messages = new MessageDelivery<>(method, call, unsent);
+    this.messages = messages;
     this.transfers = transfers;
     this.recipient = recipient;
   }
@@ -57,10 +56,6 @@ final class OpenDelivery<R extends Message> implements UnaryMethod.Delivery<Open
     if (!messages.admit(response.uncountedBytes())) {
       response.close();
       return;
-    }
-    recipient.hold(response.heldBytes());
-    if (ended) {
-      recipient.hold(0);
     }
     response.onDrop(this::shed);
     if (response.isWhole()) {
@@ -92,7 +87,6 @@ final class OpenDelivery<R extends Message> implements UnaryMethod.Delivery<Open
   @Override
   public void ended() {
     ended = true;
-    recipient.hold(0);
     messages.ended();
     Transfer running = transfer;
     if (running != null) {

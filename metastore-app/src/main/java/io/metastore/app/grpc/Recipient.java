@@ -4,12 +4,18 @@ import com.google.protobuf.MessageLite;
 import io.grpc.ServerCall;
 import io.metastore.app.account.Account;
 import io.metastore.app.http.Outlet;
+import io.metastore.core.fair.Flow;
+import io.metastore.core.message.AlarmRequest;
+import io.metastore.core.message.MemberAddRequest;
+import io.metastore.core.message.MemberPromoteRequest;
+import io.metastore.core.message.MemberRemoveRequest;
+import io.metastore.core.message.MemberUpdateRequest;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.reply.ReplyReader;
 import io.metastore.core.txn.Txns;
 import io.metastore.protocol.logging.LogLine;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,14 +25,25 @@ import org.slf4j.LoggerFactory;
 final class Recipient implements ReplyReader {
   private static final Logger LOG = LoggerFactory.getLogger(Recipient.class);
 
+  /** The changes whose responses can be large enough to need memory of their own. */
+  private static final Set<Class<?>> CHANGES =
+      Set.of(
+          TxnRequest.class,
+          AlarmRequest.class,
+          MemberAddRequest.class,
+          MemberRemoveRequest.class,
+          MemberUpdateRequest.class,
+          MemberPromoteRequest.class);
+
   private final String method;
-  private final Account account;
+  private final Supplier<Account> account;
   private final @Nullable Outlet outlet;
-  private final AtomicLong heldBytes = new AtomicLong();
+  // Both are set before the work starts.
   private volatile boolean onlyReads;
+  private volatile boolean changes;
 
   /** Creates the recipient of the call that is starting on this thread. */
-  Recipient(ServerCall<?, ?> call, Account account) {
+  Recipient(ServerCall<?, ?> call, Supplier<Account> account) {
     Supplier<Outlet> source = call.getAttributes().get(Outlet.KEY);
     this.method = call.getMethodDescriptor().getFullMethodName();
     this.account = account;
@@ -38,6 +55,16 @@ final class Recipient implements ReplyReader {
     onlyReads =
         request instanceof RangeRequest
             || (request instanceof TxnRequest txn && Txns.isReadOnly(txn));
+    changes = !onlyReads && CHANGES.contains(request.getClass());
+  }
+
+  /** Returns true if the call has changed the store before its response is sent. */
+  boolean changes() {
+    return changes;
+  }
+
+  Flow flow() {
+    return account.get().flow();
   }
 
   /** Returns true if the client may repeat the call after its response was broken off. */
@@ -46,32 +73,15 @@ final class Recipient implements ReplyReader {
   }
 
   @Override
-  public Account caller() {
-    return account;
-  }
-
-  @Override
   public boolean isStalled() {
     return outlet == null || outlet.isStalled();
-  }
-
-  /** Sets the memory that the call's responses hold, in the caller's account. */
-  void hold(long bytes) {
-    long more = bytes - heldBytes.getAndSet(bytes);
-    if (more != 0) {
-      account.responseBytes().addAndGet(more);
-    }
-  }
-
-  long heldBytes() {
-    return heldBytes.get();
   }
 
   /** Ends the call without a status, which would wait behind the unsent responses. */
   void shed() {
     if (outlet != null) {
       LogLine.warn(LOG)
-          .addKeyValue("client", account)
+          .addKeyValue("client", account.get())
           .addKeyValue("method", method)
           .log("call ended, because its client did not read the response in time");
       outlet.abort(mayRepeat());

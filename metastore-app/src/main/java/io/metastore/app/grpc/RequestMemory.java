@@ -2,32 +2,29 @@ package io.metastore.app.grpc;
 
 import io.metastore.api.memory.MemoryPool;
 import io.metastore.api.memory.Reservation;
-import io.metastore.app.account.Account;
+import io.metastore.core.fair.Flow;
+import io.metastore.core.fair.Holdings;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Memory of one request, which counts in a pool and in its caller's account. The last eighth of the
- * room is kept for callers that hold little, so a greedy caller is refused before them (ADR 84).
+ * Memory of one request, which counts in a pool and for its caller. A caller leaves room as {@link
+ * Holdings} says, so a greedy one is refused before the others.
  *
  * <p>One thread at a time may change the size. Any thread may close it.
  */
 final class RequestMemory implements AutoCloseable {
-  private static final int KEPT_SHARE = 8;
 
   private final Reservation reservation;
-  private final AtomicLong callerBytes;
+  private final Holdings holdings;
+  private final Flow flow;
   private final AtomicLong charged = new AtomicLong();
 
-  /**
-   * Creates the memory with a size of 0.
-   *
-   * @param caller null if the caller is not known
-   */
-  RequestMemory(MemoryPool pool, @Nullable Account caller) {
+  /** Creates the memory with a size of 0. */
+  RequestMemory(MemoryPool pool, Holdings holdings, Flow flow) {
     this.reservation = pool.reservation();
-    this.callerBytes = caller == null ? new AtomicLong() : caller.requestBytes();
+    this.holdings = holdings;
+    this.flow = flow;
   }
 
   MemoryPool pool() {
@@ -55,9 +52,10 @@ final class RequestMemory implements AutoCloseable {
   }
 
   private boolean takesKeptRoom(long roomBytes) {
-    long kept = roomBytes / KEPT_SHARE;
-    long ofOtherCalls = callerBytes.get() - charged.get();
-    return ofOtherCalls > kept && pool().bytes() > roomBytes - kept;
+    // Only the caller's other requests count, so one request of any size is accepted.
+    double spared =
+        (double) holdings.spared(flow) - Math.ceil(Holdings.spared(charged.get(), charged.get()));
+    return spared > (double) Math.max(0, roomBytes - pool().bytes());
   }
 
   /** Changes the size of a request that cannot be refused. */
@@ -75,7 +73,7 @@ final class RequestMemory implements AutoCloseable {
   private void charge() {
     // Repeats if another thread has closed the reservation meanwhile.
     for (long held = bytes(); held != charged.get(); held = bytes()) {
-      callerBytes.addAndGet(held - charged.getAndSet(held));
+      holdings.add(flow, held - charged.getAndSet(held));
     }
   }
 }

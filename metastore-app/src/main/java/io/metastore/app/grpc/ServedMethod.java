@@ -14,6 +14,7 @@ import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.app.grpc.stub.MaintenanceGrpc;
 import io.metastore.app.grpc.stub.OverviewGrpc;
 import io.metastore.app.metrics.CallMetrics;
+import io.metastore.core.fair.Flow;
 import io.metastore.core.message.RangeRequest;
 import java.time.Duration;
 import java.util.Set;
@@ -183,6 +184,11 @@ record ServedMethod(
   /** Counts the end of a call that its client cancelled. */
   void cancelled() {
     counters.handled(Status.Code.CANCELLED);
+  }
+
+  /** Returns the memory for the request of a call, which the caller must close. */
+  RequestMemory requestMemory(Flow flow) {
+    return new RequestMemory(limit.held(), callers.accounts().requestBytes(), flow);
   }
 
   /** Returns the memory for one message of a call, which the caller must close. */

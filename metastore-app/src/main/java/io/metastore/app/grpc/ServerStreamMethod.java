@@ -9,15 +9,14 @@ import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.memory.Reservation;
 import io.metastore.app.account.CallMeter;
-import io.metastore.core.CallerTurn;
 import io.metastore.core.auth.Identity;
+import io.metastore.core.fair.Ticket;
 import io.metastore.core.message.RangeRequest;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -52,8 +51,14 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
     default void close() {}
   }
 
+  /** Opener of the source of a call. */
+  @FunctionalInterface
+  interface Opener<Q, R> {
+    Source<R> open(Identity caller, Ticket ticket, Q request);
+  }
+
   private final ServedMethod method;
-  private final BiFunction<Identity, Q, Source<R>> opener;
+  private final Opener<Q, R> opener;
   private final Predicate<R> last;
   private final LeaderMonitor leaders;
   private final Set<Call> open = ConcurrentHashMap.newKeySet();
@@ -67,10 +72,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
    * @param leaders ends the calls of clients that demand a leader when there is none
    */
   ServerStreamMethod(
-      ServedMethod method,
-      BiFunction<Identity, Q, Source<R>> opener,
-      Predicate<R> last,
-      LeaderMonitor leaders) {
+      ServedMethod method, Opener<Q, R> opener, Predicate<R> last, LeaderMonitor leaders) {
     this.method = method;
     this.opener = opener;
     this.last = last;
@@ -87,7 +89,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
   public ServerCall.Listener<Q> startCall(ServerCall<Q, R> call, Metadata headers) {
     ErrorCode refusal = method.start(headers);
     Call active = new Call(call, headers);
-    IncomingRequests.receivedBy(active, method.callers().account(call, headers));
+    IncomingRequests.receivedBy(active, active.meter.flow());
     if (refusal != null) {
       active.end(refusal);
       return active;
@@ -114,7 +116,6 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
     private final Reservation responseMemory = method.messageMemory();
     private final ServerCall<Q, R> call;
     private final CallMeter meter;
-    private final CallerTurn turn;
     private final Metadata headers;
     private @Nullable Q request;
     private volatile @Nullable CallAudit audit; // set once, when the request is complete
@@ -133,10 +134,8 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
     Call(ServerCall<Q, R> call, Metadata headers) {
       this.call = call;
       this.meter = method.callers().meter(call, headers);
-      this.turn = new CallerTurn(meter.account(), () -> {});
       this.headers = headers;
-      this.requestMemory =
-          new RequestMemory(method.limit().held(), method.callers().account(call, headers));
+      this.requestMemory = method.requestMemory(meter.flow());
     }
 
     @Override
@@ -168,7 +167,8 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
           method
               .admit(Context.current().getDeadline())
               .thenCompose(
-                  admitted -> method.callers().identifyForStream(call.getAttributes(), headers));
+                  admitted ->
+                      method.callers().identifyForStream(call.getAttributes(), headers, meter));
       work = identified;
       var unused =
           identified
@@ -198,7 +198,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
       if (call.isCancelled()) {
         return; // the client left while the call waited
       }
-      Source<R> opened = turn.start(() -> opener.apply(caller, message));
+      Source<R> opened = opener.open(caller, meter, message);
       boolean late;
       lock.lock();
       try {
@@ -233,7 +233,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
         if (from == null) {
           return;
         }
-        CompletableFuture<R> next = turn.start(() -> from.next(call::isReady));
+        CompletableFuture<R> next = from.next(call::isReady);
         work = next.thenRun(() -> {}); // does not keep the response
         if (!next.isDone()) {
           var unused =
@@ -338,6 +338,7 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
       }
       var unused = work.whenComplete((done, failure) -> requestMemory.close());
       responseMemory.close();
+      meter.left();
       if (timed) {
         meter.answered(0);
         meter.ended();

@@ -5,11 +5,9 @@ import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.app.account.CallMeter;
-import io.metastore.core.CallerTurn;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.reply.OpenResponse;
 import java.time.Duration;
@@ -25,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> result of the action, of which the delivery makes the response
  */
-final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandler<Q, R> {
+final class UnaryMethod<Q extends MessageLite, R, T> {
   /** Work of a method on one request. */
   @FunctionalInterface
   interface Action<Q, R> {
@@ -35,11 +33,6 @@ final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandle
      * @throws io.metastore.api.error.MetastoreException if the request is refused at once
      */
     CompletableFuture<R> start(Identity caller, Q request, Duration timeout);
-
-    /** Returns an action that the store executes with the caller's permissions. */
-    static <Q, R> Action<Q, R> stored(Callers callers, Methods.StoreAction<Q, R> action) {
-      return (caller, request, timeout) -> action.start(callers.store(caller), request, timeout);
-    }
 
     /**
      * Starts the work for the client that sent the request. Every failure is in the future.
@@ -52,17 +45,18 @@ final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandle
         Q request,
         ServerCall<?, ?> call,
         Metadata headers,
+        CallMeter meter,
         @Nullable Deadline deadline) {
       if (admission.state() != Future.State.SUCCESS) {
         // The work may need the client's address, which is in the context.
         return admission.thenComposeAsync(
-            admitted -> execute(method, admission, request, call, headers, deadline),
+            admitted -> execute(method, admission, request, call, headers, meter, deadline),
             Context.current().fixedContextExecutor(Runnable::run));
       }
       try {
         Duration timeout = method.timeout(deadline);
         CompletableFuture<Identity> known =
-            method.callers().identify(call.getAttributes(), headers);
+            method.callers().identify(call.getAttributes(), headers, meter);
         return known.state() == Future.State.SUCCESS
             ? start(known.resultNow(), request, timeout)
             : known.thenCompose(caller -> start(caller, request, timeout));
@@ -102,16 +96,11 @@ final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandle
     this.deliveries = deliveries;
   }
 
-  @Override
-  public ServerCall.Listener<Q> startCall(ServerCall<Q, R> call, Metadata headers) {
-    return start(call, headers, method.callers().meter(call, headers));
-  }
-
-  /** Starts a call that has its meter already. */
+  /** Starts a call. */
   ServerCall.Listener<Q> start(ServerCall<Q, R> call, Metadata headers, CallMeter meter) {
     ErrorCode refusal = method.start(headers);
     Call active = new Call(call, headers, meter);
-    IncomingRequests.receivedBy(active, meter.account());
+    IncomingRequests.receivedBy(active, meter.flow());
     if (refusal == null) {
       call.request(ServedMethod.SINGLE_REQUEST);
     } else {
@@ -146,7 +135,7 @@ final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandle
       this.call = call;
       this.headers = headers;
       this.meter = meter;
-      this.memory = new RequestMemory(method.limit().held(), meter.account());
+      this.memory = method.requestMemory(meter.flow());
       this.delivery = deliveries.apply(call);
     }
 
@@ -182,13 +171,10 @@ final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandle
       Deadline deadline = Context.current().getDeadline();
       admission = method.admit(deadline);
       CallAudit audit = method.audit(call, headers, message);
-      CallerTurn turn = new CallerTurn(meter.account(), meter::turnGranted);
-      Action<Q, T> inTurn =
-          (caller, next, timeout) -> turn.start(() -> action.start(caller, next, timeout));
       CompletableFuture<T> result =
           delivery
-              .observe(audit == null ? inTurn : audit.observe(inTurn))
-              .execute(method, admission, message, call, headers, deadline);
+              .observe(audit == null ? action : audit.observe(action))
+              .execute(method, admission, message, call, headers, meter, deadline);
       work = (audit == null ? result : result.whenComplete(audit::ended)).whenComplete(this::reply);
     }
 
@@ -210,6 +196,7 @@ final class UnaryMethod<Q extends MessageLite, R, T> implements ServerCallHandle
 
     @Override
     public void onCancel() {
+      meter.left();
       if (work != null && memory.bytes() > 0) {
         // The read barrier and the queues of threads keep the request until its work is done.
         var unused = work.whenComplete((result, failure) -> release());

@@ -10,20 +10,16 @@ import io.grpc.ServerInterceptor;
 import io.metastore.api.memory.MemoryPool;
 import io.metastore.app.account.Account;
 import io.metastore.app.http.Outlet;
+import io.metastore.core.fair.FairQueue;
+import io.metastore.core.fair.Flow;
+import io.metastore.core.fair.Holdings;
+import io.metastore.core.fair.SlowReaders;
 import io.metastore.core.message.WatchResponse;
-import io.metastore.core.reply.CallerQueue;
 import io.metastore.core.reply.ReplyReader;
-import io.metastore.core.task.ScopeTimer;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -34,28 +30,14 @@ import org.slf4j.LoggerFactory;
  * Limit for the responses of streams that clients have not taken yet. A stream sends no more while
  * its client leaves up to 64 KiB untaken, but a client can open any number of streams.
  *
- * <p>The more a caller holds, the earlier its streams pause, so it leaves room for the others.
- * Paused callers continue in rotation. While a stream is paused, streams whose clients have taken
- * no byte for some seconds are ended, first those of the caller that holds most.
+ * <p>A stream pauses when its caller must leave the remaining room to others, and then waits in a
+ * {@link FairQueue}. While a stream is paused, {@link SlowReaders} ends the stalled ones.
  *
  * <p>Thread-safe. The methods whose calls pass through it must expect {@code onReady} on any
  * thread.
  */
 final class UntakenResponses implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(UntakenResponses.class);
-
-  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-
-  /** Number of checks within which a client must take a byte, when its memory is needed. */
-  static final int IDLE_CHECKS_MAX = 5;
-
-  /** Checks for which a sorted list may pause. Meanwhile it holds memory that other lists need. */
-  static final int PAUSED_CHECKS_MAX = 25;
-
-  /**
-   * A caller leaves free this fraction of what it holds. Alone, it gets four fifths of the pool.
-   */
-  private static final int SPARED_DIVISOR = 4;
 
   /**
    * To count each response slows down watches. So for each such part of the pool's limit, one
@@ -80,23 +62,13 @@ final class UntakenResponses implements ServerInterceptor {
   private final BiFunction<ServerCall<?, ?>, Metadata, Account> accounts;
   private final Executor later;
   private final Semaphore exemptions;
+  private final Holdings holdings = new Holdings();
+  private final SlowReaders untaken = new SlowReaders();
   private final ReentrantLock lock = new ReentrantLock();
-  // Guarded by lock, like the fields below: calls whose clients have not taken the last response.
-  private final Set<Call<?, ?>> untaken = new HashSet<>();
-  // Calls that may send when there is room.
-  private final CallerQueue<Call<?, ?>> held = new CallerQueue<>(call -> call.client.caller());
+  // Guarded by lock, like the fields below: calls that may send when there is room.
+  private final FairQueue<Call<?, ?>> held = new FairQueue<>();
   private boolean waking;
   private boolean checking;
-
-  /** Returns a limit whose checks end with a timer. */
-  static UntakenResponses of(MemoryPool pool, Callers callers, ScopeTimer timer) {
-    return new UntakenResponses(
-        pool,
-        callers::account,
-        check -> {
-          var unused = timer.delay(CHECK_INTERVAL).thenRun(check);
-        });
-  }
 
   /**
    * Creates a limit.
@@ -117,7 +89,7 @@ final class UntakenResponses implements ServerInterceptor {
     if (call.getMethodDescriptor().getType().serverSendsOneMessage()) {
       return next.startCall(call, headers); // MessageDelivery counts its reply
     }
-    Call<Q, R> counted = new Call<>(call, new Recipient(call, accounts.apply(call, headers)));
+    Call<Q, R> counted = new Call<>(call, accounts.apply(call, headers));
     ServerCall.Listener<Q> listener = next.startCall(counted, headers);
     counted.ready = listener::onReady;
     return new SimpleForwardingServerCallListener<>(listener) {
@@ -145,31 +117,26 @@ final class UntakenResponses implements ServerInterceptor {
 
   /**
    * Returns the client of a stream that this limit is starting on this thread. While the limit
-   * pauses the stream, the client is not stalled, up to {@link #PAUSED_CHECKS_MAX} times.
+   * pauses the stream, the client is not stalled.
    */
   static ReplyReader readerOf(ServerCall<?, ?> call) {
     Call<?, ?> counted = (Call<?, ?>) call;
     // Not the call's own recipient: each question about a stall begins a new period of observation.
-    Recipient observed = new Recipient(call, counted.client.caller());
+    Recipient observed = new Recipient(call, () -> counted.account);
     return new ReplyReader() {
-      private final AtomicInteger pausedChecks = new AtomicInteger();
-
-      @Override
-      public Account caller() {
-        return observed.caller();
-      }
 
       @Override
       public boolean isStalled() {
-        return counted.waitsForClient()
-            ? observed.isStalled()
-            : pausedChecks.incrementAndGet() > PAUSED_CHECKS_MAX;
+        return counted.waitsForClient() && observed.isStalled();
       }
     };
   }
 
   /** Call of a stream. */
-  private final class Call<Q, R> extends SimpleForwardingServerCall<Q, R> {
+  private final class Call<Q, R> extends SimpleForwardingServerCall<Q, R>
+      implements SlowReaders.Unread {
+    private final Account account;
+    private final Flow flow;
     private final Recipient client;
     private final boolean json;
     private final boolean exempt = exemptions.tryAcquire();
@@ -179,14 +146,14 @@ final class UntakenResponses implements ServerInterceptor {
     private final AtomicBoolean paused = new AtomicBoolean(true);
     // Set before the first request arrives, and therefore before the first response.
     private Runnable ready = () -> {};
-    // Guarded by lock, like the field below.
-    private int idleChecks;
-    // What the caller held at the last check. A sort needs a number that does not change.
-    private long callerBytes;
+    private final AtomicLong heldBytes = new AtomicLong(); // changed under the lock
+    private FairQueue.@Nullable Waiter<Call<?, ?>> waiter; // guarded by lock
 
-    Call(ServerCall<Q, R> call, Recipient client) {
+    Call(ServerCall<Q, R> call, Account account) {
       super(call);
-      this.client = client;
+      this.account = account;
+      this.flow = account.flow();
+      this.client = new Recipient(call, () -> account);
       this.json = call.getAttributes().get(ResponseWriter.KEY) != null;
       this.hasWindow = !exempt && Boolean.TRUE.equals(call.getAttributes().get(Outlet.QUEUES));
       if (!exempt) {
@@ -212,7 +179,7 @@ final class UntakenResponses implements ServerInterceptor {
     }
 
     private boolean canQueue() {
-      long queued = client.heldBytes();
+      long queued = heldBytes();
       return (hasWindow && queued > 0 && queued < WINDOW_BYTES) || super.isReady();
     }
 
@@ -233,9 +200,40 @@ final class UntakenResponses implements ServerInterceptor {
     }
 
     boolean fits() {
-      // The account also counts lists, which must not pause a stream while this pool is empty.
-      long own = Math.min(client.caller().responseBytes().get(), pool.bytes());
-      return pool.hasRoom(1 + own / SPARED_DIVISOR);
+      return pool.hasRoom(1 + holdings.spared(flow));
+    }
+
+    void hold(long moreBytes) {
+      heldBytes.addAndGet(moreBytes);
+      holdings.add(flow, moreBytes);
+      pool.add(moreBytes);
+    }
+
+    void leaveQueue() {
+      if (waiter != null) {
+        held.take(waiter);
+        waiter = null;
+      }
+    }
+
+    @Override
+    public Flow flow() {
+      return flow;
+    }
+
+    @Override
+    public long heldBytes() {
+      return heldBytes.get();
+    }
+
+    @Override
+    public boolean isStalled() {
+      return client.isStalled();
+    }
+
+    @Override
+    public void drop() {
+      client.shed();
     }
   }
 
@@ -245,7 +243,9 @@ final class UntakenResponses implements ServerInterceptor {
       if (call.fits()) {
         return true;
       }
-      held.add(call);
+      if (call.waiter == null) {
+        call.waiter = held.add(call.flow, call, QUEUED_OBJECT_BYTES);
+      }
       if (!checking) {
         checking = true;
         later.execute(this::check);
@@ -260,9 +260,8 @@ final class UntakenResponses implements ServerInterceptor {
     lock.lock();
     try {
       untaken.add(call);
-      call.client.hold(call.client.heldBytes() + size);
-      call.idleChecks = 0;
-      pool.add(size);
+      call.hold(size);
+      held.charge(call.flow, size);
     } finally {
       lock.unlock();
     }
@@ -274,7 +273,7 @@ final class UntakenResponses implements ServerInterceptor {
     }
     lock.lock();
     try {
-      held.remove(call);
+      call.leaveQueue();
     } finally {
       lock.unlock();
     }
@@ -285,8 +284,7 @@ final class UntakenResponses implements ServerInterceptor {
     lock.lock();
     try {
       untaken.remove(call);
-      pool.add(-call.client.heldBytes());
-      call.client.hold(0);
+      call.hold(-call.heldBytes());
     } finally {
       lock.unlock();
     }
@@ -318,9 +316,13 @@ final class UntakenResponses implements ServerInterceptor {
   private @Nullable Call<?, ?> nextToWake() {
     lock.lock();
     try {
-      Call<?, ?> next = pool.hasRoom(1) ? held.peek(Call::fits) : null;
-      waking = next != null && held.remove(next);
-      return next;
+      var next = pool.hasRoom(1) ? held.peek(Call::fits) : null;
+      waking = next != null;
+      if (next == null) {
+        return null;
+      }
+      next.item().leaveQueue();
+      return next.item();
     } finally {
       lock.unlock();
     }
@@ -328,37 +330,16 @@ final class UntakenResponses implements ServerInterceptor {
 
   private void check() {
     wake(); // other pools may have freed memory
-    List<Call<?, ?>> late;
     lock.lock();
     try {
       checking = !held.isEmpty();
       if (!checking) {
         return;
       }
-      late = toShed();
     } finally {
       lock.unlock();
     }
-    late.forEach(call -> call.client.shed());
+    untaken.check(/* lacking= */ true);
     later.execute(this::check);
-  }
-
-  /** Returns stalled calls, as many as it takes to free half of the pool. */
-  private List<Call<?, ?>> toShed() {
-    List<Call<?, ?>> stalled = new ArrayList<>();
-    for (Call<?, ?> call : untaken) {
-      call.idleChecks = call.client.isStalled() ? call.idleChecks + 1 : 0;
-      call.callerBytes = call.client.caller().responseBytes().get();
-      if (call.idleChecks >= IDLE_CHECKS_MAX) {
-        stalled.add(call);
-      }
-    }
-    stalled.sort(Comparator.comparingLong(call -> -call.callerBytes));
-    long excess = pool.bytes() - pool.capacity() / 2;
-    int count = 0;
-    while (excess > 0 && count < stalled.size()) {
-      excess -= stalled.get(count++).client.heldBytes();
-    }
-    return stalled.subList(0, count);
   }
 }

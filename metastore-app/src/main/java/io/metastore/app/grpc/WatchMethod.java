@@ -86,8 +86,7 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
     Call active = new Call(store.watch(receiver), receiver, call.getAttributes(), headers);
     // Not through the store: the status must precede the reset that discards the request.
     IncomingRequests.receivedBy(
-        () -> receiver.end(ErrorCode.REQUEST_TOO_MANY_REQUESTS),
-        method.callers().account(call, headers));
+        () -> receiver.end(ErrorCode.REQUEST_TOO_MANY_REQUESTS), receiver.meter.flow());
     open.add(active);
     method.callers().accounts().watching().add(active);
     if (RequestHeaders.demandsLeader(headers)) {
@@ -152,7 +151,7 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
       var unused =
           method
               .callers()
-              .identifyForStream(connection, headers)
+              .identifyForStream(connection, headers, receiver.meter)
               .whenComplete(
                   (caller, failure) -> {
                     if (caller != null) {

@@ -122,12 +122,14 @@ public final class HttpConnections {
       Channel channel, Http2ConnectionHandler http2, boolean servesGrpc, Runnable firstCall) {
     Http2Requests requests = new Http2Requests(this, channel, http2, servesGrpc, firstCall);
     requests.install();
+    channel.pipeline().addFirst(new SocketProgress());
     return requests::outletOfStartingCall;
   }
 
   /** Adds a connection and configures it for HTTP/1.1. Called on its event loop. */
   public void configure(ChannelPipeline pipeline) {
     probeWhenSilent(pipeline.channel());
+    pipeline.addFirst(new SocketProgress());
     pipeline.addLast(new FlushConsolidationHandler(FLUSHES_JOINED_MAX, true));
     pipeline.addLast(
         new HttpServerCodec(

@@ -2,7 +2,6 @@ package io.metastore.app.http;
 
 import io.grpc.Attributes;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelOutboundBuffer;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -61,21 +60,13 @@ public final class Outlet {
   }
 
   private void look() {
-    long socket = socketProgress();
+    long socket = SocketProgress.of(channel);
     long now = wire.progress(socket);
     stuckLooks = socket != 0 && socket == socketProgress ? stuckLooks + 1 : 0;
     stalled.set(!looked || now == progress);
     looked = true;
     socketProgress = socket;
     progress = now;
-  }
-
-  /** Returns a number for the next byte that the socket must take; 0 if there is none. */
-  private long socketProgress() {
-    ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
-    return unsent == null
-        ? 0
-        : System.identityHashCode(unsent.current()) + unsent.currentProgress();
   }
 
   /**
@@ -87,7 +78,8 @@ public final class Outlet {
   public void abort(boolean repeatable) {
     onEventLoop(
         () -> {
-          boolean dead = stuckLooks >= STUCK_LOOKS_MAX && socketProgress() == socketProgress;
+          boolean dead =
+              stuckLooks >= STUCK_LOOKS_MAX && SocketProgress.of(channel) == socketProgress;
           wire.reset(repeatable);
           if (dead) {
             Disconnection.close(channel);

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Limit for the time that an event loop spends on one connection before it turns to the others (ADR
- * 84). Netty's own limit is a megabyte, which can be thousands of requests. What is not read waits
+ * 88). Netty's own limit is a megabyte, which can be thousands of requests. What is not read waits
  * in the sender's socket, where it delays nobody else.
  *
  * <p>Thread-safe. A handle belongs to the event loop of its connection.

@@ -10,6 +10,7 @@ import io.grpc.Status;
 import io.metastore.api.Bytes;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.app.account.Account;
 import io.metastore.app.account.CallOrigin;
 import io.metastore.app.audit.AuditedRequest;
 import io.metastore.app.auth.CertificateUser;
@@ -20,6 +21,7 @@ import io.metastore.app.http.HttpListener;
 import io.metastore.app.http.HttpReply;
 import io.metastore.app.http.HttpStream;
 import io.metastore.app.http.Outlet;
+import io.metastore.core.fair.Flow;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.reply.OpenResponse;
 import io.metastore.core.task.Failures;
@@ -186,6 +188,10 @@ final class ApiRequest implements HttpListener {
   /** Marks the writes of this request in the audit log as those of a restore to a revision. */
   void restores(long revision) {
     restoredRevision = revision;
+  }
+
+  Flow flow() {
+    return Account.of(attributes(), metadata(), http().header(AUTHORIZATION.name())).flow();
   }
 
   /** Answers with the result of work that blocks. */

@@ -3,13 +3,17 @@ package io.metastore.app.rest;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.memory.MemoryBudget;
+import io.metastore.api.memory.MemoryPool;
 import io.metastore.api.memory.MemoryShare;
 import io.metastore.app.http.HttpReply;
+import io.metastore.core.fair.Flow;
+import io.metastore.core.fair.Holdings;
+import io.metastore.core.fair.Places;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Runner of requests that take many calls, each on a thread that may block. Thread-safe. */
 public final class Workers {
@@ -22,8 +26,10 @@ public final class Workers {
   /** Number of copies of a list while it becomes JSON. */
   private static final int LIST_COPIES = 4;
 
-  private final Semaphore free = new Semaphore(REQUESTS_MAX);
-  private final Semaphore turns;
+  // Both pools count requests instead of bytes.
+  private final MemoryPool accepted = MemoryPool.of(REQUESTS_MAX);
+  private final Places running;
+  private final Holdings holdings = new Holdings();
   private final long listBytesMax;
   private final Executor threads;
   private final Duration timeout;
@@ -35,7 +41,8 @@ public final class Workers {
    * @param timeout longest time for the response to one call
    */
   public Workers(Executor threads, Duration timeout, MemoryBudget memory) {
-    this.turns = new Semaphore(Math.clamp(memory.bytes() / HEAP_BYTES_EACH, 2, REQUESTS_MAX), true);
+    this.running =
+        new Places(MemoryPool.of(Math.clamp(memory.bytes() / HEAP_BYTES_EACH, 2, REQUESTS_MAX)), 1);
     this.listBytesMax = memory.bytes(MemoryShare.REPLY) / LIST_COPIES;
     this.threads = threads;
     this.timeout = timeout;
@@ -48,22 +55,33 @@ public final class Workers {
 
   /** Starts the work for a request. The future fails with a {@link ProblemException}. */
   CompletableFuture<HttpReply> start(ApiRequest request, Function<CallerStore, HttpReply> work) {
-    if (!free.tryAcquire()) {
-      throw ProblemException.of(ErrorCode.REQUEST_TOO_MANY_REQUESTS);
-    }
-    return CompletableFuture.supplyAsync(
+    return start(
+        request.flow(),
         () -> {
-          turns.acquireUninterruptibly(); // the running requests end with their connections
+          // The first call fails if the client has left.
           try (CallerStore store =
               new CallerStore(new CallerPort(request), timeout, listBytesMax)) {
             return work.apply(store);
           } catch (MetastoreException e) {
             throw ProblemException.of(e, "");
-          } finally {
-            turns.release();
-            free.release();
           }
-        },
-        threads);
+        });
+  }
+
+  <R> CompletableFuture<R> start(Flow flow, Supplier<R> work) {
+    if (!accepted.hasRoom(1 + holdings.spared(flow)) || !accepted.tryAdd(1)) {
+      throw ProblemException.of(ErrorCode.REQUEST_TOO_MANY_REQUESTS);
+    }
+    holdings.add(flow, 1);
+    Places.Place place = running.request(flow, 1);
+    return place
+        .granted()
+        .thenApplyAsync(granted -> work.get(), threads)
+        .whenComplete(
+            (reply, failure) -> {
+              holdings.add(flow, -1);
+              accepted.add(-1);
+              place.close();
+            });
   }
 }

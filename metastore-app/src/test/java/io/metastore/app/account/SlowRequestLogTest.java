@@ -37,10 +37,11 @@ final class SlowRequestLogTest {
           () -> TimeUnit.MILLISECONDS.toNanos(millis));
 
   private void call(MessageLite request, int bytes, int wait, int store, int send) {
-    var meter = new CallMeter(accounts, accounts.of(new CallOrigin(null, "", 0)), "KV/Test");
+    var meter =
+        new CallMeter(accounts, new Account(new CallOrigin(null, "", 0), "", ""), "KV/Test");
     meter.started(request);
     millis += wait;
-    meter.turnGranted();
+    meter.waited(TimeUnit.MILLISECONDS.toNanos(wait));
     millis += store;
     meter.answered(bytes);
     millis += send;

@@ -33,9 +33,12 @@ final class TrafficReportsTest {
           new SlowRequestLog(SlowRequestLimits.NONE, Runnable::run),
           () -> TimeUnit.SECONDS.toNanos(seconds));
 
-  private Account account(int port) {
-    return accounts.of(
-        new CallOrigin(new InetSocketAddress(InetAddresses.forString("127.0.0.1"), port), "", 0));
+  /** Each port up to 20 has a program of its own. */
+  private static Account account(int port) {
+    return new Account(
+        new CallOrigin(new InetSocketAddress(InetAddresses.forString("127.0.0.1"), port), "", 0),
+        "",
+        port <= 20 ? "app" + port : "pool");
   }
 
   private void call(int port, String method, MessageLite request, int responseBytes) {
@@ -107,7 +110,24 @@ final class TrafficReportsTest {
     assertEquals(prefix, report.getPrefixes(0).getKey().toStringUtf8());
     // More than ten standard deviations of the sample.
     assertEquals(1000, report.getCallers(0).getRequests(), 400);
-    assertEquals(2 * (200 + 1024), accounts.costs().read(accounts.nowNanos()).size());
+    assertEquals(3 * (200 + 1024), accounts.costs().read(accounts.nowNanos()).size());
+  }
+
+  @Test
+  void thePoolThatCausesTheWorkComesBeforeTheCallerThatWaits() {
+    CallMeter victim = new CallMeter(accounts, account(1), "KV/Range");
+    victim.started(RangeRequest.getDefaultInstance());
+    for (int port = 100; port < 200; port++) {
+      CallMeter scan = new CallMeter(accounts, account(port), "KV/Range");
+      scan.started(RangeRequest.getDefaultInstance());
+      scan.worked(TimeUnit.MILLISECONDS.toNanos(50));
+      scan.answered(10);
+    }
+    seconds = 9;
+    victim.answered(60_000);
+    assertEquals(
+        List.of("127.0.0.1:*", "127.0.0.1:1"),
+        report().getCallersList().stream().map(TrafficRow::getAddress).toList());
   }
 
   @Test
@@ -158,7 +178,6 @@ final class TrafficReportsTest {
 
   @Test
   void theBusyWatchIsListedAmongManyQuietOnes() {
-    account(1).openCalls().incrementAndGet();
     accounts.watching().add(new ManyWatches(account(1), 100));
     call(1, "Watch", PutRequest.newBuilder().setKey(copyFromUtf8("k77")).build(), 1000);
     List<TrafficRow> watches = report().getWatchesList();
@@ -169,7 +188,6 @@ final class TrafficReportsTest {
   @Test
   void theCallerWithMostWatchesComesFirst() {
     for (int port = 1; port <= 300; port++) {
-      account(port).openCalls().incrementAndGet();
       accounts.watching().add(new ManyWatches(account(port), port == 77 ? 1008 : 1));
     }
     TrafficReport report = report();

@@ -8,9 +8,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.metastore.api.memory.MemoryPool;
-import io.metastore.app.account.Account;
-import io.metastore.app.account.Accounts;
-import io.metastore.app.account.CallOrigin;
+import io.metastore.core.fair.Flow;
 import org.junit.jupiter.api.Test;
 
 /** Tests of the limit for partly received requests, with direct calls instead of gRPC. */
@@ -20,15 +18,15 @@ final class IncomingRequestsTest {
   private final IncomingRequests requests = new IncomingRequests(MemoryPool.of(3 * LARGE));
   private int refused;
 
-  private static Account newCaller() {
-    return new Accounts().of(new CallOrigin(null, "", 0));
+  private static Flow newCaller() {
+    return new Flow(new Object(), "");
   }
 
   private ServerStreamTracer call() {
     return call(newCaller());
   }
 
-  private ServerStreamTracer call(Account caller) {
+  private ServerStreamTracer call(Flow caller) {
     ServerStreamTracer tracer = requests.newServerStreamTracer("Put", new Metadata());
     Context context = tracer.filterContext(Context.ROOT);
     context.run(() -> IncomingRequests.receivedBy(() -> refused++, caller));
@@ -45,7 +43,7 @@ final class IncomingRequestsTest {
 
   @Test
   void callerThatHoldsMuchIsRefusedBeforeTheOthers() {
-    Account greedy = newCaller();
+    Flow greedy = newCaller();
     ServerStreamTracer first = call(greedy);
     first.inboundWireSize(2 * LARGE);
     assertThrows(
@@ -53,9 +51,9 @@ final class IncomingRequestsTest {
     call(greedy).inboundWireSize(1000);
     call().inboundWireSize(LARGE);
     assertEquals(1, refused);
-    assertEquals(2 * LARGE, greedy.requestBytes().get());
     first.streamClosed(Status.CANCELLED);
-    assertEquals(0, greedy.requestBytes().get());
+    call(greedy).inboundWireSize(2 * LARGE);
+    assertEquals(1, refused);
   }
 
   @Test

@@ -67,7 +67,7 @@ final class ServerStreamMethodTest {
               new CallMetrics(new PrometheusRegistry()).method(getMethodDescriptor()));
       listener =
           new ServerStreamMethod<SnapshotRequest, SnapshotResponse>(
-                  method, (caller, request) -> this::read, response -> isLast(), leaders)
+                  method, (caller, ticket, request) -> this::read, response -> isLast(), leaders)
               .startCall(this, new Metadata());
       listener.onMessage(SnapshotRequest.getDefaultInstance());
       listener.onHalfClose();

@@ -5,21 +5,31 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.grpc.Attributes;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.metastore.api.memory.MemoryPool;
+import io.metastore.app.FakeNode;
 import io.metastore.app.account.Account;
 import io.metastore.app.account.Accounts;
 import io.metastore.app.account.CallOrigin;
+import io.metastore.app.audit.AuditLog;
 import io.metastore.app.grpc.stub.MaintenanceGrpc;
 import io.metastore.app.http.Outlet;
+import io.metastore.app.metrics.CallMetrics;
+import io.metastore.core.fair.SlowReaders;
+import io.metastore.core.message.LeaseLeasesRequest;
+import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.SnapshotResponse;
+import io.metastore.core.message.TxnRequest;
 import io.metastore.core.reply.ReplyReader;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -35,7 +45,6 @@ class UntakenResponsesTest {
       SnapshotResponse.newBuilder().setBlob(ByteString.copyFrom(new byte[BYTES_MAX])).build();
 
   private final Queue<Runnable> later = new ArrayDeque<>();
-  private final Accounts accounts = new Accounts();
   private final EmbeddedChannel channel = new EmbeddedChannel();
   private int callers;
   private final UntakenResponses untaken =
@@ -55,7 +64,7 @@ class UntakenResponsesTest {
     private Runnable whenReady = () -> {};
 
     Stream() {
-      this(accounts.of(new CallOrigin(null, "", ++callers)));
+      this(new Account(new CallOrigin(null, "", 0), "user" + ++callers, ""));
     }
 
     Stream(Account account) {
@@ -144,8 +153,57 @@ class UntakenResponsesTest {
   }
 
   private void passPatience() {
-    for (int i = 0; i < UntakenResponses.IDLE_CHECKS_MAX; i++) {
+    for (int i = 0; i < SlowReaders.IDLE_CHECKS_MAX; i++) {
       passTime();
+    }
+  }
+
+  /** Returns true if a unary call gets the memory for a reply that fills the pool. */
+  private static boolean admits(Deliveries all, Stream call, MessageLite request) {
+    FakeNode node = new FakeNode();
+    var known =
+        new Callers(
+            node.auth(),
+            node.auth(),
+            node.store(),
+            new Accounts(),
+            Currency.ALWAYS,
+            false,
+            AuditLog.OFF);
+    var method =
+        new ServedMethod(
+            "test",
+            known,
+            () -> false,
+            () -> true,
+            ReceiveLimit.of(1, MemoryPool.of(1)),
+            Duration.ZERO,
+            new CallMetrics(new PrometheusRegistry()).method(call.getMethodDescriptor()));
+    Recipient recipient = new Recipient(call, () -> call.account);
+    recipient.requested(request);
+    return all.ofMessage(method, call, recipient).admit(BYTES_MAX);
+  }
+
+  @Test
+  void anExecutedWriteIsNeverRefusedForTheMemoryOfItsReply() {
+    try (Deliveries all = new Deliveries(MemoryPool.of(0), later::add)) {
+      TxnRequest.Builder txn = TxnRequest.newBuilder();
+      assertFalse(admits(all, new Stream(), txn.build()));
+      txn.addSuccessBuilder().setRequestPut(PutRequest.getDefaultInstance());
+      assertTrue(admits(all, new Stream(), txn.build()));
+    }
+  }
+
+  @Test
+  void anUnreadReplyEndsWhenAnotherIsRefused() {
+    try (Deliveries all = new Deliveries(MemoryPool.of(BYTES_MAX), later::add)) {
+      Stream idle = new Stream();
+      assertTrue(admits(all, idle, LeaseLeasesRequest.getDefaultInstance()));
+      assertFalse(admits(all, new Stream(), LeaseLeasesRequest.getDefaultInstance()));
+      passPatience();
+      passTime();
+      assertTrue(idle.disconnected);
+      assertTrue(later.isEmpty());
     }
   }
 
@@ -167,19 +225,13 @@ class UntakenResponsesTest {
   }
 
   @Test
-  void aPauseByTheMemberIsNoStallUntilItHasLastedLong() {
+  void aPauseByTheMemberIsNoStall() {
     Stream unread = new Stream().holding(BYTES_MAX);
     Stream paused = new Stream();
     assertFalse(paused.served.isReady());
 
     assertTrue(isStalled(UntakenResponses.readerOf(unread.served)));
-    ReplyReader reader = UntakenResponses.readerOf(paused.served);
-    assertEquals(paused.account, reader.caller());
-    for (int i = 0; i < UntakenResponses.PAUSED_CHECKS_MAX; i++) {
-      assertFalse(reader.isStalled());
-      channel.runPendingTasks();
-    }
-    assertTrue(reader.isStalled());
+    assertFalse(isStalled(UntakenResponses.readerOf(paused.served)));
   }
 
   @Test
@@ -192,7 +244,7 @@ class UntakenResponsesTest {
     passTime();
     assertTrue(greedy.disconnected);
     assertFalse(modest.disconnected);
-    assertEquals(0, greedy.account.responseBytes().get());
+    assertTrue(new Stream(greedy.account).served.isReady());
   }
 
   @Test
@@ -205,7 +257,7 @@ class UntakenResponsesTest {
       assertFalse(stream.served.isReady());
     }
     greedy.take();
-    waiting.getFirst().disconnect();
+    waiting.stream().filter(stream -> stream.full).findFirst().orElseThrow().disconnect();
     assertEquals(List.of(1, 0, 1), waiting.stream().map(stream -> stream.timesReady).toList());
   }
 

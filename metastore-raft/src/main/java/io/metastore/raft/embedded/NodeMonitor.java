@@ -3,6 +3,7 @@ package io.metastore.raft.embedded;
 import com.google.protobuf.MessageLite;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
+import io.metastore.core.MetadataStore;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchResponse;
@@ -22,8 +23,13 @@ public interface NodeMonitor {
     /** Meter that records nothing. */
     RequestMeter NONE = new RequestMeter() {};
 
-    /** Notes that the request has waited for the member until now. */
-    default void admitted() {}
+    /**
+     * Notes that the request has waited for the member until now. Returns the store that charges
+     * it.
+     */
+    default MetadataStore admitted(MetadataStore store) {
+      return store;
+    }
 
     /** Notes the response, which is null after a failure. To be called once. */
     default void answered(@Nullable MessageLite response) {}

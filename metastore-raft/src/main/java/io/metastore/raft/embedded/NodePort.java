@@ -38,7 +38,7 @@ import io.metastore.protocol.typed.WatchSink;
 import io.metastore.raft.ProgramGate;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,21 +61,13 @@ record NodePort(EmbeddedNode embedded, AdminPort admin) implements StorePort {
       String method,
       MessageLite request,
       Duration timeout,
-      Function<Duration, CompletableFuture<T>> call) {
+      BiFunction<MetadataStore, Duration, CompletableFuture<T>> call) {
     boolean local =
         (request instanceof RangeRequest range && range.getSerializable())
             || (request instanceof TxnRequest txn && Txns.isSerializable(txn));
     NodeMonitor.RequestMeter meter = embedded.monitor().request(method, request);
     return measured(
-        meter,
-        gate()
-            .pass(
-                local,
-                timeout,
-                left -> {
-                  meter.admitted();
-                  return call.apply(left);
-                }));
+        meter, gate().pass(local, timeout, left -> call.apply(meter.admitted(store()), left)));
   }
 
   private static <T extends MessageLite> CompletableFuture<T> measured(
@@ -91,7 +83,7 @@ record NodePort(EmbeddedNode embedded, AdminPort admin) implements StorePort {
 
   @Override
   public CompletableFuture<RangeResponse> range(RangeRequest request, Duration timeout) {
-    return call("Range", request, timeout, left -> store().range(request, left));
+    return call("Range", request, timeout, (store, left) -> store.range(request, left));
   }
 
   @Override
@@ -105,11 +97,11 @@ record NodePort(EmbeddedNode embedded, AdminPort admin) implements StorePort {
         KeyStream keys = begun;
         return keys != null
             ? measured(embedded.monitor().request("RangeStream", request), keys.next())
-            : call("RangeStream", request, timeout, left -> first());
+            : call("RangeStream", request, timeout, (store, left) -> first(store));
       }
 
-      private CompletableFuture<RangeStreamResponse> first() {
-        KeyStream keys = store().rangeStream(request);
+      private CompletableFuture<RangeStreamResponse> first(MetadataStore store) {
+        KeyStream keys = store.rangeStream(request);
         begun = keys;
         return keys.next();
       }
@@ -118,66 +110,67 @@ record NodePort(EmbeddedNode embedded, AdminPort admin) implements StorePort {
 
   @Override
   public CompletableFuture<PutResponse> put(PutRequest request, Duration timeout) {
-    return call("Put", request, timeout, left -> store().put(request, left));
+    return call("Put", request, timeout, (store, left) -> store.put(request, left));
   }
 
   @Override
   public CompletableFuture<DeleteRangeResponse> deleteRange(
       DeleteRangeRequest request, Duration timeout) {
-    return call("DeleteRange", request, timeout, left -> store().deleteRange(request, left));
+    return call("DeleteRange", request, timeout, (store, left) -> store.deleteRange(request, left));
   }
 
   @Override
   public CompletableFuture<TxnResponse> txn(TxnRequest request, Duration timeout) {
-    return call("Txn", request, timeout, left -> store().txn(request, left));
+    return call("Txn", request, timeout, (store, left) -> store.txn(request, left));
   }
 
   @Override
   public CompletableFuture<OriginsResponse> origins(OriginsRequest request, Duration timeout) {
-    return call("Origins", request, timeout, left -> store().origins(request, left));
+    return call("Origins", request, timeout, (store, left) -> store.origins(request, left));
   }
 
   @Override
   public CompletableFuture<RevisionAtResponse> revisionAt(
       RevisionAtRequest request, Duration timeout) {
-    return call("RevisionAt", request, timeout, left -> store().revisionAt(request, left));
+    return call("RevisionAt", request, timeout, (store, left) -> store.revisionAt(request, left));
   }
 
   @Override
   public CompletableFuture<CompactionResponse> compact(
       CompactionRequest request, Duration timeout) {
-    return call("Compact", request, timeout, left -> store().compact(request, left));
+    return call("Compact", request, timeout, (store, left) -> store.compact(request, left));
   }
 
   @Override
   public CompletableFuture<LeaseGrantResponse> leaseGrant(
       LeaseGrantRequest request, Duration timeout) {
-    return call("LeaseGrant", request, timeout, left -> store().leaseGrant(request, left));
+    return call("LeaseGrant", request, timeout, (store, left) -> store.leaseGrant(request, left));
   }
 
   @Override
   public CompletableFuture<LeaseRevokeResponse> leaseRevoke(
       LeaseRevokeRequest request, Duration timeout) {
-    return call("LeaseRevoke", request, timeout, left -> store().leaseRevoke(request, left));
+    return call("LeaseRevoke", request, timeout, (store, left) -> store.leaseRevoke(request, left));
   }
 
   @Override
   public CompletableFuture<LeaseKeepAliveResponse> leaseKeepAlive(
       LeaseKeepAliveRequest request, Duration timeout) {
-    return call("LeaseKeepAlive", request, timeout, left -> store().leaseKeepAlive(request, left));
+    return call(
+        "LeaseKeepAlive", request, timeout, (store, left) -> store.leaseKeepAlive(request, left));
   }
 
   @Override
   public CompletableFuture<LeaseTimeToLiveResponse> leaseTimeToLive(
       LeaseTimeToLiveRequest request, Duration timeout) {
     return call(
-        "LeaseTimeToLive", request, timeout, left -> store().leaseTimeToLive(request, left));
+        "LeaseTimeToLive", request, timeout, (store, left) -> store.leaseTimeToLive(request, left));
   }
 
   @Override
   public CompletableFuture<LeaseLeasesResponse> leaseLeases(
       LeaseLeasesRequest request, Duration timeout) {
-    return call("LeaseLeases", request, timeout, left -> store().leaseLeases(request, left));
+    return call("LeaseLeases", request, timeout, (store, left) -> store.leaseLeases(request, left));
   }
 
   @Override

@@ -3,6 +3,9 @@ package io.metastore.raft.lifecycle;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.consensus.Consensus;
+import io.metastore.core.consensus.Reply;
+import io.metastore.core.fair.Ticket;
+import io.metastore.core.message.Proposal;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.log.ReadBarrier;
@@ -116,11 +119,20 @@ public final class ReplicaLag {
             return ports.readBarrier().timeout();
           }
         };
-    return new Consensus(
-        (proposal, timeout) -> isCutOff() ? refused() : ports.log().propose(proposal, timeout),
-        barrier,
-        ports.statusSource(),
-        ports.clock());
+    var log =
+        new Consensus.Log() {
+          @Override
+          public CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {
+            return propose(proposal, timeout, Ticket.MEMBER);
+          }
+
+          @Override
+          public CompletableFuture<Reply> propose(
+              Proposal proposal, Duration timeout, Ticket ticket) {
+            return isCutOff() ? refused() : ports.log().propose(proposal, timeout, ticket);
+          }
+        };
+    return new Consensus(log, barrier, ports.statusSource(), ports.clock());
   }
 
   private static <T> CompletableFuture<T> refused() {

@@ -1,7 +1,7 @@
 package io.metastore.raft.log;
 
-import io.metastore.core.CallerTurn;
 import io.metastore.core.consensus.Reply;
+import io.metastore.core.fair.Ticket;
 import io.metastore.core.message.Proposal;
 import java.time.Duration;
 import java.util.List;
@@ -18,18 +18,18 @@ import java.util.concurrent.TimeUnit;
  */
 record PendingProposal(
     Proposal proposal,
-    CallerTurn turn,
+    Ticket ticket,
     CompletableFuture<Reply> outcome,
     long proposedNanos,
     long deadlineNanos) {
   /** Longest wait, 146 years. A longer one would overflow for a clock that was read just before. */
   private static final long WAIT_NANOS_MAX = Long.MAX_VALUE / 2;
 
-  /** Creates a proposal that the current thread makes now. */
-  static PendingProposal of(Proposal proposal, Duration timeout, long nowNanos) {
+  /** Creates a proposal that is made now. */
+  static PendingProposal of(Proposal proposal, Duration timeout, Ticket ticket, long nowNanos) {
     long wait = Math.min(TimeUnit.NANOSECONDS.convert(timeout), WAIT_NANOS_MAX);
     return new PendingProposal(
-        proposal, CallerTurn.current(), new CompletableFuture<>(), nowNanos, nowNanos + wait);
+        proposal, ticket, new CompletableFuture<>(), nowNanos, nowNanos + wait);
   }
 
   /**
@@ -43,7 +43,7 @@ record PendingProposal(
 
   /** Returns another command for the same caller. */
   PendingProposal with(Proposal other) {
-    return new PendingProposal(other, turn, outcome, proposedNanos, deadlineNanos);
+    return new PendingProposal(other, ticket, outcome, proposedNanos, deadlineNanos);
   }
 
   boolean isExpired(long nowNanos) {

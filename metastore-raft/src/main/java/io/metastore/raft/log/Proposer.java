@@ -10,6 +10,8 @@ import io.metastore.core.consensus.Backlog;
 import io.metastore.core.consensus.Consensus;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.consensus.Reply;
+import io.metastore.core.fair.Flow;
+import io.metastore.core.fair.Ticket;
 import io.metastore.core.lease.DecisionReview;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.task.ScopeTimer;
@@ -51,8 +53,8 @@ public final class Proposer implements Consensus.Log, LocalProposals {
   /** Time that a close waits for a quorum. A transfer of the leadership takes less. */
   private static final Duration NO_QUORUM_MAX = Duration.ofMillis(300);
 
-  /** Checkpoints of leases have turns of their own, because a renewal may wait for one. */
-  private static final Object CHECKPOINTS = new Object();
+  /** Checkpoints of leases are a caller of their own, because a renewal may wait for one. */
+  private static final Flow CHECKPOINTS = new Flow("checkpoints", "");
 
   /**
    * Proposals of one log entry.
@@ -121,9 +123,14 @@ public final class Proposer implements Consensus.Log, LocalProposals {
 
   @Override
   public CompletableFuture<Reply> propose(Proposal proposal, Duration timeout) {
-    PendingProposal pending = PendingProposal.of(proposal, timeout, System.nanoTime());
-    Object owner = proposal.hasLeaseCheckpoint() ? CHECKPOINTS : pending.turn().caller();
-    switch (queue.offer(pending, owner, pending.isForLeases())) {
+    return propose(proposal, timeout, Ticket.MEMBER);
+  }
+
+  @Override
+  public CompletableFuture<Reply> propose(Proposal proposal, Duration timeout, Ticket ticket) {
+    PendingProposal pending = PendingProposal.of(proposal, timeout, ticket, System.nanoTime());
+    Flow flow = proposal.hasLeaseCheckpoint() ? CHECKPOINTS : ticket.flow();
+    switch (queue.offer(pending, flow, pending.isForLeases())) {
       case ACCEPTED -> {
         if (proposed.availablePermits() == 0) {
           proposed.release();
@@ -163,6 +170,14 @@ public final class Proposer implements Consensus.Log, LocalProposals {
   }
 
   private void submit(Batch batch) {
+    long now = System.nanoTime();
+    for (PendingProposal pending : batch.proposals()) {
+      pending.ticket().waited(now - pending.proposedNanos());
+      // A program that revokes its lease as it exits need not wait for the answer.
+      if (pending.ticket().hasLeft() && !pending.isForLeases()) {
+        pending.outcome().completeExceptionally(MetastoreException.of(ErrorCode.CANCELED));
+      }
+    }
     stage.leases().submit(batch.proposals(), log, () -> submitReviewed(batch));
   }
 
@@ -180,7 +195,6 @@ public final class Proposer implements Consensus.Log, LocalProposals {
       giveUp(header, batch, ErrorCode.STOPPED);
       return;
     }
-    batch.proposals().forEach(pending -> pending.turn().granted().run());
     metrics.proposed(proposals.size());
     trySubmit(header, batch, EntryCodec.encode(header, proposals));
   }

@@ -5,14 +5,19 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.core.consensus.Consensus;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.task.Burst;
-import io.metastore.core.task.Failures;
 import io.metastore.core.task.ScopeTimer;
+import io.metastore.core.task.TaskScope;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,22 +28,19 @@ import org.jspecify.annotations.Nullable;
  * reads that arrive during a round share the next one. The only voter of a cluster needs rounds
  * too, because a learner may apply a write, and acknowledge it, before the voter.
  *
- * <p>There is no task for that, because each hand-over between threads costs more than a read. The
- * first caller begins a round, at the end of its {@link Burst}, and the thread with its outcome
- * begins the next one.
+ * <p>The first caller begins a round, at the end of its {@link Burst}. Unless the answer is there
+ * at once, a task then runs {@link #serve} until no caller waits.
  *
  * <p>If there is no leader, or it changes, the round asks the next one. A caller fails with {@code
  * request timed out} when its own timeout has passed, and a round ends with its last caller. (In
  * etcd it also fails with {@code leader changed}. But clients that repeat a call once may have done
  * so already, because the lost leader was their server.)
  *
- * <p>Thread-safe; nothing blocks.
+ * <p>Thread-safe; no public method blocks.
  */
 public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
+  /** Interval at which a round looks for callers whose time is over, and asks again. */
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(20);
-
-  /** Interval at which a round without an outcome looks for callers whose time is over. */
-  private static final Duration SWEEP_INTERVAL = Duration.ofMillis(50);
 
   /** Time that a close gives to running rounds. A round with a leader takes much less. */
   private static final Duration CLOSING_MAX = Duration.ofMillis(500);
@@ -56,12 +58,8 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
     }
   }
 
-  /**
-   * Callers that share a read index.
-   *
-   * @param outcome fails with a {@link MetastoreException}
-   */
-  private record Round(List<Caller> callers, long startedNanos, CompletableFuture<Void> outcome) {}
+  /** Callers that share a read index. */
+  private record Round(List<Caller> callers, long startedNanos, CompletableFuture<Void> index) {}
 
   private final RaftLog log;
   private final ScopeTimer timer;
@@ -69,13 +67,13 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
   private final Duration timeout;
   private final Duration closingMax;
   private final NodeMetrics metrics;
-  private final Runnable rounds = this::runRounds;
+  private final Runnable rounds = this::begin;
 
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, like the fields below: callers that came after the start of the last round.
   private List<Caller> waiting = new ArrayList<>();
-  private @Nullable Round running;
-  private boolean closed;
+  private List<Caller> running = List.of();
+  private volatile boolean closed; // written under the lock
 
   /**
    * Creates a barrier.
@@ -135,147 +133,110 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
     return caller.passed();
   }
 
-  /** Runs rounds until one must wait for its outcome, or no caller waits. */
-  private void runRounds() {
-    for (Round round = next(); round != null; round = next()) {
-      Round begun = round;
-      ask(begun);
-      boolean later = !begun.outcome().isDone();
-      CompletableFuture<Void> unused =
-          begun
-              .outcome()
-              .whenComplete(
-                  (passed, failure) -> {
-                    end();
-                    if (later) {
-                      // Before the callers go on with their reads.
-                      runRounds();
-                    }
-                    answer(begun, failure);
-                  });
-      if (later) {
-        sweepLater(begun);
-        return;
-      }
+  private void begin() {
+    Round round = next(/* afterRound= */ false);
+    if (round != null && round.index().state() == Future.State.SUCCESS) {
+      Round passed = round; // an only voter needs no answer of another member
+      round = next(/* afterRound= */ true);
+      pass(passed);
+    }
+    Round first = round;
+    if (first != null) {
+      timer.execute(() -> serve(first));
     }
   }
 
-  /** Returns a round for the waiting callers; null if there are none, or another round runs. */
-  private @Nullable Round next() {
+  /** Runs rounds until no caller waits. Blocks. */
+  private void serve(Round first) {
+    for (Round round = first; round != null; ) {
+      ErrorCode failure = awaitIndex(round);
+      Round next = next(/* afterRound= */ true); // before the callers go on with their reads
+      if (failure == null) {
+        pass(round);
+      } else {
+        metrics.readBarrierFailed();
+        round.callers().forEach(caller -> caller.fail(failure));
+      }
+      round = next;
+    }
+  }
+
+  /** Begins a round for the waiting callers; null if there are none, or another round runs. */
+  private @Nullable Round next(boolean afterRound) {
+    List<Caller> callers;
     lock.lock();
     try {
-      if (running != null || waiting.isEmpty()) {
+      if (!afterRound && !running.isEmpty()) {
         return null;
       }
-      running = new Round(waiting, System.nanoTime(), new CompletableFuture<>());
+      callers = waiting;
+      running = callers;
       waiting = new ArrayList<>();
-      return running;
     } finally {
       lock.unlock();
     }
+    return callers.isEmpty() ? null : new Round(callers, System.nanoTime(), ask());
   }
 
-  private void end() {
-    lock.lock();
+  private CompletableFuture<Void> ask() {
+    return CompletableFuture.completedFuture(null).thenCompose(now -> log.readIndex());
+  }
+
+  /** Waits until the read index is applied here. Returns null then, or else the error. */
+  private @Nullable ErrorCode awaitIndex(Round round) {
+    CompletableFuture<Void> index = round.index();
     try {
-      running = null;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /** Asks for the read index, again if there is no leader, as long as the round has no outcome. */
-  private void ask(Round round) {
-    if (round.outcome().isDone()) {
-      return;
-    }
-    CompletableFuture<Void> unused =
-        CompletableFuture.completedFuture(null)
-            .thenCompose(now -> log.readIndex())
-            .whenComplete(
-                (passed, failure) -> {
-                  if (failure == null) {
-                    round.outcome().complete(null);
-                  } else if (!(Failures.cause(failure) instanceof RaftLog.RetryableException)) {
-                    round.outcome().completeExceptionally(failure(ErrorCode.TIMEOUT));
-                  } else if (isClosed()) {
-                    round.outcome().completeExceptionally(failure(ErrorCode.STOPPED));
-                  } else {
-                    askLater(round);
-                  }
-                });
-  }
-
-  private void askLater(Round round) {
-    later(round, RETRY_INTERVAL, () -> ask(round));
-  }
-
-  /** One timer for each round, because one for each caller would cost more than its read. */
-  private void sweepLater(Round round) {
-    later(round, SWEEP_INTERVAL, () -> sweep(round));
-  }
-
-  /** Runs a step of a round after a delay, unless the round has an outcome by then. */
-  private void later(Round round, Duration delay, Runnable step) {
-    CompletableFuture<Void> pause = timer.delay(delay);
-    var unusedEnd = round.outcome().whenComplete((passed, failure) -> pause.complete(null));
-    var unused =
-        pause.whenComplete(
-            (paused, stopped) -> {
-              if (stopped != null) {
-                round.outcome().completeExceptionally(stopped);
-              } else if (!round.outcome().isDone()) {
-                step.run();
-              }
-            });
-  }
-
-  /** Fails the callers whose time is over, also those that wait for the next round. */
-  private void sweep(Round round) {
-    long now = System.nanoTime();
-    List<Caller> late = new ArrayList<>();
-    lock.lock();
-    try {
-      waiting.stream().filter(caller -> caller.isLate(now)).forEach(late::add);
-      waiting.removeIf(caller -> caller.isLate(now));
-    } finally {
-      lock.unlock();
-    }
-    if (round.callers().stream().allMatch(caller -> caller.isLate(now))) {
-      round.outcome().completeExceptionally(failure(ErrorCode.TIMEOUT));
-    } else {
-      round.callers().stream().filter(caller -> caller.isLate(now)).forEach(late::add);
-      sweepLater(round);
-    }
-    late.forEach(caller -> caller.fail(ErrorCode.TIMEOUT));
-  }
-
-  private void answer(Round round, @Nullable Throwable failure) {
-    if (failure == null) {
-      metrics.readBarrierPassed(round.callers().size(), System.nanoTime() - round.startedNanos());
-      List<Caller> callers = round.callers();
-      for (int from = 0; from < callers.size(); from += BURST_READS_MAX) {
-        var part = callers.subList(from, Math.min(callers.size(), from + BURST_READS_MAX));
-        Burst.run(() -> part.forEach(caller -> caller.passed().complete(null)));
+      while (!round.callers().stream().allMatch(caller -> caller.passed().isDone())) {
+        try {
+          index.get(RETRY_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+          return null;
+        } catch (TimeoutException e) {
+          failLate();
+        } catch (ExecutionException e) {
+          if (closed || !(e.getCause() instanceof RaftLog.RetryableException)) {
+            return closed ? ErrorCode.STOPPED : ErrorCode.TIMEOUT;
+          }
+          TaskScope.pause(RETRY_INTERVAL.toNanos());
+          failLate();
+          index = ask();
+        }
       }
-      return;
+      return ErrorCode.TIMEOUT;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return ErrorCode.STOPPED;
     }
-    metrics.readBarrierFailed();
-    Throwable reason = failure instanceof MetastoreException ? failure : failure(ErrorCode.TIMEOUT);
-    round.callers().forEach(caller -> caller.passed().completeExceptionally(reason));
+  }
+
+  private void pass(Round round) {
+    List<Caller> callers = round.callers();
+    metrics.readBarrierPassed(callers.size(), System.nanoTime() - round.startedNanos());
+    for (int from = 0; from < callers.size(); from += BURST_READS_MAX) {
+      var part = callers.subList(from, Math.min(callers.size(), from + BURST_READS_MAX));
+      Burst.run(() -> part.forEach(caller -> caller.passed().complete(null)));
+    }
+  }
+
+  private void failLate() {
+    long now = System.nanoTime();
+    fail(caller -> caller.isLate(now) && !caller.passed().isDone(), ErrorCode.TIMEOUT);
+  }
+
+  /** Fails callers of the running round, and of the next one. */
+  private void fail(Predicate<Caller> chosen, ErrorCode code) {
+    List<Caller> failed;
+    lock.lock();
+    try {
+      failed = Stream.concat(running.stream(), waiting.stream()).filter(chosen).toList();
+      waiting.removeIf(chosen);
+    } finally {
+      lock.unlock();
+    }
+    failed.forEach(caller -> caller.fail(code));
   }
 
   private static MetastoreException failure(ErrorCode code) {
     return MetastoreException.of(code);
-  }
-
-  private boolean isClosed() {
-    lock.lock();
-    try {
-      return closed;
-    } finally {
-      lock.unlock();
-    }
   }
 
   /** Accepts no more callers. The waiting ones get their answers, or fail after a moment. */
@@ -287,7 +248,7 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
         return;
       }
       closed = true;
-      if (running == null && waiting.isEmpty()) {
+      if (running.isEmpty() && waiting.isEmpty()) {
         return;
       }
     } finally {
@@ -299,19 +260,6 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
 
   /** Fails all callers that wait now. */
   public void failAll(ErrorCode code) {
-    List<Caller> left;
-    Round last;
-    lock.lock();
-    try {
-      left = waiting;
-      waiting = new ArrayList<>();
-      last = running;
-    } finally {
-      lock.unlock();
-    }
-    if (last != null) {
-      last.outcome().completeExceptionally(failure(code));
-    }
-    left.forEach(caller -> caller.fail(code));
+    fail(caller -> true, code);
   }
 }

@@ -1,7 +1,16 @@
 package io.metastore.raft.log;
 
 import io.metastore.core.consensus.Backlog;
+import io.metastore.core.fair.FairQueue;
+import io.metastore.core.fair.FairQueue.Queued;
+import io.metastore.core.fair.Flow;
+import io.metastore.core.fair.Holdings;
+import io.metastore.core.fair.Ticket;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Condition;
@@ -30,6 +39,17 @@ public final class StageQueue<T> {
   /** More batches in flight add little to the rate, and each delays the other callers. */
   private static final int OVERLAPPING_MAX = 2;
 
+  /** Bytes of a short batch for one sender, unless its one element is larger. */
+  static final long SHORT_BYTES = 128 << 10;
+
+  /** A connection with no more waiting bytes needs a short wait rather than a high rate. */
+  private static final long LIGHT_BYTES_MAX = 16 << 10;
+
+  /** Number of short batches after a light connection has waited beside another one. */
+  static final int SHORT_BATCHES = 64;
+
+  private record Element<T>(T value, Flow flow, long bytes) {}
+
   /** Result of {@link #offer}. */
   public enum Offer {
     /** The element is in the queue. */
@@ -43,7 +63,7 @@ public final class StageQueue<T> {
   /**
    * Elements that pass the stage together.
    *
-   * @param elements each owner's oldest first; the list is the stage's own
+   * @param elements each flow's oldest first; the list is the stage's own
    * @param answered completed by the stage when the batch has its answer or is given up, which
    *     makes room in the window
    */
@@ -56,9 +76,10 @@ public final class StageQueue<T> {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition ending = lock.newCondition();
   // Guarded by lock, like the fields below.
-  private final FairQueue<T> waiting;
+  private final FairQueue<Element<T>> waiting = new FairQueue<>();
   private final Window window = new Window();
   private int pauses;
+  private int shortBatches;
   // These three are read without the lock.
   private volatile boolean ready;
   private volatile boolean full;
@@ -76,7 +97,6 @@ public final class StageQueue<T> {
   public StageQueue(int capacity, ToLongFunction<T> size, long capacityBytes, Runnable changed) {
     this.capacity = capacity;
     this.size = size;
-    this.waiting = new FairQueue<>(size);
     this.capacityBytes = capacityBytes;
     this.changed = changed;
   }
@@ -98,28 +118,50 @@ public final class StageQueue<T> {
 
   /** Adds an element if there is room. */
   public Offer offer(T element) {
-    return offer(element, this, false);
+    return offer(element, Ticket.MEMBER.flow(), false);
   }
 
   /**
    * Adds an element.
    *
-   * @param owner takes turns with the other owners
    * @param always true to add it even if there is no room
    */
-  Offer offer(T element, Object owner, boolean always) {
+  Offer offer(T element, Flow flow, boolean always) {
     long bytes = size.applyAsLong(element);
     return change(
         () -> {
           if (closed) {
             return Offer.CLOSED;
           }
-          if (!always && !waiting.hasRoom(owner, bytes, capacity, capacityBytes)) {
+          if (!always && !hasRoom(flow, bytes)) {
             return Offer.FULL;
           }
-          waiting.add(owner, element);
+          Queued own = waiting.queued(flow.caller(), flow.connection());
+          if (own.count() < waiting.queued().count() && own.cost() + bytes <= LIGHT_BYTES_MAX) {
+            shortBatches = SHORT_BATCHES;
+          }
+          waiting.add(flow, new Element<>(element, flow, bytes), bytes);
           return Offer.ACCEPTED;
         });
+  }
+
+  /** One connection may fill the capacity. The room that it leaves to others comes on top. */
+  private boolean hasRoom(Flow flow, long bytes) {
+    return waiting.isEmpty()
+        || (fits(flow, Queued::count, 1, capacity)
+            && fits(flow, Queued::cost, bytes, capacityBytes));
+  }
+
+  private boolean fits(Flow flow, ToLongFunction<Queued> measure, long more, long limit) {
+    long excess = measure.applyAsLong(waiting.queued()) + more - limit;
+    if (excess <= 0) {
+      return true;
+    }
+    long ofCaller = measure.applyAsLong(waiting.queued(flow.caller())) + more;
+    long ofConnection =
+        measure.applyAsLong(waiting.queued(flow.caller(), flow.connection())) + more;
+    return (double) excess + Holdings.spared(ofCaller, ofConnection)
+        <= Holdings.spared(limit, limit);
   }
 
   /** Takes the oldest element, for a loop that is done with each element before the next. */
@@ -133,13 +175,29 @@ public final class StageQueue<T> {
   }
 
   private T next() {
-    return waiting.take(1, BYTES_MAX).getFirst();
+    var first = Objects.requireNonNull(waiting.peek());
+    waiting.take(first);
+    return first.item().value();
   }
 
   private Batch<T> nextBatch() {
-    long before = waiting.bytes();
-    List<T> elements = waiting.take(COUNT_MAX, BYTES_MAX);
-    Window.Slot slot = window.add(before - waiting.bytes());
+    List<T> elements = new ArrayList<>();
+    Map<Object, Long> senders = new HashMap<>();
+    long bytes = 0;
+    while (!waiting.isEmpty() && elements.size() < COUNT_MAX) {
+      Element<T> next = Objects.requireNonNull(waiting.peek()).item();
+      // Small writes count by connection: short batches of them would lower the rate of a pool.
+      Object sender = next.bytes() > LIGHT_BYTES_MAX ? next.flow().caller() : next.flow();
+      long own = shortBatches > 0 ? senders.merge(sender, next.bytes(), Long::sum) : 0;
+      if (own > Math.max(SHORT_BYTES, next.bytes())
+          || (!elements.isEmpty() && bytes + next.bytes() > BYTES_MAX)) {
+        break;
+      }
+      elements.add(next());
+      bytes += next.bytes();
+    }
+    shortBatches = Math.max(0, shortBatches - 1);
+    Window.Slot slot = window.add(bytes);
     Batch<T> batch = new Batch<>(elements, new CompletableFuture<>());
     var unused = batch.answered().thenRun(() -> update(slot::answered));
     return batch;
@@ -169,8 +227,8 @@ public final class StageQueue<T> {
       ready = !waiting.isEmpty() && pauses == 0 && window.isOpen();
       full =
           ready
-              && !waiting.isShared()
-              && waiting.bytes() >= BYTES_MAX
+              && shortBatches == 0
+              && waiting.queued().cost() >= BYTES_MAX
               && window.size() < OVERLAPPING_MAX;
       reported = ready || closed;
       if (closed) {
@@ -189,7 +247,7 @@ public final class StageQueue<T> {
   List<T> waiting() {
     lock.lock();
     try {
-      return waiting.elements();
+      return waiting.items().stream().map(Element::value).toList();
     } finally {
       lock.unlock();
     }
@@ -199,7 +257,7 @@ public final class StageQueue<T> {
   Backlog backlog(String name) {
     lock.lock();
     try {
-      return new Backlog(name, waiting.bytes(), capacityBytes);
+      return new Backlog(name, waiting.queued().cost(), capacityBytes);
     } finally {
       lock.unlock();
     }
@@ -215,7 +273,11 @@ public final class StageQueue<T> {
     return change(
         () -> {
           closed = true;
-          return waiting.drain();
+          List<T> rest = new ArrayList<>();
+          while (!waiting.isEmpty()) {
+            rest.add(next());
+          }
+          return rest;
         });
   }
 

@@ -2,6 +2,7 @@ package io.metastore.raft.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.metastore.core.fair.Ticket;
 import io.metastore.core.message.LeaseCheckpointRequest;
 import io.metastore.core.message.LeaseGrantRequest;
 import io.metastore.core.message.Proposal;
@@ -26,7 +27,7 @@ final class LeaseOrderTest {
   private final List<PendingProposal> batch = new ArrayList<>(List.of(grant, checkpoint));
 
   private static PendingProposal pending(Proposal.Builder proposal) {
-    return PendingProposal.of(proposal.build(), Nodes.TIMEOUT, 0);
+    return PendingProposal.of(proposal.build(), Nodes.TIMEOUT, Ticket.MEMBER, 0);
   }
 
   private String retry() {

@@ -3,6 +3,7 @@ package io.metastore.raft.log;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.core.fair.Ticket;
 import io.metastore.core.message.Proposal;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -10,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class PendingProposalTest {
   private static PendingProposal pending(Duration timeout, long nowNanos) {
-    return PendingProposal.of(Proposal.getDefaultInstance(), timeout, nowNanos);
+    return PendingProposal.of(Proposal.getDefaultInstance(), timeout, Ticket.MEMBER, nowNanos);
   }
 
   @ParameterizedTest

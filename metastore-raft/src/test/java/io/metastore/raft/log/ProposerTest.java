@@ -10,10 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
-import io.metastore.core.CallerTurn;
 import io.metastore.core.apply.EntryCodec;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.consensus.Reply;
+import io.metastore.core.fair.Flow;
 import io.metastore.core.message.LeaseCheckpointRequest;
 import io.metastore.core.message.LeaseRevokeRequest;
 import io.metastore.core.message.Proposal;
@@ -243,14 +243,19 @@ final class ProposerTest {
       unheard.add(proposer.propose(proposal("flood"), LONG));
     }
     AtomicInteger granted = new AtomicInteger();
-    CallerTurn turn = new CallerTurn("quiet", granted::incrementAndGet);
-    unheard.add(turn.start(() -> proposer.propose(proposal("quiet"), LONG)));
+    Flow quiet = new Flow("quiet", "");
+    unheard.add(
+        proposer.propose(
+            proposal("quiet"), LONG, new RecordingTicket(quiet, false, granted::incrementAndGet)));
+    var left = proposer.propose(proposal("left"), LONG, new RecordingTicket(quiet, true, () -> {}));
     var checkpoint = LeaseCheckpointRequest.getDefaultInstance();
     unheard.add(
         proposer.propose(Proposal.newBuilder().setLeaseCheckpoint(checkpoint).build(), LONG));
     assertEquals(0, granted.get());
     FakeRaftLog.start(proposer, scope);
-    assertEquals(List.of("flood", "quiet", "", "flood"), keys(log.submitted()).subList(0, 4));
+    assertEquals(
+        List.of("", "flood", "quiet", "flood", "flood"), keys(log.submitted()).subList(0, 5));
+    assertTrue(left.isCompletedExceptionally());
     assertEquals(1, granted.get());
     proposer.close();
   }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -139,7 +140,7 @@ final class RequestBurstTest {
   void readsShareOneRoundAndTheirRepliesLeaveInParts() throws Exception {
     ReadBarrier barrier = new ReadBarrier(log, TestTimer.SHARED, 100, LONG, new NodeMetrics() {});
     AtomicInteger reads = new AtomicInteger();
-    List<Integer> readsAtWakeup = new ArrayList<>();
+    List<Integer> readsAtWakeup = new CopyOnWriteArrayList<>();
     Runnable wakeup = () -> readsAtWakeup.add(reads.get());
     Runnable read =
         () -> {
@@ -153,6 +154,7 @@ final class RequestBurstTest {
           }
         });
     log.round().complete(null);
+    TestThreads.await("three parts have left", () -> readsAtWakeup.size() == 3);
     assertEquals(List.of(32, 64, 70), readsAtWakeup);
     assertTrue(outcomes.stream().allMatch(CompletableFuture::isDone));
     assertEquals(0, log.roundsLeft());

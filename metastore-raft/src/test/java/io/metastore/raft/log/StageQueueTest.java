@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.core.fair.Ticket;
 import io.metastore.raft.log.StageQueue.Offer;
 import io.metastore.testkit.storage.TestThreads;
 import java.util.ArrayList;
@@ -67,7 +68,7 @@ final class StageQueueTest {
     assertEquals(Offer.FULL, queue.offer(4));
     assertEquals(Optional.of(1), queue.poll());
     offer(5);
-    assertEquals(Offer.ACCEPTED, queue.offer(6, queue, true));
+    assertEquals(Offer.ACCEPTED, queue.offer(6, Ticket.MEMBER.flow(), true));
     assertEquals(List.of(2, 3, 5, 6), take());
   }
 

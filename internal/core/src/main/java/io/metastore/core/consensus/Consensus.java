@@ -1,5 +1,6 @@
 package io.metastore.core.consensus;
 
+import io.metastore.core.fair.Ticket;
 import io.metastore.core.message.Proposal;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -34,6 +35,11 @@ public record Consensus(
      *     unknown
      */
     CompletableFuture<Reply> propose(Proposal proposal, Duration timeout);
+
+    /** Appends a command of a caller. Fails with {@code CANCELED} if that caller leaves in time. */
+    default CompletableFuture<Reply> propose(Proposal proposal, Duration timeout, Ticket ticket) {
+      return propose(proposal, timeout);
+    }
   }
 
   /** Port for linearizable reads. */

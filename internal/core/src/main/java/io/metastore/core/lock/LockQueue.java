@@ -58,15 +58,9 @@ record LockQueue(MetadataStore store, ScopeTimer timer, Duration timeout, ByteSt
    *     lease
    * @param value value of the key when the place was taken, or found
    * @param header header of the response to the transaction that took the place
-   * @param first true if no other contender was before this one
    */
   record Place(
-      ByteString key,
-      long revision,
-      long lease,
-      ByteString value,
-      ResponseHeader header,
-      boolean first) {}
+      ByteString key, long revision, long lease, ByteString value, ResponseHeader header) {}
 
   /**
    * Turn of a contender.
@@ -95,7 +89,7 @@ record LockQueue(MetadataStore store, ScopeTimer timer, Duration timeout, ByteSt
             .thenCompose(entering)
             .thenCompose(
                 place ->
-                    awaitTurn(place, lost, result)
+                    awaitOlder(place, /* justEntered= */ true, lost, result)
                         .whenComplete(
                             (turn, failure) -> {
                               if (turn == null || !result.complete(response.apply(turn))) {
@@ -124,21 +118,22 @@ record LockQueue(MetadataStore store, ScopeTimer timer, Duration timeout, ByteSt
   CompletableFuture<Place> enter(long lease, ByteString value) {
     // As in Go, a negative id is written with a minus sign.
     ByteString key = name.concat(SLASH).concat(ByteString.copyFromUtf8(Long.toString(lease, 16)));
-    RequestOp oldest = RequestOp.newBuilder().setRequestRange(oldest()).build();
+    // A search for the oldest contender would hold up the apply thread. This branch never runs, but
+    // it refuses a caller who may not read the queue.
+    RequestOp.Builder mayRead = RequestOp.newBuilder();
+    mayRead.getRequestTxnBuilder().addFailureBuilder().setRequestRange(oldest());
     TxnRequest request =
         TxnRequest.newBuilder()
             .addCompare(isCreatedAt(key, 0))
             .addSuccess(put(key, value, lease))
-            .addSuccess(oldest)
             .addFailure(
                 RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key)))
-            .addFailure(oldest)
+            .addFailure(mayRead)
             .build();
     return store
         .txn(request, timeout)
         .thenApply(
             response -> {
-              KeyValue first = response.getResponses(1).getResponseRange().getKvs(0);
               long revision = response.getHeader().getRevision();
               ByteString found = value;
               if (!response.getSucceeded()) {
@@ -146,8 +141,8 @@ record LockQueue(MetadataStore store, ScopeTimer timer, Duration timeout, ByteSt
                 revision = own.getCreateRevision();
                 found = own.getValue();
               }
-              boolean isFirst = first.getCreateRevision() >= revision;
-              return new Place(key, revision, lease, found, response.getHeader(), isFirst);
+
+              return new Place(key, revision, lease, found, response.getHeader());
             });
   }
 
@@ -164,19 +159,19 @@ record LockQueue(MetadataStore store, ScopeTimer timer, Duration timeout, ByteSt
         .setLimit(1);
   }
 
-  private CompletableFuture<Turn> awaitTurn(
-      Place place, ErrorCode lost, CompletableFuture<?> result) {
-    return place.first()
-        ? CompletableFuture.completedFuture(new Turn(place, place.header()))
-        : awaitOlder(place, lost, result);
-  }
-
   /** Waits until no older place is left. Each look shows this place and the next older one. */
   private CompletableFuture<Turn> awaitOlder(
-      Place place, ErrorCode lost, CompletableFuture<?> result) {
-    RangeRequest own = RangeRequest.newBuilder().setKey(place.key()).setKeysOnly(true).build();
+      Place place, boolean justEntered, ErrorCode lost, CompletableFuture<?> result) {
+    // This member has just applied the entry, so the first look needs no read index.
+    RangeRequest own =
+        RangeRequest.newBuilder()
+            .setSerializable(justEntered)
+            .setKey(place.key())
+            .setKeysOnly(true)
+            .build();
     RangeRequest older =
         contenders()
+            .setSerializable(justEntered)
             .setSortOrder(RangeRequest.SortOrder.DESCEND)
             .setMaxCreateRevision(place.revision() - 1)
             .setKeysOnly(true)
@@ -201,7 +196,8 @@ record LockQueue(MetadataStore store, ScopeTimer timer, Duration timeout, ByteSt
                           before.getKvs(0).getKey(),
                           seen.getHeader().getRevision(),
                           result)
-                      .thenCompose(deleted -> awaitOlder(place, lost, result));
+                      .thenCompose(
+                          deleted -> awaitOlder(place, /* justEntered= */ false, lost, result));
             });
   }
 

@@ -8,7 +8,6 @@ import io.metastore.core.message.RangeRequest;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.range.RangeHalves;
 import io.metastore.core.mvcc.range.RangeScan;
-import io.metastore.core.task.ThreadPool;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -147,14 +146,16 @@ final class DeferredList {
   private void measureBoth(ListPart first, ListPart second, boolean keep) {
     AtomicBoolean taken = new AtomicBoolean();
     CompletableFuture<ListPart> beside =
-        ThreadPool.supply(
-            () -> {
-              if (!taken.getAndSet(true)) {
-                second.measure(keep);
-              }
-              return second;
-            },
-            replies.threads());
+        replies
+            .threads()
+            .run(
+                claim::flow,
+                () -> {
+                  if (!taken.getAndSet(true)) {
+                    second.measure(keep);
+                  }
+                  return second;
+                });
     try {
       first.measure(keep);
     } finally {

@@ -1,52 +1,43 @@
 package io.metastore.core.reply;
 
-import io.metastore.api.error.ErrorCode;
-import io.metastore.api.error.MetastoreException;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryPool;
 import io.metastore.api.memory.MemoryShare;
 import io.metastore.api.memory.Reservation;
+import io.metastore.core.fair.FairPool;
+import io.metastore.core.fair.Flow;
+import io.metastore.core.fair.Places;
+import io.metastore.core.fair.SlowReaders;
+import io.metastore.core.fair.Ticket;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Memory, threads and time limits of a member's replies with records.
  *
  * <p>There are two kinds of memory. Records that stay in memory take theirs without waiting; if
- * there is none, they are read later. A reply with records to be read later waits for a turn, which
- * stands for the buffers of its transfer. Callers get turns in rotation, and a caller that has some
- * leaves room for the others.
+ * there is none, they are read later. A reply with records to be read later waits for a place,
+ * which stands for the buffers of its transfer.
  *
  * <p>Thread-safe; no method blocks.
  */
 public final class LargeReplies implements AutoCloseable {
   /** Interval at which the owner calls {@link #tick}. */
-  public static final Duration TICK = Duration.ofSeconds(1);
+  public static final Duration TICK = SlowReaders.CHECK_INTERVAL;
 
   /** Size of the largest reply. A gRPC message and its prefix must be shorter than 2 GiB. */
   static final int REPLY_BYTES_MAX = Integer.MAX_VALUE - (64 << 10);
 
-  /** Time for a reader to take another byte. */
-  static final int IDLE_TICKS_MAX = 30;
-
-  /** The same time while another reply waits for the reader's turn. */
-  static final int NEEDED_IDLE_TICKS_MAX = 5;
-
   /** Time for a whole reply, whose view keeps old data on the disk. */
   static final int TICKS_MAX = 15 * 60;
 
-  /** A sort that has a turn may take this many times the memory of a sort that has none. */
+  /** A sort that has a place may take this many times the memory of a sort that has none. */
   static final int SORT_FACTOR = 4;
 
   /** Purpose of memory for records. Each leaves a part of the memory to the purposes before it. */
@@ -66,14 +57,14 @@ public final class LargeReplies implements AutoCloseable {
    * Memory and sizes of the replies.
    *
    * @param records memory of all records that stay in memory
-   * @param turns memory of all turns
+   * @param places memory of all places
    * @param messages memory of the replies that are built as one message
-   * @param sortBytesMax memory of one sort that has a turn
+   * @param sortBytesMax memory of one sort that has a place
    * @param replyBytesMax size of the largest reply
    */
   public record Limits(
       MemoryPool records,
-      MemoryPool turns,
+      MemoryPool places,
       MemoryPool messages,
       long sortBytesMax,
       int replyBytesMax) {
@@ -88,34 +79,38 @@ public final class LargeReplies implements AutoCloseable {
     }
   }
 
-  private static final CompletableFuture<Void> NO_WAIT = CompletableFuture.completedFuture(null);
-
-  private final Executor threads;
+  private final FairPool threads;
+  private final Executor tasks;
   private final Limits limits;
-  private final ReentrantLock lock = new ReentrantLock();
-  // Guarded by lock, like the fields below.
-  private final CallerQueue<Claim> waiting = new CallerQueue<>(claim -> claim.caller);
-  private final Map<Object, Long> turnBytesOfCallers = new HashMap<>();
-  // Claims that have a turn, or whose replies are with their readers.
-  private final Set<Claim> holding = new HashSet<>();
-  // Claims that have got their turns before an earlier one.
-  private final Set<Claim> passers = new HashSet<>();
-  // Written under the lock.
-  private volatile boolean closed;
+  private final Places places;
+  private final SlowReaders slowReaders = new SlowReaders();
+  // Claims that have asked for a place, or whose replies are with their readers.
+  private final Set<Claim> open = ConcurrentHashMap.newKeySet();
+  // True if a reply has found no memory for its first records since the last tick.
+  private final AtomicBoolean recordsLacked = new AtomicBoolean();
+  private volatile boolean closed; // never reset
+
+  /** Creates limits whose replies are measured in one go, and read by the threads that ask. */
+  public LargeReplies(Executor tasks, Limits limits) {
+    this(Runnable::run, tasks, limits);
+  }
 
   /**
    * Creates the limits.
    *
    * @param threads reads the pieces of large replies; native calls may block its threads
+   * @param tasks gives each reply that has a place a thread of its own
    */
-  public LargeReplies(Executor threads, Limits limits) {
-    this.threads = threads;
+  public LargeReplies(Executor threads, Executor tasks, Limits limits) {
+    this.threads = new FairPool(threads);
+    this.tasks = tasks;
+    this.places = new Places(limits.places(), ReplyCollector.PLACE_BYTES);
     this.limits = limits;
   }
 
   /** Returns the collector for a new reply. The caller must close it, or its response. */
-  public ReplyCollector collector(ReplyReader reader) {
-    return new ReplyCollector(this, reader);
+  public ReplyCollector collector(Ticket ticket, ReplyReader reader) {
+    return new ReplyCollector(this, ticket, reader);
   }
 
   /** Returns the memory for a reply that is built as one message. The caller must close it. */
@@ -136,141 +131,52 @@ public final class LargeReplies implements AutoCloseable {
     return closed;
   }
 
-  Executor threads() {
+  Executor tasks() {
+    return tasks;
+  }
+
+  FairPool threads() {
     return threads;
   }
 
   /** Returns true while a reply is read from a held view. */
   public boolean holdsViews() {
-    return limits.turns().bytes() > 0;
+    return limits.places().bytes() > 0;
   }
 
   /** Drops the replies whose readers have had their time, and closes the cursors of the others. */
   public void tick() {
-    giveTurns(); // other pools may have freed memory
-    List<Claim> reading;
-    List<Claim> late = new ArrayList<>();
-    lock.lock();
-    try {
-      holding.forEach(Claim::tick);
-      reading = holding.stream().filter(Claim::hasTurn).toList();
-      holding.stream().filter(Claim::isLate).forEach(late::add);
-      long needed = waiting.all().size() - late.stream().filter(Claim::hasTurn).count();
-      holding.stream()
-          .filter(claim -> claim.hasTurn() && !claim.isLate())
-          .filter(claim -> claim.idleTicks >= NEEDED_IDLE_TICKS_MAX)
-          .sorted(
-              Comparator.comparingLong(Claim::callerBytes)
-                  .thenComparingInt(claim -> claim.idleTicks)
-                  .reversed())
-          .limit(Math.max(0, needed))
-          .forEach(late::add);
-    } finally {
-      lock.unlock();
-    }
-    late.forEach(claim -> claim.drop.run());
-    reading.forEach(claim -> claim.pause.run());
+    boolean placesLack = places.grant(); // other pools may have freed memory
+    slowReaders.check(recordsLacked.getAndSet(false) || placesLack);
+    open.forEach(Claim::tick);
   }
 
   /** Drops all replies, and later ones. Their views are closed when their running reads end. */
   @Override
   public void close() {
-    List<Claim> all = new ArrayList<>();
-    lock.lock();
-    try {
-      closed = true;
-      all.addAll(waiting.all());
-      all.addAll(holding);
-    } finally {
-      lock.unlock();
-    }
-    all.forEach(claim -> claim.turn.completeExceptionally(stopped()));
-    all.forEach(claim -> claim.drop.run());
-  }
-
-  private static MetastoreException stopped() {
-    return MetastoreException.of(ErrorCode.STOPPED);
-  }
-
-  /** Gives turns to the first waiting replies. */
-  private void giveTurns() {
-    List<Claim> given = new ArrayList<>();
-    lock.lock();
-    try {
-      for (Claim next = takeNextTurn(); next != null; next = takeNextTurn()) {
-        waiting.remove(next);
-        next.given = next.wanted;
-        turnBytesOfCallers.merge(next.caller, next.given, Long::sum);
-        holding.add(next);
-        given.add(next);
-      }
-    } finally {
-      lock.unlock();
-    }
-    given.forEach(claim -> claim.turn.complete(null));
-  }
-
-  /**
-   * Takes the memory of a turn, and returns its reply; null if there is none. Smaller replies pass
-   * while the first one waits for earlier replies, but together they leave it the room it needs.
-   */
-  private @Nullable Claim takeNextTurn() {
-    Claim first = waiting.peek(Claim::leavesRoom);
-    if (first == null || takeTurn(first.wanted)) {
-      return first;
-    }
-    long passed = passers.stream().mapToLong(claim -> claim.given).sum();
-    MemoryPool turns = limits.turns();
-    long spare = turns.capacity() - Math.max(passed + first.wanted, turns.bytes());
-    if (spare < ReplyCollector.TURN_BYTES || turns.hasRoom(first.wanted - passed)) {
-      return null;
-    }
-    Claim smaller = waiting.peek(claim -> claim.wanted <= spare && claim.leavesRoom());
-    if (smaller == null || !takeTurn(smaller.wanted)) {
-      return null;
-    }
-    passers.add(smaller);
-    return smaller;
-  }
-
-  /** One reply always has room, so no reply waits for the holders of other pools. */
-  private boolean takeTurn(long bytes) {
-    if (holdsViews()) {
-      return limits.turns().tryAdd(bytes);
-    }
-    limits.turns().add(bytes);
-    return true;
+    closed = true;
+    places.stop();
+    open.forEach(Claim::drop);
   }
 
   /** Memory and time of one reply. One thread at a time calls it, except where a method says so. */
-  final class Claim {
+  final class Claim implements SlowReaders.Unread {
+    private final Flow flow;
     private final ReplyReader reader;
-    private final Runnable drop;
-    private final Runnable pause;
-    // Written under the lock.
-    private volatile CompletableFuture<Void> turn = NO_WAIT;
-    private long reserved;
+    private final ReplyCollector reply;
+    private final AtomicLong reserved = new AtomicLong();
     private boolean registered;
+    // The tick reads the next three fields, and owns the last.
+    private volatile Places.@Nullable Place place;
     // False while the member works on the reply.
     private volatile boolean withReader;
     private volatile boolean progressed;
-    // Guarded by lock, like the fields below.
-    private Object caller = this;
-    private long wanted;
-    private long given;
-    private int idleTicks;
     private int ticks;
 
-    /**
-     * Creates a claim to nothing.
-     *
-     * @param drop ends the reply; called on any thread
-     * @param pause closes the cursors of the reply; called on any thread
-     */
-    Claim(ReplyReader reader, Runnable drop, Runnable pause) {
+    Claim(Flow flow, ReplyReader reader, ReplyCollector reply) {
+      this.flow = flow;
       this.reader = reader;
-      this.pause = pause;
-      this.drop = drop;
+      this.reply = reply;
     }
 
     /** Takes memory for records. Returns false if there is none for this purpose. */
@@ -278,75 +184,51 @@ public final class LargeReplies implements AutoCloseable {
       MemoryPool records = limits.records();
       if (records.bytes() + bytes > records.capacity() / 4 * use.quarters
           || !records.tryAdd(bytes)) {
+        if (use != Use.PART_OF_LARGE_REPLY) {
+          recordsLacked.set(true);
+        }
         return false;
       }
-      reserved += bytes;
+      reserved.addAndGet(bytes);
       return true;
     }
 
     void release(long bytes) {
       if (bytes != 0) {
         limits.records().add(-bytes);
-        reserved -= bytes;
+        reserved.addAndGet(-bytes);
       }
     }
 
-    /**
-     * Waits for a turn, instead of the one that the claim may have. The future fails if the claim
-     * or the member is closed first.
-     */
-    CompletableFuture<Void> awaitTurn(long bytes) {
+    /** Waits for a place, instead of the one that the claim may have. Fails at a close. */
+    CompletableFuture<Void> awaitPlace(long bytes) {
+      register();
+      leavePlace();
+      Places.Place wanted = places.request(flow, bytes);
+      place = wanted;
+      if (closed) {
+        drop();
+      }
+      return wanted.granted();
+    }
+
+    private void leavePlace() {
+      if (place != null) {
+        place.close();
+      }
+    }
+
+    private void register() {
       registered = true;
-      lock.lock();
-      try {
-        if (closed) {
-          return CompletableFuture.failedFuture(stopped());
-        }
-        wanted = bytes;
-        turn = new CompletableFuture<>();
-        boolean wasFirst = holding.remove(this) && !passers.contains(this);
-        returnTurn();
-        if (wasFirst) {
-          waiting.addFirst(this);
-        } else {
-          caller = Objects.requireNonNullElse(reader.caller(), this);
-          waiting.add(this);
-        }
-      } finally {
-        lock.unlock();
-      }
-      giveTurns();
-      return turn;
-    }
-
-    private void returnTurn() {
-      limits.turns().add(-given);
-      turnBytesOfCallers.computeIfPresent(caller, (same, all) -> all == given ? null : all - given);
-      given = 0;
-      passers.remove(this);
-    }
-
-    private long callerBytes() {
-      return turnBytesOfCallers.getOrDefault(caller, 0L);
-    }
-
-    /** A further turn must leave free a quarter of what its caller has, and at least one turn. */
-    private boolean leavesRoom() {
-      long spared = Math.max(ReplyCollector.TURN_BYTES, callerBytes() / 4);
-      return callerBytes() == 0 || limits.turns().hasRoom(wanted + spared);
+      open.add(this);
+      slowReaders.add(this);
     }
 
     /** Starts the reader's time, if the reply holds memory. */
     void handOver() {
       withReader(true);
-      if (reserved > 0 && !registered) {
-        registered = true;
-        lock.lock();
-        try {
-          holding.add(this);
-        } finally {
-          lock.unlock();
-        }
+      if (reserved.get() > 0) {
+        register();
       }
     }
 
@@ -357,41 +239,44 @@ public final class LargeReplies implements AutoCloseable {
     }
 
     private void tick() {
-      idleTicks = withReader && !progressed && reader.isStalled() ? idleTicks + 1 : 0;
-      progressed = false;
-      if (withReader) {
-        ticks++;
+      if (withReader && ++ticks > TICKS_MAX) {
+        drop();
+      } else {
+        reply.pause();
       }
     }
 
-    private boolean isLate() {
-      return idleTicks >= IDLE_TICKS_MAX || ticks > TICKS_MAX;
+    @Override
+    public Flow flow() {
+      return flow;
     }
 
-    private boolean hasTurn() {
-      return given > 0;
+    @Override
+    public long heldBytes() {
+      return reserved.get() + (place == null ? 0 : place.heldBytes());
+    }
+
+    @Override
+    public boolean isStalled() {
+      boolean idle = withReader && !progressed;
+      progressed = false;
+      return idle && reader.isStalled();
+    }
+
+    @Override
+    public void drop() {
+      reply.drop();
     }
 
     /** Gives everything back. Closing twice is harmless. */
     void close() {
-      release(reserved);
-      if (!registered) {
-        return;
+      release(reserved.get());
+      if (registered) {
+        registered = false;
+        open.remove(this);
+        slowReaders.remove(this);
+        leavePlace();
       }
-      registered = false;
-      boolean waited;
-      lock.lock();
-      try {
-        waited = waiting.remove(this);
-        holding.remove(this);
-        returnTurn();
-      } finally {
-        lock.unlock();
-      }
-      if (waited) {
-        turn.completeExceptionally(MetastoreException.of(ErrorCode.CANCELED));
-      }
-      giveTurns();
     }
   }
 }

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * read once, in the order of the outline, by one thread at a time.
  *
  * <p>It holds memory and a view of the store until it is closed, which any thread may do. The
- * member {@linkplain #onDrop drops} it if its reader takes nothing for 30 s, or for 5 s while other
- * replies wait, or keeps it waiting for 15 minutes in all.
+ * member {@linkplain #onDrop drops} it if its reader stalls while others lack memory, or keeps it
+ * waiting for 15 minutes in all.
  */
 public final class OpenResponse<R extends Message> implements AutoCloseable {
   /** Receiver of records. */
@@ -79,11 +79,6 @@ public final class OpenResponse<R extends Message> implements AutoCloseable {
 
   long size(ReplyLimit limit) {
     return limit.size(encodedBytes(), lists.stream().mapToLong(DeferredList::records).sum());
-  }
-
-  /** Returns the approximate memory of the records and of their transfer. */
-  public long heldBytes() {
-    return countedBytes + (isWhole() ? 0 : ReplyCollector.TURN_BYTES);
   }
 
   /** Returns the size of the part of the outline whose memory the store does not limit. */

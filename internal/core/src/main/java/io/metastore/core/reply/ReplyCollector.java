@@ -3,6 +3,7 @@ package io.metastore.core.reply;
 import com.google.protobuf.Message;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.core.fair.Ticket;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeRequest.SortOrder;
@@ -20,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,14 +41,16 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
   private static final int SMALL_BYTES_MAX = 64 << 10;
 
   /** Memory of a transfer: two buffers of gRPC, and a piece with a large record. */
-  static final int TURN_BYTES = 4 << 20;
+  static final int PLACE_BYTES = 4 << 20;
 
   /** Number of copies of a record while it is read, encoded and sent. */
   private static final int RECORD_COPIES = 3;
 
   private final LargeReplies replies;
+  private final Ticket ticket;
   private final CompletableFuture<Void> dropped = new CompletableFuture<>();
   private volatile boolean closed;
+  private volatile boolean charging; // set before the first range
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, like the fields below.
   private final LargeReplies.Claim claim;
@@ -62,9 +64,15 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
   // The list that was read last.
   private @Nullable DeferredList reading;
 
-  ReplyCollector(LargeReplies replies, ReplyReader reader) {
+  ReplyCollector(LargeReplies replies, Ticket ticket, ReplyReader reader) {
     this.replies = replies;
-    this.claim = replies.new Claim(reader, this::drop, this::pause);
+    this.ticket = ticket;
+    this.claim = replies.new Claim(ticket.flow(), reader, this);
+  }
+
+  /** Charges the time of the ranges to the caller. The apply thread measures no work itself. */
+  public void chargeCollection() {
+    charging = true;
   }
 
   @Override
@@ -81,6 +89,7 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
     RangeResponse.Builder response =
         RangeResponse.newBuilder()
             .setHeader(ResponseHeader.newBuilder().setRevision(state.revisionToRead()));
+    long began = charging ? System.nanoTime() : 0;
     lock.lock();
     try {
       // No exception: the command must go on, whether or not its caller has left.
@@ -92,6 +101,9 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
       }
       return response;
     } finally {
+      if (charging) {
+        ticket.worked(System.nanoTime() - began);
+      }
       unlock();
     }
   }
@@ -175,7 +187,7 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
   }
 
   /**
-   * Ends the collection. If there are deferred lists, waits for a turn and measures them.
+   * Ends the collection. If there are deferred lists, waits for a place and measures them.
    *
    * @param outline the response with the ranges that this collector has returned
    * @return the response, which owns this collector. Fails with {@code REPLY_TOO_LARGE} as soon as
@@ -187,51 +199,43 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
     if (whileOpen(lists::isEmpty)) {
       return CompletableFuture.completedFuture(whileOpen(() -> handOver(outline, limit)));
     }
-    CompletableFuture<OpenResponse<R>> result = new CompletableFuture<>();
-    awaitTurn(outline, limit, result);
-    return result;
+    long expected = whileOpen(this::placeBytes);
+    return awaitPlace(expected)
+        .thenRunAsync(() -> measure(limit), replies.tasks())
+        .thenCompose(measured -> enlargePlace(expected))
+        .thenApply(placed -> whileOpen(() -> handOver(outline, limit)));
   }
 
-  private long turnBytes() {
-    return Math.max(TURN_BYTES, (long) RECORD_COPIES * largestRecordBytes)
+  private long placeBytes() {
+    return Math.max(PLACE_BYTES, (long) RECORD_COPIES * largestRecordBytes)
         + (sorted ? replies.sortBytesMax() : 0);
   }
 
-  private <R extends Message> void awaitTurn(
-      R outline, ReplyLimit limit, CompletableFuture<OpenResponse<R>> result) {
-    long bytes = whileOpen(this::turnBytes);
-    continueAfter(
-        whileOpen(() -> claim.awaitTurn(bytes)),
-        result,
-        given -> measure(outline, limit, bytes, result));
+  private CompletableFuture<?> awaitPlace(long bytes) {
+    long began = System.nanoTime();
+    // The wait fails only if this collector is closed, and whileOpen then gives the reason.
+    return whileOpen(() -> claim.awaitPlace(bytes))
+        .handle(
+            (granted, failure) -> {
+              ticket.waited(System.nanoTime() - began);
+              return whileOpen(() -> bytes);
+            });
   }
 
-  /** Measures one piece in each task, so that the replies with a turn share the threads. */
-  private <R extends Message> void measure(
-      R outline, ReplyLimit limit, long turnBytes, CompletableFuture<OpenResponse<R>> result) {
-    continueAfter(
-        onThread(() -> measurePiece(limit)),
-        result,
-        done -> {
-          if (!done) {
-            measure(outline, limit, turnBytes, result);
-          } else if (whileOpen(this::turnBytes) > turnBytes + TURN_BYTES) {
-            awaitTurn(outline, limit, result); // a later record is much larger than the first ones
-          } else {
-            result.complete(whileOpen(() -> handOver(outline, limit)));
-          }
-        });
+  /**
+   * Blocks the reply's own thread. Each piece is a job, so all replies share the reading threads.
+   */
+  private void measure(ReplyLimit limit) {
+    boolean done = false;
+    while (!done) {
+      done = onThread(() -> measurePiece(limit)).join();
+    }
   }
 
-  private static <T> void continueAfter(
-      CompletableFuture<T> step, CompletableFuture<?> result, Consumer<T> next) {
-    var unused =
-        step.thenAccept(next)
-            .exceptionally(
-                failure -> {
-                  result.completeExceptionally(failure);
-                  return null;
-                });
+  /** Waits again if a later record is much larger than the first ones. */
+  private CompletableFuture<?> enlargePlace(long bytes) {
+    long needed = whileOpen(this::placeBytes);
+    return needed > bytes + PLACE_BYTES ? awaitPlace(needed) : CompletableFuture.allOf();
   }
 
   /** Returns true if all lists are measured. */
@@ -273,15 +277,16 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
           reading = list;
           return list.next();
         };
-    return ThreadPool.supply(
-            () -> whileOpen(read), list.needsStore() ? replies.threads() : Runnable::run)
+    return (list.needsStore()
+            ? onThread(read)
+            : ThreadPool.supply(() -> whileOpen(read), Runnable::run))
         .whenComplete((piece, failure) -> claim.withReader(true));
   }
 
   /**
    * Closes the cursors, unless they are in use. A cursor keeps files that the engine has replaced.
    */
-  private void pause() {
+  void pause() {
     if (lock.tryLock()) {
       try {
         if (reading != null) {
@@ -294,7 +299,7 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
   }
 
   private <T> CompletableFuture<T> onThread(Supplier<T> work) {
-    return ThreadPool.supply(() -> whileOpen(work), replies.threads());
+    return replies.threads().run(ticket, () -> whileOpen(work));
   }
 
   private <T> T whileOpen(Supplier<T> work) {
@@ -324,7 +329,7 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
     return dropped;
   }
 
-  private void drop() {
+  void drop() {
     close();
     dropped.complete(null);
   }

@@ -3,8 +3,8 @@
  *
  * <p>A {@code ReplyCollector} puts the first records of a reply into its message. For the rest it
  * holds the view, and leaves a placeholder in the message, which is then called an outline. The
- * reply waits for its turn in {@code LargeReplies}, and is read twice: once for its size, which
- * gRPC sends first, and once in pieces, as fast as the client receives them.
+ * reply waits for a place in {@code LargeReplies}, and is read twice: once for its size, which gRPC
+ * sends first, and once in pieces, as fast as the client receives them.
  *
  * <pre>
  *   range a..z    outline   kvs: a b c ⟨0⟩   count: 26

@@ -101,6 +101,11 @@ final class LockRig implements AutoCloseable {
                 new ReplicatedStore.Settings(2, 1 << 20, 128, "3.6.0")));
   }
 
+  /** Returns the reply to the last proposal. Call it on the thread that has proposed. */
+  Reply lastReply() {
+    return consensus.replies.getFirst();
+  }
+
   /** Makes the next proposal fail with a code. */
   void failProposal(ErrorCode code) {
     consensus.proposalFailures.add(code);

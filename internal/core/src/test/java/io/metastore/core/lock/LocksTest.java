@@ -9,9 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.core.TestTimer;
+import io.metastore.core.consensus.Reply;
 import io.metastore.core.message.LeaseTimeToLiveRequest;
 import io.metastore.core.message.LockRequest;
 import io.metastore.core.message.LockResponse;
+import io.metastore.core.message.ResponseOp;
+import io.metastore.core.message.TxnResponse;
 import io.metastore.core.message.UnlockRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -66,6 +69,14 @@ final class LocksTest {
     unlock("a/2");
     done(third);
     rig.awaitWatches(0);
+  }
+
+  @Test
+  void theApplyThreadReadsNoOtherContender() throws Exception {
+    done(lock(1));
+    assertFalse(lock(2).isDone());
+    var applied = (TxnResponse.Builder) ((Reply.Done) rig.lastReply()).response();
+    assertTrue(applied.getResponsesList().stream().allMatch(ResponseOp::hasResponsePut));
   }
 
   @Test

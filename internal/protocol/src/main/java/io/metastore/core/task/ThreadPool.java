@@ -52,10 +52,19 @@ public final class ThreadPool extends ThreadPoolExecutor {
     try {
       return CompletableFuture.supplyAsync(work, executor);
     } catch (RejectedExecutionException e) {
-      return CompletableFuture.failedFuture(
-          MetastoreException.of(
-              e instanceof Full ? ErrorCode.REQUEST_TOO_MANY_REQUESTS : ErrorCode.STOPPED));
+      return CompletableFuture.failedFuture(refusal(e));
     }
+  }
+
+  /** Returns the error for a request whose work an executor has rejected. */
+  public static MetastoreException refusal(RejectedExecutionException e) {
+    return MetastoreException.of(
+        e instanceof Full ? ErrorCode.REQUEST_TOO_MANY_REQUESTS : ErrorCode.STOPPED);
+  }
+
+  /** Returns true if a further task would have to wait. */
+  public boolean isBusy() {
+    return !getQueue().isEmpty() || getActiveCount() >= getCorePoolSize();
   }
 
   /** Rejection of a task for which the queue has no room. */

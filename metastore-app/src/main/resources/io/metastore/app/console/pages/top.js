@@ -89,7 +89,7 @@ function Traffic({ by }) {
     `)}
     <div class="muted">
       All clients in the last 10 to 20 seconds: ${short(total.requests)} requests/s, ${size(total.bytes)}/s.${' '}
-      Figures are estimates. “ms/s” adds up the durations of a second’s requests.
+      Figures are estimates. “ms/s” is the work that the requests cause, without their waits.
     </div>
     <${Tabs} tabs=${tabs} />
     <${Busiest} title="Callers" columns=${['Caller', 'Mostly', ...COSTS]} rows=${sorted(callers)} cells=${caller} />

@@ -3,13 +3,13 @@ package io.metastore.core;
 import java.util.function.Supplier;
 
 /**
- * Claim of a request to a turn in the queue of proposals, where callers take turns (ADR 84).
+ * A value for the current thread, which the member does not read.
  *
- * @param caller compared by {@code equals}; decides nothing but the order
- * @param granted called when the proposal leaves the queue; must not block
+ * @deprecated the front ends pass the caller to the store as an argument
  */
+@Deprecated(since = "0.5.0")
 public record CallerTurn(Object caller, Runnable granted) {
-  /** Turn of all other work: that of the member, and of a program that embeds it. */
+
   private static final CallerTurn MEMBER = new CallerTurn(new Object(), () -> {});
 
   private static final ThreadLocal<CallerTurn> CURRENT = ThreadLocal.withInitial(() -> MEMBER);
@@ -19,7 +19,7 @@ public record CallerTurn(Object caller, Runnable granted) {
     return CURRENT.get();
   }
 
-  /** Starts a request with this turn. Steps that follow on other threads count as the member's. */
+  /** Starts a request with this turn. */
   public <T> T start(Supplier<T> request) {
     CallerTurn outer = CURRENT.get();
     CURRENT.set(this);

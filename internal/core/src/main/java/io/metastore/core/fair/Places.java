@@ -1,0 +1,133 @@
+package io.metastore.core.fair;
+
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.error.MetastoreException;
+import io.metastore.api.memory.MemoryPool;
+import io.metastore.core.fair.FairQueue.Waiter;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Memory behind a {@link FairQueue}. A call waits for its place without a thread, and keeps it
+ * until its work is done. Each caller leaves room, as {@link Holdings} says. Thread-safe.
+ */
+public final class Places {
+  /** Memory that one call has, or waits for. */
+  public final class Place implements AutoCloseable {
+    private final Flow flow;
+    private final long bytes;
+    private final CompletableFuture<Void> granted = new CompletableFuture<>();
+    private final Waiter<Place> waiter;
+    private volatile long heldBytes; // written under the lock
+
+    private Place(Flow flow, long bytes) {
+      this.flow = flow;
+      this.bytes = bytes;
+      this.waiter = queue.add(flow, this, bytes);
+    }
+
+    /** Completes when the call has the place. Fails if the place is closed first. */
+    public CompletableFuture<Void> granted() {
+      return granted;
+    }
+
+    /** Returns the size of the place while the call has it, and otherwise 0. */
+    public long heldBytes() {
+      return heldBytes;
+    }
+
+    /** Any size fits into an empty pool, so no call waits for the holders of other pools. */
+    private boolean fits() {
+      long spared = Math.ceilDiv(holdings.spared(flow), bytesMin) * bytesMin;
+      return pool.bytes() == 0 || pool.hasRoom(bytes + spared);
+    }
+
+    private void hold(long size) {
+      queue.take(waiter);
+      pool.add(size - heldBytes);
+      holdings.add(flow, size - heldBytes);
+      heldBytes = size;
+    }
+
+    /** Frees the place, or ends the wait for it. Closing twice is harmless. */
+    @Override
+    public void close() {
+      lock.lock();
+      try {
+        hold(0);
+      } finally {
+        lock.unlock();
+      }
+      if (!granted.isDone()) {
+        granted.completeExceptionally(MetastoreException.of(ErrorCode.CANCELED));
+      }
+      grant();
+    }
+  }
+
+  private final MemoryPool pool;
+  private final long bytesMin;
+  private final ReentrantLock lock = new ReentrantLock();
+  // Guarded by lock, like the fields below.
+  private final FairQueue<Place> queue = new FairQueue<>();
+  private final Holdings holdings = new Holdings();
+  private @Nullable Place early;
+  private volatile boolean stopped; // never reset
+
+  /** Creates places of at least a size, in a pool that nothing else uses. */
+  public Places(MemoryPool pool, long bytesMin) {
+    this.pool = pool;
+    this.bytesMin = bytesMin;
+  }
+
+  /** Begins to wait for a place, which the caller must close. */
+  public Place request(Flow flow, long bytes) {
+    Place place;
+    lock.lock();
+    try {
+      place = new Place(flow, bytes);
+    } finally {
+      lock.unlock();
+    }
+    grant();
+    return place;
+  }
+
+  /** Grants the places that fit now. Returns true if a call still waits. */
+  public boolean grant() {
+    while (true) {
+      Waiter<Place> next;
+      lock.lock();
+      try {
+        next = stopped ? null : next();
+        if (next == null) {
+          return !queue.isEmpty();
+        }
+        next.item().hold(next.item().bytes);
+      } finally {
+        lock.unlock();
+      }
+      next.item().granted.complete(null);
+    }
+  }
+
+  /** Grants no more places. */
+  public void stop() {
+    stopped = true;
+  }
+
+  /** While the first call does not fit, the others go one at a time, so neither side starves. */
+  private @Nullable Waiter<Place> next() {
+    Waiter<Place> first = queue.peek(one -> holdings.ofConnection(one.flow) == 0 || one.fits());
+    if (first == null || first.item().fits()) {
+      return first;
+    }
+    if ((early != null && early.heldBytes > 0) || !pool.hasRoom(bytesMin)) {
+      return null;
+    }
+    Waiter<Place> other = queue.peek(Place::fits);
+    early = other == null ? null : other.item();
+    return other;
+  }
+}

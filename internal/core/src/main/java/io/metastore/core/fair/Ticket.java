@@ -1,0 +1,28 @@
+package io.metastore.core.fair;
+
+/** One call, as the queues of a member see it. Thread-safe; no method blocks. */
+@FunctionalInterface
+public interface Ticket {
+  /** Ticket of the member's own work. */
+  Ticket MEMBER = of("member", "");
+
+  /** Returns a ticket that records nothing, and whose caller never leaves. */
+  static Ticket of(Object caller, Object connection) {
+    Flow flow = new Flow(caller, connection);
+    return () -> flow;
+  }
+
+  /** Returns whose call this is. */
+  Flow flow();
+
+  /** Returns true if nobody waits for the answer, so that work which has not begun is dropped. */
+  default boolean hasLeft() {
+    return false;
+  }
+
+  /** Records time that the call has spent in a queue. */
+  default void waited(long nanos) {}
+
+  /** Records time that a thread has spent on the call. */
+  default void worked(long nanos) {}
+}

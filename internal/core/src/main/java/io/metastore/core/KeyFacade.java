@@ -10,9 +10,7 @@ import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
-import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.reply.OpenResponse;
-import io.metastore.core.reply.ReplyReader;
 import io.metastore.core.reply.WriteCheck;
 import io.metastore.core.txn.Txns;
 import java.time.Duration;
@@ -24,35 +22,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Thread-safe; no method blocks.
  */
-final class KeyFacade {
-  private final ReadPath reads;
-  private final WritePath writes;
-  private final ListPath lists;
-  private final LargeReplies replies;
-  private final ReplicatedStore.Settings settings;
-
-  KeyFacade(
-      ReadPath reads, WritePath writes, LargeReplies replies, ReplicatedStore.Settings settings) {
-    this(reads, writes, replies, settings, ReplyReader.LOCAL);
-  }
-
-  private KeyFacade(
-      ReadPath reads,
-      WritePath writes,
-      LargeReplies replies,
-      ReplicatedStore.Settings settings,
-      ReplyReader reader) {
-    this.reads = reads;
-    this.writes = writes;
-    this.lists = new ListPath(reads, writes, replies, settings, reader);
-    this.replies = replies;
-    this.settings = settings;
-  }
-
-  /** Returns the requests whose replies go to a reader. */
-  KeyFacade to(ReplyReader reader) {
-    return new KeyFacade(reads, writes, replies, settings, reader);
-  }
+record KeyFacade(
+    ReadPath reads, WritePath writes, ListPath lists, ReplicatedStore.Settings settings) {
 
   CompletableFuture<OpenResponse<RangeResponse>> range(
       RangeRequest request, Duration timeout, ListPath.Form form) {

@@ -40,32 +40,18 @@ import java.util.function.Function;
  *
  * <p>Thread-safe; no method blocks. Cancelling a future frees everything that its reply holds.
  */
-final class ListPath {
+record ListPath(
+    ReadPath reads,
+    WritePath writes,
+    LargeReplies replies,
+    ReplicatedStore.Settings settings,
+    ReplyReader reader) {
   /** Size of a reply for which its write gets another second, to delete or to compare the keys. */
   private static final long BYTES_PER_SECOND = 16L << 20;
 
   /** Errors after which clients send a request again. */
   private static final Set<ErrorCode> REPEATABLE =
       Set.of(ErrorCode.STOPPED, ErrorCode.REQUEST_TOO_MANY_REQUESTS);
-
-  private final ReadPath reads;
-  private final WritePath writes;
-  private final LargeReplies replies;
-  private final ReplicatedStore.Settings settings;
-  private final ReplyReader reader;
-
-  ListPath(
-      ReadPath reads,
-      WritePath writes,
-      LargeReplies replies,
-      ReplicatedStore.Settings settings,
-      ReplyReader reader) {
-    this.reads = reads;
-    this.writes = writes;
-    this.replies = replies;
-    this.settings = settings;
-    this.reader = reader;
-  }
 
   /** Form in which the caller takes a reply. */
   enum Form {

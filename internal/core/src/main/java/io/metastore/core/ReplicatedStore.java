@@ -82,7 +82,6 @@ public final class ReplicatedStore implements MetadataStore {
   private final ScanThreads scans;
   private final LargeReplies replies;
   private final BooleanSupplier stalled;
-  private final KeyFacade keys;
   private final LeaseFacade leases;
 
   /**
@@ -122,13 +121,13 @@ public final class ReplicatedStore implements MetadataStore {
     this.parts = parts;
     this.identity = caller.identity();
     this.writes =
-        new WritePath(parts.consensus(), parts.maintenance().quota(), parts.settings(), caller);
+        new WritePath(
+            parts.consensus(), parts.maintenance().quota(), parts.settings(), caller, null);
     this.reads =
         new ReadPath(
             parts.views(), parts.consensus(), scans, caller, parts.settings().replyBytesMax());
     this.replies = replies;
     this.stalled = stalled;
-    this.keys = new KeyFacade(reads, writes, replies, parts.settings());
     this.leases =
         new LeaseFacade(
             parts.consensus(),
@@ -217,6 +216,11 @@ public final class ReplicatedStore implements MetadataStore {
         parts, replies, stalled, scans, new Caller(identity, ticket, parts.views()));
   }
 
+  private KeyFacade keys(ReplyReader reader) {
+    var lists = new ListPath(reads, writes, replies, parts.settings(), reader);
+    return new KeyFacade(reads, writes, lists, parts.settings());
+  }
+
   /** Returns the path into the log, for the façades beside this one. */
   WritePath writes() {
     return writes;
@@ -224,47 +228,53 @@ public final class ReplicatedStore implements MetadataStore {
 
   @Override
   public CompletableFuture<RangeResponse> range(RangeRequest request, Duration timeout) {
-    return keys.range(request, timeout, ListPath.Form.WHOLE).thenCompose(ListPath::whole);
+    return keys(ReplyReader.LOCAL)
+        .range(request, timeout, ListPath.Form.WHOLE)
+        .thenCompose(ListPath::whole);
   }
 
   @Override
   public CompletableFuture<OpenResponse<RangeResponse>> openRange(
       RangeRequest request, Duration timeout, ReplyReader reader) {
-    return keys.to(reader).range(request, timeout, ListPath.Form.PIECES);
+    return keys(reader).range(request, timeout, ListPath.Form.PIECES);
   }
 
   @Override
   public CompletableFuture<OpenResponse<DeleteRangeResponse>> openDeleteRange(
       DeleteRangeRequest request, Duration timeout, ReplyReader reader) {
-    return keys.to(reader).deleteRange(request, timeout, ListPath.Form.PIECES);
+    return keys(reader).deleteRange(request, timeout, ListPath.Form.PIECES);
   }
 
   @Override
   public CompletableFuture<OpenResponse<TxnResponse>> openTxn(
       TxnRequest request, Duration timeout, ReplyReader reader) {
-    return keys.to(reader).txn(request, timeout, ListPath.Form.PIECES);
+    return keys(reader).txn(request, timeout, ListPath.Form.PIECES);
   }
 
   @Override
   public CompletableFuture<PutResponse> put(PutRequest request, Duration timeout) {
-    return keys.put(request, timeout).thenCompose(ListPath::whole);
+    return keys(ReplyReader.LOCAL).put(request, timeout).thenCompose(ListPath::whole);
   }
 
   @Override
   public CompletableFuture<OpenResponse<PutResponse>> openPut(
       PutRequest request, Duration timeout, ReplyReader reader) {
-    return keys.to(reader).put(request, timeout);
+    return keys(reader).put(request, timeout);
   }
 
   @Override
   public CompletableFuture<DeleteRangeResponse> deleteRange(
       DeleteRangeRequest request, Duration timeout) {
-    return keys.deleteRange(request, timeout, ListPath.Form.WHOLE).thenCompose(ListPath::whole);
+    return keys(ReplyReader.LOCAL)
+        .deleteRange(request, timeout, ListPath.Form.WHOLE)
+        .thenCompose(ListPath::whole);
   }
 
   @Override
   public CompletableFuture<TxnResponse> txn(TxnRequest request, Duration timeout) {
-    return keys.txn(request, timeout, ListPath.Form.WHOLE).thenCompose(ListPath::whole);
+    return keys(ReplyReader.LOCAL)
+        .txn(request, timeout, ListPath.Form.WHOLE)
+        .thenCompose(ListPath::whole);
   }
 
   @Override
@@ -373,7 +383,7 @@ public final class ReplicatedStore implements MetadataStore {
 
   @Override
   public KeyStream rangeStream(RangeRequest request, ReplyReader reader) {
-    return keys.to(reader).rangeStream(request, parts.consensus().readBarrier().timeout());
+    return keys(reader).rangeStream(request, parts.consensus().readBarrier().timeout());
   }
 
   @Override

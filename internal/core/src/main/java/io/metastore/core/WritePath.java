@@ -28,42 +28,20 @@ import org.jspecify.annotations.Nullable;
  * Path of a command from the façade into the log, and of its outcome back.
  *
  * <p>Thread-safe; no method blocks. Futures fail with a {@link MetastoreException}.
+ *
+ * @param collector takes the records of the reply; null if it has none
  */
-final class WritePath {
+record WritePath(
+    Consensus consensus,
+    Quota quota,
+    ReplicatedStore.Settings settings,
+    Caller caller,
+    @Nullable RangeCollector collector) {
   /**
    * Largest number of attempts for a command if users or roles change while it is on its way to the
    * log.
    */
   private static final int ATTEMPTS_MAX = 5;
-
-  private final Consensus consensus;
-  private final Quota quota;
-  private final ReplicatedStore.Settings settings;
-  private final Caller caller;
-  private final @Nullable RangeCollector collector;
-
-  /**
-   * Creates the path.
-   *
-   * @param settings has the limits of proposals and keys
-   * @param caller the caller of the commands
-   */
-  WritePath(Consensus consensus, Quota quota, ReplicatedStore.Settings settings, Caller caller) {
-    this(consensus, quota, settings, caller, null);
-  }
-
-  private WritePath(
-      Consensus consensus,
-      Quota quota,
-      ReplicatedStore.Settings settings,
-      Caller caller,
-      @Nullable RangeCollector collector) {
-    this.collector = collector;
-    this.consensus = consensus;
-    this.quota = quota;
-    this.settings = settings;
-    this.caller = caller;
-  }
 
   /** Returns the path for one command, whose records the apply thread passes to a collector. */
   WritePath collectingWith(ReplyCollector ranges) {

@@ -125,7 +125,7 @@ final class CallAudit {
   }
 
   /** Copy of a future that only the original completes. */
-  private static final class Uncancellable<R> extends CompletableFuture<R> {
+  static final class Uncancellable<R> extends CompletableFuture<R> {
     Uncancellable(CompletableFuture<R> original) {
       var unused = original.thenApply(this::complete).exceptionally(this::completeExceptionally);
     }

@@ -29,7 +29,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe.
  */
-final class Callers {
+record Callers(
+    AuthStore auth,
+    Tokens tokens,
+    MetadataStore store,
+    Accounts accounts,
+    Currency currency,
+    boolean authenticating,
+    AuditLog audit) {
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -41,14 +48,6 @@ final class Callers {
   private static final CompletableFuture<Identity> ANONYMOUS =
       CompletableFuture.completedFuture(Identity.ANONYMOUS);
 
-  private final AuthStore auth;
-  private final Tokens tokens;
-  private final MetadataStore store;
-  private final Accounts accounts;
-  private final Currency currency;
-  private final boolean authenticating;
-  private final AuditLog audit;
-
   Callers(EtcdServices.Stores stores, Accounts accounts) {
     this(
         stores.logins().auth(),
@@ -58,23 +57,6 @@ final class Callers {
         stores.currency(),
         true,
         stores.audit());
-  }
-
-  Callers(
-      AuthStore auth,
-      Tokens tokens,
-      MetadataStore store,
-      Accounts accounts,
-      Currency currency,
-      boolean authenticating,
-      AuditLog audit) {
-    this.audit = audit;
-    this.currency = currency;
-    this.auth = auth;
-    this.tokens = tokens;
-    this.store = store;
-    this.accounts = accounts;
-    this.authenticating = authenticating;
   }
 
   /** Returns callers that are never authenticated: expired and invalid tokens are ignored. */
@@ -104,14 +86,6 @@ final class Callers {
 
   boolean isUser(String name) {
     return auth.state().user(name).isPresent();
-  }
-
-  Accounts accounts() {
-    return accounts;
-  }
-
-  AuditLog audit() {
-    return audit;
   }
 
   /** Returns true if calls must be authenticated. */

@@ -1,8 +1,5 @@
 package io.metastore.app.grpc;
 
-import com.google.protobuf.Message;
-import com.google.protobuf.MessageLite;
-import io.grpc.ServerCall;
 import io.metastore.api.memory.MemoryPool;
 import io.metastore.api.memory.Reservation;
 import io.metastore.core.fair.SlowReaders;
@@ -53,17 +50,8 @@ final class Deliveries implements AutoCloseable {
     }
   }
 
-  /** Returns the delivery for a call whose response is one message in memory. */
-  <R extends MessageLite> MessageDelivery<R> ofMessage(
-      ServedMethod method, ServerCall<?, R> call, Recipient recipient) {
-    return new MessageDelivery<>(method, call, this, recipient);
-  }
-
-  /** Returns the delivery for a call whose response may be large. */
-  <R extends Message> OpenDelivery<R> ofList(
-      ServedMethod method, ServerCall<?, R> call, Recipient recipient) {
-    return new OpenDelivery<>(
-        method, call, ofMessage(method, call, recipient), transfers, recipient);
+  void fork(TaskScope.Task transfer) {
+    transfers.fork("transfer", transfer);
   }
 
   /** Ends the running transfers. */

@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
-import io.metastore.app.account.CallMeter;
 import io.metastore.app.metrics.CallMetrics;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.fair.Ticket;
@@ -12,6 +11,7 @@ import io.metastore.core.reply.OpenResponse;
 import io.metastore.core.reply.ReplyReader;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
@@ -82,7 +82,7 @@ record Methods(
   }
 
   /** Adds a unary method that the store executes. */
-  <Q extends MessageLite, R extends MessageLite> void addStored(
+  <Q extends MessageLite, R extends Message> void addStored(
       ServerServiceDefinition.Builder service,
       MethodDescriptor<Q, R> method,
       StoreAction<Q, R> action) {
@@ -102,25 +102,16 @@ record Methods(
       ServerServiceDefinition.Builder service,
       MethodDescriptor<Q, R> method,
       ListingAction<Q, R> action) {
-    ServedMethod served = served(method);
-    service.addMethod(
-        FramedResponse.writing(RequestMarshaller.reading(method)),
-        (call, headers) -> {
-          CallMeter meter = callers.meter(call, headers);
-          Recipient recipient = new Recipient(call, meter::account);
-          return new UnaryMethod<Q, R, OpenResponse<R>>(
-                  served,
-                  (caller, request, timeout) -> {
-                    recipient.requested(request);
-                    return action.start(callers.store(caller, meter), request, timeout, recipient);
-                  },
-                  started -> deliveries.ofList(served, started, recipient))
-              .start(call, headers, meter);
-        });
+    addOpen(
+        service,
+        method,
+        (ticket, reader) ->
+            (caller, request, timeout) ->
+                action.start(callers.store(caller, ticket), request, timeout, reader));
   }
 
   /** Adds a unary method. */
-  <Q extends MessageLite, R extends MessageLite> void add(
+  <Q extends MessageLite, R extends Message> void add(
       ServerServiceDefinition.Builder service,
       MethodDescriptor<Q, R> method,
       UnaryMethod.Action<Q, R> action) {
@@ -128,24 +119,30 @@ record Methods(
   }
 
   /** Adds a unary method whose work needs the ticket of its call. */
-  <Q extends MessageLite, R extends MessageLite> void addQueued(
+  <Q extends MessageLite, R extends Message> void addQueued(
       ServerServiceDefinition.Builder service,
       MethodDescriptor<Q, R> method,
       Function<Ticket, UnaryMethod.Action<Q, R>> action) {
+    // Such work holds no reply, and the audit log needs its outcome.
+    addOpen(
+        service,
+        method,
+        (ticket, reader) ->
+            (caller, request, timeout) ->
+                new CallAudit.Uncancellable<>(
+                    action
+                        .apply(ticket)
+                        .start(caller, request, timeout)
+                        .thenApply(OpenResponse::of)));
+  }
+
+  private <Q extends MessageLite, R extends Message> void addOpen(
+      ServerServiceDefinition.Builder service,
+      MethodDescriptor<Q, R> method,
+      BiFunction<Ticket, Recipient, UnaryMethod.Action<Q, OpenResponse<R>>> actions) {
     ServedMethod served = served(method);
     service.addMethod(
-        RequestMarshaller.reading(method),
-        (call, headers) -> {
-          CallMeter meter = callers.meter(call, headers);
-          Recipient recipient = new Recipient(call, meter::account);
-          return new UnaryMethod<Q, R, R>(
-                  served,
-                  (caller, request, timeout) -> {
-                    recipient.requested(request);
-                    return action.apply(meter).start(caller, request, timeout);
-                  },
-                  started -> deliveries.ofMessage(served, started, recipient))
-              .start(call, headers, meter);
-        });
+        FramedResponse.writing(RequestMarshaller.reading(method)),
+        (call, headers) -> new UnaryMethod<>(served, call, headers, deliveries, actions).start());
   }
 }

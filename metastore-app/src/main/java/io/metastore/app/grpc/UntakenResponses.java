@@ -87,7 +87,7 @@ final class UntakenResponses implements ServerInterceptor {
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     if (call.getMethodDescriptor().getType().serverSendsOneMessage()) {
-      return next.startCall(call, headers); // MessageDelivery counts its reply
+      return next.startCall(call, headers); // Delivery counts its reply
     }
     Call<Q, R> counted = new Call<>(call, accounts.apply(call, headers));
     ServerCall.Listener<Q> listener = next.startCall(counted, headers);

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 
 /** Runner of requests that take many calls, each on a thread that may block. Thread-safe. */
 public final class Workers {
-  /** Maximum number of such requests that run or wait. */
+  /** Maximum number of such requests that run or wait. A quarter more is kept for other callers. */
   private static final int REQUESTS_MAX = 32;
 
   /** Part of the heap for each running request, which holds a page and a few pieces of ranges. */
@@ -27,7 +27,7 @@ public final class Workers {
   private static final int LIST_COPIES = 4;
 
   // Both pools count requests instead of bytes.
-  private final MemoryPool accepted = MemoryPool.of(REQUESTS_MAX);
+  private final MemoryPool accepted = MemoryPool.of(REQUESTS_MAX * 5L / 4);
   private final Places running;
   private final Holdings holdings = new Holdings();
   private final long listBytesMax;

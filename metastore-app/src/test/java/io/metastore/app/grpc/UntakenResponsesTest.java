@@ -181,7 +181,7 @@ class UntakenResponsesTest {
             new CallMetrics(new PrometheusRegistry()).method(call.getMethodDescriptor()));
     Recipient recipient = new Recipient(call, () -> call.account);
     recipient.requested(request);
-    return all.ofMessage(method, call, recipient).admit(BYTES_MAX);
+    return new Delivery<>(method, call, all, recipient).admit(BYTES_MAX);
   }
 
   @Test

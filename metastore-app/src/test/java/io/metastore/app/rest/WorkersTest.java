@@ -19,7 +19,7 @@ final class WorkersTest {
     assertThrows(
         ProblemException.class,
         () -> {
-          for (int i = 0; i < 32; i++) {
+          for (int i = 0; i < 40; i++) {
             var unused = workers.start(new Flow("pool", i), () -> "pool");
           }
         });

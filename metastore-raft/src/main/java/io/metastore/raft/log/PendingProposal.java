@@ -46,6 +46,13 @@ record PendingProposal(
     return new PendingProposal(other, ticket, outcome, proposedNanos, deadlineNanos);
   }
 
+  /** A script may send a write and hang up at once, so only a write that has waited is dropped. */
+  boolean isAbandoned(long nowNanos) {
+    return ticket.hasLeft()
+        && !isForLeases()
+        && nowNanos - proposedNanos > TimeUnit.SECONDS.toNanos(1);
+  }
+
   boolean isExpired(long nowNanos) {
     return nowNanos - deadlineNanos >= 0;
   }

@@ -2,6 +2,7 @@ package io.metastore.raft.log;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.api.error.RefusedException;
 import io.metastore.api.error.UnavailableException;
 import io.metastore.api.error.UnknownOutcomeException;
 import io.metastore.core.apply.EntryCodec;
@@ -173,9 +174,11 @@ public final class Proposer implements Consensus.Log, LocalProposals {
     long now = System.nanoTime();
     for (PendingProposal pending : batch.proposals()) {
       pending.ticket().waited(now - pending.proposedNanos());
-      // A program that revokes its lease as it exits need not wait for the answer.
-      if (pending.ticket().hasLeft() && !pending.isForLeases()) {
-        pending.outcome().completeExceptionally(MetastoreException.of(ErrorCode.CANCELED));
+      if (pending.isAbandoned(now)) {
+        pending
+            .outcome()
+            .completeExceptionally(
+                new RefusedException(ErrorCode.CANCELED, ErrorCode.CANCELED.text()));
       }
     }
     stage.leases().submit(batch.proposals(), log, () -> submitReviewed(batch));

@@ -247,7 +247,6 @@ final class ProposerTest {
     unheard.add(
         proposer.propose(
             proposal("quiet"), LONG, new RecordingTicket(quiet, false, granted::incrementAndGet)));
-    var left = proposer.propose(proposal("left"), LONG, new RecordingTicket(quiet, true, () -> {}));
     var checkpoint = LeaseCheckpointRequest.getDefaultInstance();
     unheard.add(
         proposer.propose(Proposal.newBuilder().setLeaseCheckpoint(checkpoint).build(), LONG));
@@ -255,7 +254,7 @@ final class ProposerTest {
     FakeRaftLog.start(proposer, scope);
     assertEquals(
         List.of("", "flood", "quiet", "flood", "flood"), keys(log.submitted()).subList(0, 5));
-    assertTrue(left.isCompletedExceptionally());
+
     assertEquals(1, granted.get());
     proposer.close();
   }

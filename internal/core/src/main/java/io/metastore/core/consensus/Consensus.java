@@ -36,7 +36,7 @@ public record Consensus(
      */
     CompletableFuture<Reply> propose(Proposal proposal, Duration timeout);
 
-    /** Appends a command of a caller. Fails with {@code CANCELED} if that caller leaves in time. */
+    /** Appends a command of a caller. It may be dropped if that caller leaves while it waits. */
     default CompletableFuture<Reply> propose(Proposal proposal, Duration timeout, Ticket ticket) {
       return propose(proposal, timeout);
     }

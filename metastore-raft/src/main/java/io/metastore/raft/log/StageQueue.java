@@ -136,13 +136,17 @@ public final class StageQueue<T> {
           if (!always && !hasRoom(flow, bytes)) {
             return Offer.FULL;
           }
-          Queued own = waiting.queued(flow.caller(), flow.connection());
-          if (own.count() < waiting.queued().count() && own.cost() + bytes <= LIGHT_BYTES_MAX) {
+          if (shortBatches < SHORT_BATCHES && isLightBesideOthers(flow, bytes)) {
             shortBatches = SHORT_BATCHES;
           }
           waiting.add(flow, new Element<>(element, flow, bytes), bytes);
           return Offer.ACCEPTED;
         });
+  }
+
+  private boolean isLightBesideOthers(Flow flow, long bytes) {
+    Queued own = waiting.queued(flow.caller(), flow.connection());
+    return own.count() < waiting.queued().count() && own.cost() + bytes <= LIGHT_BYTES_MAX;
   }
 
   /** One connection may fill the capacity. The room that it leaves to others comes on top. */
@@ -183,12 +187,13 @@ public final class StageQueue<T> {
   private Batch<T> nextBatch() {
     List<T> elements = new ArrayList<>();
     Map<Object, Long> senders = new HashMap<>();
+    boolean shortened = shortBatches > 0 && waiting.queued().cost() > SHORT_BYTES;
     long bytes = 0;
     while (!waiting.isEmpty() && elements.size() < COUNT_MAX) {
       Element<T> next = Objects.requireNonNull(waiting.peek()).item();
       // Small writes count by connection: short batches of them would lower the rate of a pool.
       Object sender = next.bytes() > LIGHT_BYTES_MAX ? next.flow().caller() : next.flow();
-      long own = shortBatches > 0 ? senders.merge(sender, next.bytes(), Long::sum) : 0;
+      long own = shortened ? senders.merge(sender, next.bytes(), Long::sum) : 0;
       if (own > Math.max(SHORT_BYTES, next.bytes())
           || (!elements.isEmpty() && bytes + next.bytes() > BYTES_MAX)) {
         break;

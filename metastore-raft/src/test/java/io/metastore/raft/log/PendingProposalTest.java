@@ -6,12 +6,24 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.metastore.core.fair.Ticket;
 import io.metastore.core.message.Proposal;
 import java.time.Duration;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class PendingProposalTest {
   private static PendingProposal pending(Duration timeout, long nowNanos) {
     return PendingProposal.of(Proposal.getDefaultInstance(), timeout, Ticket.MEMBER, nowNanos);
+  }
+
+  @Test
+  void aWriteIsDroppedIfItHasWaitedAndItsClientHasLeft() {
+    Ticket left = new RecordingTicket(Ticket.MEMBER.flow(), true, () -> {});
+    var write = PendingProposal.of(Proposal.getDefaultInstance(), Duration.ZERO, left, 0);
+    assertFalse(write.isAbandoned(1_000_000));
+    assertTrue(write.isAbandoned(2_000_000_000));
+    assertFalse(
+        PendingProposal.of(write.proposal(), Duration.ZERO, Ticket.MEMBER, 0)
+            .isAbandoned(2_000_000_000));
   }
 
   @ParameterizedTest

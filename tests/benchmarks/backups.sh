@@ -63,6 +63,14 @@ copy() { # from to
   sync -f "$2"
 }
 
+# Waits until the server has done the background work of its start.
+settle() {
+  local before end=$((SECONDS + START_SECONDS_MAX))
+  while before=$(server_cpu) && sleep 1 && ((SECONDS < end)); do
+    [[ $(calculate "$(server_cpu) - $before") != 0.0* ]] || break
+  done
+}
+
 prepare() {
   local filled=$WORK/filled-$server-${KEYS}x$VALUE_SIZE
   if [ ! -d "$filled" ]; then
@@ -77,6 +85,7 @@ prepare() {
   start "$server"
   # An earlier release may have filled the data.
   [[ $server == etcd* ]] || "$saver" upgrade finalize --endpoints "$(endpoints 1)" >/dev/null
+  settle
 }
 
 step_idle() {

@@ -10,7 +10,8 @@ import java.io.OutputStream;
  * but the last states one remaining byte. Belongs to one thread.
  */
 final class PieceOutput extends OutputStream {
-  static final int PIECE_BYTES = 128 << 10;
+  /** Large, because each piece wakes threads of the member and of the client. */
+  static final int PIECE_BYTES = 512 << 10;
 
   private static final long UNKNOWN = Long.MAX_VALUE;
 

@@ -160,7 +160,7 @@ final class ServeCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws ConfigException, StartException, InterruptedException {
+  public Integer call() throws ConfigException, IOException, StartException, InterruptedException {
     if (Boolean.getBoolean(PRINT_MEMORY_LIMIT)) {
       MemoryLimit.given(SettingFlags.given(spec), environment, dialect).ifPresent(out::println);
       return 0;
@@ -180,11 +180,13 @@ final class ServeCommand implements Callable<Integer> {
           .log("ignoring flags of etcd that have no effect");
     }
     warn(config.remarks().warnings());
-    warn(EtcdDataCheck.run(config));
     StorageEngines engines = StorageEngines.installed(config);
     warn(engines.warnings());
     StorageEngineProvider engine = engines.named(config.engine().name(), config.spelled("storage"));
     try (ServiceNotifier notifier = ServiceNotifier.start(environment)) {
+      if (!EtcdTakeover.run(config, engine)) {
+        warn(EtcdDataCheck.run(config));
+      }
       return serve(config, engine, notifier, warmUp);
     }
   }

@@ -11,6 +11,7 @@ import io.metastore.core.mvcc.PublishedView;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.LogMark;
 import io.metastore.raft.directory.NodeStorage;
+import io.metastore.raft.directory.SetAside;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.StartException;
 import io.metastore.raft.ratis.offline.LogReplay;
@@ -38,6 +39,11 @@ public final class StoppedMember implements AutoCloseable {
     this.engine = engine;
     this.store = store;
     this.view = view;
+  }
+
+  /** Returns true if a directory belongs to a member, or to an instance that joins anew. */
+  public static boolean isOrWasIn(Path dataDirectory) {
+    return isIn(dataDirectory) || SetAside.wasUsed(dataDirectory);
   }
 
   /** Returns true if a directory belongs to a member, running or not. */

@@ -97,6 +97,11 @@ public final class SetAside {
     }
   }
 
+  /** Returns true if data were ever set aside in a directory. */
+  public static boolean wasUsed(Path directory) {
+    return Files.exists(directory.resolve(FOLDER));
+  }
+
   /** Returns the folders of all former members. */
   public static List<Path> folders(Path directory) throws IOException {
     Path parent = directory.resolve(FOLDER);

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * <p>While this is open etcd cannot start on the directory. Belongs to one thread.
  */
 public final class EtcdDirectory implements Closeable {
-  private static final String DATABASE = "member/snap/db";
+  static final String DATABASE = "member/snap/db";
   private static final String WAL = "member/wal";
 
   /** Name of a file of the log: its number, and the index of its first entry. */
@@ -47,6 +47,11 @@ public final class EtcdDirectory implements Closeable {
     return Files.exists(database)
         || Files.exists(directory.resolve(WAL))
         || (Files.isDirectory(member) && !Files.isExecutable(member));
+  }
+
+  /** Returns the folder of the log in a data directory, or another one if it has none. */
+  public static Path wal(Path directory, Path other) {
+    return Files.notExists(directory.resolve(WAL)) ? other : directory.resolve(WAL);
   }
 
   /** Opens the directory of an etcd that had no {@code --wal-dir}. */
@@ -89,8 +94,9 @@ public final class EtcdDirectory implements Closeable {
     }
   }
 
-  private static List<Path> walFiles(Path wal) throws IOException {
-    try (Stream<Path> files = Files.isDirectory(wal) ? Files.list(wal) : Stream.empty()) {
+  static List<Path> walFiles(Path wal) throws IOException {
+    try (Stream<Path> files =
+        Files.notExists(wal) || Files.isRegularFile(wal) ? Stream.empty() : Files.list(wal)) {
       return files
           .filter(file -> WAL_FILE.matcher(file.getFileName().toString()).matches())
           .sorted()

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WalFile {
   // Types of records.
+  static final long METADATA = 1;
   static final long ENTRY = 2;
   static final long HARD_STATE = 3;
   static final long CHECKSUM = 4;

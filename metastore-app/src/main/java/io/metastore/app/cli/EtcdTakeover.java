@@ -1,0 +1,106 @@
+package io.metastore.app.cli;
+
+import io.metastore.api.storage.StorageEngineProvider;
+import io.metastore.app.config.ConfigException;
+import io.metastore.app.config.ServerConfig;
+import io.metastore.backup.etcd.EtcdDirectory;
+import io.metastore.backup.etcd.RestoredCluster;
+import io.metastore.backup.etcd.TakeoverMark;
+import io.metastore.raft.InstalledEngines;
+import io.metastore.raft.backup.MemberRestore;
+import io.metastore.raft.backup.StoppedMember;
+import io.metastore.raft.options.ClusterOptions;
+import io.metastore.raft.options.EngineOptions;
+import io.metastore.raft.options.FileErrors;
+import io.metastore.raft.options.StartException;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes a member in a data directory that {@code etcdutl snapshot restore} has filled. All members
+ * of such a cluster have the same data, which is not so after etcd has run. A start that is killed
+ * leaves an unfinished restore, which the next start repeats. Stateless.
+ */
+final class EtcdTakeover {
+  private static final Logger LOG = LoggerFactory.getLogger(EtcdTakeover.class);
+
+  private EtcdTakeover() {}
+
+  /**
+   * Takes over a server's directory, if it is freshly restored.
+   *
+   * @return true if the directory has data of etcd that were taken over, now or earlier
+   * @throws ConfigException if a member's own data would hide a later restore
+   */
+  static boolean run(ServerConfig config, StorageEngineProvider engine)
+      throws ConfigException, StartException, IOException {
+    Path directory = config.member().dataDirectory();
+    if (!EtcdDirectory.isOne(directory)) {
+      return false;
+    }
+    boolean used = StoppedMember.isOrWasIn(directory);
+    if (used && TakeoverMark.holds(directory)) {
+      return true;
+    }
+    Path wal = EtcdDirectory.wal(directory, config.engine().log().directory().orElse(directory));
+    Optional<RestoredCluster> restored = read(wal);
+    if (used && (restored.isPresent() || TakeoverMark.exists(directory))) {
+      throw new ConfigException(
+          ("%s: has a member's data, and other data of etcd in %s. To start from etcd's data, move"
+                  + " everything else out of the directory. To keep the member's data, move that folder away")
+              .formatted(config.spelled("data-dir"), directory.resolve("member")));
+    }
+    if (restored.isEmpty()) {
+      return false;
+    }
+    MemberRestore restore = restore(config, engine, restored.get());
+    try (EtcdDirectory etcd = EtcdDirectory.open(directory, wal)) {
+      LOG.atInfo()
+          .addKeyValue("data-dir", directory)
+          .addKeyValue("revision", etcd.contents().header().getRevision())
+          .addKeyValue("members", new TreeMap<>(restore.cluster().initialCluster()))
+          .log("taking over a restored snapshot of etcd");
+      TakeoverMark.write(directory);
+      var unused = restore.run(etcd.contents(), 0);
+    }
+    return true;
+  }
+
+  private static Optional<RestoredCluster> read(Path wal) {
+    try {
+      return RestoredCluster.read(wal);
+    } catch (IOException e) {
+      // EtcdDataCheck then refuses a new member.
+      LOG.atWarn().addKeyValue("because", FileErrors.describe(e)).log("etcd's WAL cannot be read");
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * As in etcd, the restore has chosen the members, and {@code --initial-cluster} does not count.
+   */
+  private static MemberRestore restore(
+      ServerConfig config, StorageEngineProvider engine, RestoredCluster cluster) {
+    // A single member is often restored without flags, and so with a name and URL that are not its
+    // own.
+    boolean alone = cluster.members().size() == 1;
+    String name = alone ? config.member().name() : cluster.owner();
+    Map<String, List<URI>> members =
+        alone ? Map.of(name, config.member().advertisePeerUrls()) : cluster.members();
+    return new MemberRestore(
+        name,
+        config.member().dataDirectory(),
+        new EngineOptions(engine, config.engine().settings()),
+        // The restore's token is not stored, but etcd's id of the cluster depends on it.
+        ClusterOptions.ofNew(members, Long.toHexString(cluster.id())),
+        config.engine().log().directory(),
+        InstalledEngines::find);
+  }
+}

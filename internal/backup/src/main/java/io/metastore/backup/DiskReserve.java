@@ -32,10 +32,10 @@ public final class DiskReserve implements AutoCloseable {
     return reserve;
   }
 
-  /** Sets the size of the reserve, and discards temporary files if their room is needed for it. */
+  /** Sets the size of the reserve, and ends backups if their room is needed for it. */
   public void keep(long reserveBytes) {
     bytes = reserveBytes;
-    TemporaryFile.giveWayOn(device);
+    DiskLoan.giveWayOn(device);
   }
 
   /** Returns the number of the file system with a folder. */

@@ -1,10 +1,12 @@
 package io.metastore.app.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.metastore.app.ServerProcess;
 import io.metastore.app.grpc.stub.KVGrpc;
@@ -56,15 +58,18 @@ final class BackupDiskIT {
       try {
         byte[] value = new byte[1 << 20];
         new Random(1).nextBytes(value);
-        put(channel, value);
+        for (int i = 0; i < 4; i++) {
+          put(channel, value);
+        }
         Iterator<SnapshotResponse> slow = snapshot(channel);
         assertTrue(slow.hasNext());
 
         disk.fillUpTo(SCARCE_BYTES);
 
         server.awaitLine("no snapshot saved");
-        // Snapshots for clients take no room.
-        slow.forEachRemaining(piece -> {});
+        server.awaitLine("a backup is aborted");
+        assertThrows(StatusRuntimeException.class, () -> slow.forEachRemaining(piece -> {}));
+        // A new snapshot takes no room.
         snapshot(channel).forEachRemaining(piece -> {});
         put(channel, new byte[1]);
       } finally {

@@ -1,6 +1,7 @@
 package io.metastore.backup.file;
 
 import io.metastore.api.file.FileTrees;
+import io.metastore.backup.DiskLoan;
 import io.metastore.backup.checkpoint.CheckpointFolder;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.CheckpointEntry;
@@ -13,8 +14,15 @@ import java.io.OutputStream;
  * Checkpoint that is ready to be saved. Closing it removes its folder.
  *
  * @param header state of the store in the checkpoint, with the engine and the list of files
+ * @param loan removes the folder early if a member needs the room; the backup then fails
  */
-public record CheckpointBackup(BackupHeader header, CheckpointFolder folder) implements Closeable {
+public record CheckpointBackup(BackupHeader header, CheckpointFolder folder, DiskLoan loan)
+    implements Closeable {
+  /** Takes over a folder. */
+  public CheckpointBackup(BackupHeader header, CheckpointFolder folder) {
+    this(header, folder, DiskLoan.open(folder.path(), () -> FileTrees.delete(folder.path())));
+  }
+
   /** Returns the size of the checkpoint's files. */
   public long bytes() {
     return header.getFilesList().stream().mapToLong(CheckpointEntry::getBytes).sum();
@@ -43,6 +51,6 @@ public record CheckpointBackup(BackupHeader header, CheckpointFolder folder) imp
 
   @Override
   public void close() throws IOException {
-    FileTrees.delete(folder.path());
+    loan.close();
   }
 }

@@ -3,10 +3,12 @@ package io.metastore.core.backup.send;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.StorageException;
+import io.metastore.backup.DiskLoan;
 import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.SnapshotResponse;
 import io.metastore.protocol.logging.LogLine;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -22,10 +24,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Snapshot on its way to a client. A thread of the {@link SnapshotSender} writes it, and waits with
  * each piece until the client requests one. That thread holds a view, which keeps old data on the
- * disk. So it gives up on a client that stalls.
+ * disk. So it gives up on a client that stalls, and when the member needs the room.
  */
 final class RunningSnapshot implements SnapshotStream {
   private static final Logger LOG = LoggerFactory.getLogger(RunningSnapshot.class);
+  private static final String REFUSAL = "no snapshot can be sent: ";
+  private static final String NO_ROOM = "the member needs its disk space";
 
   private final SnapshotSender sender;
   private final SnapshotRequest request;
@@ -74,7 +78,17 @@ final class RunningSnapshot implements SnapshotStream {
     return piece;
   }
 
+  @SuppressWarnings("try") // The loan is only held.
   private void run() {
+    try (DiskLoan loan =
+        DiskLoan.open(sender.temporary(), () -> endWith(new StorageException(REFUSAL + NO_ROOM)))) {
+      send();
+    } catch (IOException e) {
+      throw new UncheckedIOException("ending a snapshot touches no file", e);
+    }
+  }
+
+  private void send() {
     long started = System.nanoTime();
     try {
       PieceOutput out = new PieceOutput(version, this::deliver);
@@ -89,9 +103,8 @@ final class RunningSnapshot implements SnapshotStream {
           .log("snapshot sent to a client");
       requested.complete(last);
     } catch (IOException e) {
-      String reason =
-          e instanceof ClosedChannelException ? "the member needs its disk space" : e.getMessage();
-      fail(new StorageException("no snapshot can be sent: " + reason, e));
+      String reason = e instanceof ClosedChannelException ? NO_ROOM : e.getMessage();
+      fail(new StorageException(REFUSAL + reason, e));
     } catch (RuntimeException e) {
       fail(e);
     } finally {

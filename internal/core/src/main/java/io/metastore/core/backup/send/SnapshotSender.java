@@ -305,6 +305,10 @@ public final class SnapshotSender implements AutoCloseable {
     return memory;
   }
 
+  Path temporary() {
+    return temporary;
+  }
+
   NodeMetrics metrics() {
     return metrics;
   }

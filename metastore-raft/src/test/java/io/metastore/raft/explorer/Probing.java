@@ -56,7 +56,7 @@ final class Probing extends ClassVisitor {
   private static final String WRITE = "SegmentedRaftLogOutputStream.write/1";
 
   /** Deletes the mark of a wrong store when that store is rebuilt. */
-  private static final String REBUILD = "StoreGuard.handle/0";
+  private static final String REBUILD = "StoreGuard.handle/1";
 
   /** Milliseconds that a closing member waits for its calls, in the product and here. */
   private static final Long DRAIN = 1500L;
@@ -207,7 +207,7 @@ final class Probing extends ClassVisitor {
         super.visitVarInsn(Opcodes.ILOAD, 5);
         probe("commit", "(L" + owner + ";JLjava/util/function/Consumer;" + OBJECT + "JZ)Z");
       } else {
-        if (method.equals(REBUILD) && called.equals("delete")) {
+        if (method.equals(REBUILD) && called.equals("deleteIfExists")) {
           probe("rebuilt", "()V");
         }
         super.visitMethodInsn(opcode, owner, called, descriptor, isInterface);

@@ -112,16 +112,12 @@ final class ArchiveSnapshots implements SnapshotLayout {
 
   @Override
   public void removeOld(Instant now) {
-    // The retention ends at a snapshot. While none can be written, it must move on all the same.
-    Duration left = retention.minus(alarm.failingFor());
     try {
-      for (ArchiveSeries one : ArchiveSeries.of(archive, member.clusterId())) {
+      for (ArchiveSeries one : ArchiveSeries.of(archive, member.clusterId()).reversed()) {
         if (one.newestRevision() <= member.views().state().revision()) {
-          int unused = SeriesRetention.removeOld(archive, one, left);
+          shorten(one, now);
         }
       }
-    } catch (BackupException e) {
-      damaged(e);
     } catch (IOException e) {
       if (!Thread.currentThread().isInterrupted() && alarm.failingFor().isZero()) {
         LogLine.warn(LOG)
@@ -130,6 +126,29 @@ final class ArchiveSnapshots implements SnapshotLayout {
             .log("old files not removed from the archive; the next snapshot tries again");
       }
     }
+  }
+
+  /**
+   * The retention ends at a snapshot. While none is written, it must move on all the same. But
+   * another member may write them while this one fails.
+   */
+  private void shorten(ArchiveSeries one, Instant now) throws IOException {
+    long ageMillis =
+        one.files().places().stream()
+            .mapToLong(at -> now.toEpochMilli() - at.getTimeMillis())
+            .min()
+            .orElse(0);
+    long stalledMillis = Math.clamp(ageMillis, 0, alarm.failingFor().toMillis());
+    try {
+      int unused = SeriesRetention.removeOld(archive, one, retention.minusMillis(stalledMillis));
+    } catch (BackupException e) {
+      damaged(e);
+    }
+  }
+
+  @Override
+  public void nothingDue() {
+    alarm.succeeded(ArchiveAlarm.Work.SNAPSHOT);
   }
 
   @Override

@@ -115,7 +115,9 @@ public final class ScheduledSnapshots {
         // Another member may have saved it.
         next = layout.newest(now).map(plan::snapshotAfter).orElse(now);
       }
-      if (!now.isBefore(next) && isCurrent(now)) {
+      if (now.isBefore(next)) {
+        layout.nothingDue();
+      } else if (isCurrent(now)) {
         layout.removeOld(now);
         Instant begun = clock.instant();
         layout.save(begun);

@@ -123,7 +123,11 @@ record SnapshotFolder(Location directory, String member, long clusterId) {
    */
   void keep(int count, long revision, Instant now) throws IOException {
     List<Complete> all =
-        complete(now).stream().filter(file -> file.revision() <= revision).toList();
+        complete(now).stream()
+            .filter(file -> file.revision() <= revision)
+            // The one that was just saved stays, although a lost log may have been longer.
+            .sorted(Comparator.comparing(one -> one.saved().file().equals(file(now))))
+            .toList();
     for (Complete old : all.subList(0, Math.max(0, all.size() - count))) {
       old.saved().file().delete();
     }

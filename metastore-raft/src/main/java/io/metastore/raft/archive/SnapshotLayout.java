@@ -25,6 +25,9 @@ public interface SnapshotLayout {
   /** Returns true while another task cannot write to the target, which may be full. */
   boolean needsRoom();
 
+  /** Reports that the target has a recent snapshot, so that an earlier failure is over. */
+  default void nothingDue() {}
+
   /** Reports that a snapshot was not saved. */
   void failed(IOException cause, Instant nextTry);
 }

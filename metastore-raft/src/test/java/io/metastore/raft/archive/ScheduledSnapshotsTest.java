@@ -168,7 +168,7 @@ final class ScheduledSnapshotsTest {
     }
   }
 
-  private record Empty(BackupHeader header) implements BackupSource {
+  record Empty(BackupHeader header) implements BackupSource {
     @Override
     public void copyTo(BackupSink sink) {
       // It has no keys.
@@ -239,6 +239,17 @@ final class ScheduledSnapshotsTest {
     earlier("20260104T00", cluster(), 1);
     earlier("20260105T00", cluster(), 1);
     assertLeft("20260101T00", "20260102T00", "20260103T00", "20260105T00", "20261224T18");
+  }
+
+  @Test
+  void theNewSnapshotStaysBesideThoseOfALostLogThatWasLonger() throws Exception {
+    var lost = BackupHeader.newBuilder().setClusterId(cluster()).setRevision(1).setAppliedIndex(9);
+    for (String time : List.of("20260101T00", "20260102T00")) {
+      try (OutputStream out = Files.newOutputStream(temp.resolve(name(time)))) {
+        BackupFile.write(new Empty(lost.build()), out);
+      }
+    }
+    assertLeft("20260102T00", "20261224T18");
   }
 
   @Test

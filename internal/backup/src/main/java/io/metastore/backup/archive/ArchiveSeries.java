@@ -98,11 +98,21 @@ public record ArchiveSeries(Location folder, String name, long clusterId) {
   }
 
   /**
-   * Returns the place up to which the manifests say that the log is complete; empty if there is no
-   * intact manifest.
+   * Returns the place up to which the log is complete; empty if no file says so. The last part
+   * counts too, because a mount that cannot rename may lose a manifest while it is replaced.
    */
   public Optional<LogPosition> complete() throws IOException {
-    return complete(files());
+    SeriesFiles files = files();
+    Optional<LogPosition> promised = complete(files);
+    long index = promised.map(LogPosition::getIndex).orElse(0L);
+    List<Location> later =
+        files.pieces().stream()
+            .filter(piece -> piece.last() > index)
+            .max(Comparator.comparingLong(SeriesFiles.Piece::last))
+            .map(SeriesFiles.Piece::path)
+            .stream()
+            .toList();
+    return manifests(later).stream().findFirst().or(() -> promised);
   }
 
   /** Returns what each intact manifest says. */

@@ -30,7 +30,14 @@ public record SeriesFiles(
     List<Piece> pieces,
     List<Location> manifests,
     Map<String, BackupTarget.Entry> entries) {
-  private static final Pattern SNAPSHOT = Pattern.compile("snapshot-(0\\d{18})-[0-9a-f]{16}");
+  /**
+   * End of the name of a snapshot that lists files. Releases before 0.5.0 overlook such a name.
+   * They would otherwise refuse the whole series, also its points before the upgrade.
+   */
+  static final String LIST = "-list";
+
+  private static final Pattern SNAPSHOT =
+      Pattern.compile("snapshot-(0\\d{18})-[0-9a-f]{16}(" + LIST + ")?");
   private static final Pattern PIECE = Pattern.compile("log-(0\\d{18})-(0\\d{18})-[0-9a-f]{16}");
   private static final Pattern MANIFEST = Pattern.compile("manifest-[0-9a-f]{16}");
 

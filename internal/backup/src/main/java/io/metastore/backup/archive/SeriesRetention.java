@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -28,7 +29,7 @@ public final class SeriesRetention {
    * ends with the earlier of the last two snapshots, and a snapshot is old only if the one before
    * it is old too.
    *
-   * @param current the series that is being written
+   * @param current the series that is shortened, and that may replace others
    * @param retention may be negative, which moves its end towards the present
    * @return the number of removed files
    */
@@ -52,9 +53,7 @@ public final class SeriesRetention {
       removed += SeriesSnapshots.removeUnused(current, Set.of());
     }
     for (ArchiveSeries series : ArchiveSeries.of(archive, current.clusterId())) {
-      if (!series.equals(current)
-          && series.complete().filter(end -> end.getTimeMillis() < kept).isPresent()
-          && series.newestRevision() <= newest.getRevision()) {
+      if (!series.equals(current) && isReplaced(series, newest, kept)) {
         requireIntact(files, newest.getIndex());
         SeriesFiles old = series.files();
         // The manifests go last, because they say that the rest of the series is old.
@@ -68,6 +67,19 @@ public final class SeriesRetention {
       }
     }
     return removed;
+  }
+
+  /** Returns true if a series ends before a time, and has nothing that is later than a snapshot. */
+  private static boolean isReplaced(ArchiveSeries series, LogPosition snapshot, long keptMillis)
+      throws IOException {
+    Optional<LogPosition> end = series.complete().filter(at -> at.getTimeMillis() < keptMillis);
+    if (end.isEmpty()) {
+      return false;
+    }
+    // Changes of users and leases make no revision.
+    long revision = series.newestRevision();
+    return revision < snapshot.getRevision()
+        || (revision == snapshot.getRevision() && end.get().getIndex() <= snapshot.getIndex());
   }
 
   /** Returns the index of the newest old snapshot; 0 if there is none. */

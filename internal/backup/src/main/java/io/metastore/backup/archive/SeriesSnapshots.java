@@ -109,7 +109,8 @@ public record SeriesSnapshots(ArchiveSeries series, long member) {
   }
 
   private Location location(BackupHeader header) {
-    return series.folder().resolve(SeriesFiles.snapshot(header.getAppliedIndex(), member));
+    String name = SeriesFiles.snapshot(header.getAppliedIndex(), member);
+    return series.folder().resolve(header.getEngine().isEmpty() ? name : name + SeriesFiles.LIST);
   }
 
   private static MessageDigest sha256() {

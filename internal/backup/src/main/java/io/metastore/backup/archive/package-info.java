@@ -6,6 +6,7 @@
  *   archive/
  *     20261222T210500.000Z-cluster-member/     a series: the history of a cluster without a gap
  *       snapshot-812-member                    the store after entry 812, as a backup file
+ *       snapshot-1100-member-list              the same as a list of files
  *       file-9f86d081...                       a file of a checkpoint, which snapshots list
  *       log-813-1044-member                    entries 813 to 1044
  *       log-1045-1290-member

@@ -1,6 +1,7 @@
 package io.metastore.backup.archive;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.metastore.backup.BackupException;
@@ -8,6 +9,7 @@ import io.metastore.backup.checkpoint.CheckpointFolder;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.file.CheckpointBackup;
 import io.metastore.backup.location.Location;
+import io.metastore.core.message.ArchivedEntry;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.LogPosition;
 import java.io.ByteArrayOutputStream;
@@ -143,6 +145,24 @@ final class SeriesSnapshotsTest {
     assertEquals(Set.of("all", "2", "3"), shared().keySet());
     SeriesRetention.removeOld(Location.of(archive), series, Duration.ofDays(-1));
     assertEquals(Set.of("all", "3"), shared().keySet());
+  }
+
+  @Test
+  void earlierReleasesDoNotTakeACheckpointForASnapshot() throws IOException {
+    sent(1, "a");
+    assertFalse(snapshot(0).name().matches("snapshot-(0\\d{18})-[0-9a-f]{16}"));
+  }
+
+  @Test
+  void aSeriesKeepsItsEndIfItsManifestIsLostWhileItIsReplaced() throws IOException {
+    try (var log = new SeriesWriter(series, 2, LogPosition.getDefaultInstance(), temp)) {
+      log.add(ArchivedEntry.newBuilder().setIndex(1).build());
+      log.finish(2, HOUR);
+      for (Location manifest : series.files().manifests().reversed()) {
+        manifest.delete();
+        assertEquals(Optional.of(log.complete()), series.complete());
+      }
+    }
   }
 
   @Test

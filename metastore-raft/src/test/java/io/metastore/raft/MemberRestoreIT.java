@@ -22,6 +22,7 @@ import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreMeta;
+import io.metastore.raft.backup.LoadedStore;
 import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.options.EngineOptions;
@@ -148,7 +149,7 @@ class MemberRestoreIT {
               restore.engine(),
               restore.cluster(),
               Optional.of(logs),
-              InstalledEngines::find);
+              LoadedStore::findEngine);
       assertThrows(BackupException.class, () -> elsewhere.run(new Damaged(() -> {}), 0));
       elsewhere.run(backup, 0);
       Files.move(restore.dataDirectory(), temp.resolve("old"));

@@ -6,7 +6,7 @@ import io.metastore.app.config.ServerConfig;
 import io.metastore.backup.etcd.EtcdDirectory;
 import io.metastore.backup.etcd.RestoredCluster;
 import io.metastore.backup.etcd.TakeoverMark;
-import io.metastore.raft.InstalledEngines;
+import io.metastore.raft.backup.LoadedStore;
 import io.metastore.raft.backup.MemberRestore;
 import io.metastore.raft.backup.StoppedMember;
 import io.metastore.raft.options.ClusterOptions;
@@ -101,6 +101,6 @@ final class EtcdTakeover {
         // The restore's token is not stored, but etcd's id of the cluster depends on it.
         ClusterOptions.ofNew(members, Long.toHexString(cluster.id())),
         config.engine().log().directory(),
-        InstalledEngines::find);
+        LoadedStore::findEngine);
   }
 }

@@ -164,7 +164,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
                 config.engine().settings()),
             config.cluster(),
             config.engine().log().directory(),
-            engines::engines);
+            engines::find);
     AuditLog audit = AuditLog.OFF;
     AuditLine.Outcome outcome = AuditLine.Outcome.FAILED;
     try {

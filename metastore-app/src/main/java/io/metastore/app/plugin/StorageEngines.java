@@ -32,9 +32,9 @@ public final class StorageEngines {
     return in(plugins.or(Plugins::ofDistribution).map(Plugins::in).orElse(List.of()));
   }
 
-  /** Finds the engines for a command that has no settings of a server. */
-  public static InstalledEngines ofDistribution() {
-    return in(Plugins.ofDistribution().map(Plugins::in).orElse(List.of())).installed;
+  /** Finds an engine for a command that has no settings of a server. */
+  public static Optional<StorageEngineProvider> ofDistribution(String name) {
+    return in(Plugins.ofDistribution().map(Plugins::in).orElse(List.of())).find(name);
   }
 
   private static StorageEngines in(List<Plugins.Found> plugins) {
@@ -56,9 +56,9 @@ public final class StorageEngines {
     return installed.warnings();
   }
 
-  /** Returns the engines as the library knows them. */
-  public InstalledEngines engines() {
-    return installed;
+  /** Returns the engine with a name; empty if there is none. */
+  public Optional<StorageEngineProvider> find(String name) {
+    return installed.named(name);
   }
 
   /** Returns all engines, sorted by name. */

@@ -3,6 +3,7 @@ package io.metastore.raft.backup;
 import io.metastore.api.file.DurableFiles;
 import io.metastore.api.file.FileTrees;
 import io.metastore.api.storage.StorageEngine;
+import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.api.storage.StorageException;
 import io.metastore.backup.BackupSource;
 import io.metastore.backup.DiskRoom;
@@ -18,7 +19,6 @@ import io.metastore.core.message.BackupHeader;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.core.mvcc.StoreState;
-import io.metastore.raft.InstalledEngines;
 import io.metastore.raft.options.EngineOptions;
 import io.metastore.raft.options.StartException;
 import java.io.Closeable;
@@ -27,7 +27,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Supplier;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LoadedStore implements Closeable {
   private final Path folder;
-  private final Supplier<InstalledEngines> installed;
+  private final Function<String, Optional<StorageEngineProvider>> installed;
   private final @Nullable EngineOptions wanted;
   private @Nullable StorageEngine engine;
   // Name of the engine whose checkpoint was loaded; empty if records were loaded.
@@ -47,7 +49,10 @@ public final class LoadedStore implements Closeable {
    *
    * @param wanted engine of the restore; null if only a checkpoint is read
    */
-  LoadedStore(Path folder, Supplier<InstalledEngines> installed, @Nullable EngineOptions wanted) {
+  LoadedStore(
+      Path folder,
+      Function<String, Optional<StorageEngineProvider>> installed,
+      @Nullable EngineOptions wanted) {
     this.folder = folder;
     this.installed = installed;
     this.wanted = wanted;
@@ -57,7 +62,8 @@ public final class LoadedStore implements Closeable {
    * Reads all records of a snapshot file, and returns its figures. A checkpoint is unpacked for
    * that, in the system's temporary directory if that has the room, and otherwise beside the file.
    */
-  public static SnapshotStatus status(SnapshotFile file, Supplier<InstalledEngines> installed)
+  public static SnapshotStatus status(
+      SnapshotFile file, Function<String, Optional<StorageEngineProvider>> installed)
       throws IOException, StartException {
     if (!(file.contents() instanceof BackupFile backup && backup.isCheckpoint())) {
       return SnapshotStatus.of(file);
@@ -99,15 +105,22 @@ public final class LoadedStore implements Closeable {
   }
 
   private EngineOptions other() throws StartException {
-    InstalledEngines engines = installed.get();
     String missing =
-        "the backup has the files of the storage engine %s, which must be installed to read them; installed: %s";
+        "the backup has the files of the storage engine %s, which must be installed to read them";
     return new EngineOptions(
-        engines
-            .named(checkpointOf)
-            .orElseThrow(
-                () -> new StartException(missing.formatted(checkpointOf, engines.names()))),
+        installed
+            .apply(checkpointOf)
+            .orElseThrow(() -> new StartException(missing.formatted(checkpointOf))),
         Map.of());
+  }
+
+  /** Returns the engine with a name, if it is on the module path or the class path. */
+  public static Optional<StorageEngineProvider> findEngine(String name) {
+    return ServiceLoader.load(StorageEngineProvider.class, LoadedStore.class.getClassLoader())
+        .stream()
+        .map(ServiceLoader.Provider::get)
+        .filter(provider -> provider.name().equals(name))
+        .findFirst();
   }
 
   private Path store() {

@@ -1,6 +1,7 @@
 package io.metastore.raft.backup;
 
 import io.metastore.api.storage.StorageEngine;
+import io.metastore.api.storage.StorageEngineProvider;
 import io.metastore.api.storage.StorageException;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.BackupSource;
@@ -18,7 +19,6 @@ import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.version.ClusterVersion;
-import io.metastore.raft.InstalledEngines;
 import io.metastore.raft.directory.ClusterNote;
 import io.metastore.raft.directory.DataDirectory;
 import io.metastore.raft.directory.MemberIds;
@@ -39,7 +39,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
  * Restore of one member of a new cluster from a backup.
@@ -56,7 +56,7 @@ public record MemberRestore(
     EngineOptions engine,
     ClusterOptions cluster,
     Optional<Path> logDirectory,
-    Supplier<InstalledEngines> installed) {
+    Function<String, Optional<StorageEngineProvider>> installed) {
   /** Creates the restore of a starting member. */
   public static MemberRestore of(NodeOptions options, ClusterOptions cluster) {
     MemberOptions member = options.member();
@@ -66,13 +66,13 @@ public record MemberRestore(
         options.engine(),
         cluster,
         member.log().directory(),
-        InstalledEngines::find);
+        LoadedStore::findEngine);
   }
 
   /** Creates a restore with the Raft log in the data directory. */
   public MemberRestore(
       String name, Path dataDirectory, EngineOptions engine, ClusterOptions cluster) {
-    this(name, dataDirectory, engine, cluster, Optional.empty(), InstalledEngines::find);
+    this(name, dataDirectory, engine, cluster, Optional.empty(), LoadedStore::findEngine);
   }
 
   /**

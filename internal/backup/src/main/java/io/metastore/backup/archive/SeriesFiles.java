@@ -3,7 +3,7 @@ package io.metastore.backup.archive;
 import io.metastore.api.backup.BackupTarget;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.file.BackupFile;
-import io.metastore.backup.file.FileContents;
+import io.metastore.backup.file.FileCopier;
 import io.metastore.backup.location.Location;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.LogPosition;
@@ -131,7 +131,7 @@ public record SeriesFiles(
   /** Returns true if the series has all files that a snapshot lists. */
   boolean hasFilesOf(BackupFile snapshot) {
     return snapshot.header().getFilesList().stream()
-        .map(FileContents::sharedName)
+        .map(FileCopier::sharedName)
         .allMatch(entries::containsKey);
   }
 

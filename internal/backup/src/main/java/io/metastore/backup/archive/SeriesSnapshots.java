@@ -6,7 +6,7 @@ import io.metastore.backup.BackupException;
 import io.metastore.backup.BackupSource;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.file.CheckpointBackup;
-import io.metastore.backup.file.FileContents;
+import io.metastore.backup.file.FileCopier;
 import io.metastore.backup.location.Location;
 import io.metastore.core.message.BackupHeader;
 import io.metastore.core.message.CheckpointEntry;
@@ -63,14 +63,14 @@ public record SeriesSnapshots(ArchiveSeries series, long member) {
    */
   public Sizes add(CheckpointBackup checkpoint, Consumer<BackupException> damaged)
       throws IOException {
-    FileContents contents = new FileContents();
+    FileCopier contents = new FileCopier();
     BackupHeader.Builder header = checkpoint.header().toBuilder();
     Map<String, CheckpointEntry> lacking = new LinkedHashMap<>();
     for (CheckpointEntry.Builder entry : header.getFilesBuilderList()) {
       var digest = new DigestOutputStream(OutputStream.nullOutputStream(), sha256());
       entry.setCrc(contents.send(checkpoint.folder(), entry.build(), digest));
       entry.setSha256(ByteString.copyFrom(digest.getMessageDigest().digest()));
-      lacking.put(FileContents.sharedName(entry.build()), entry.build());
+      lacking.put(FileCopier.sharedName(entry.build()), entry.build());
     }
     Set<String> needed = Set.copyOf(lacking.keySet());
     int unused = removeUnused(series, needed);
@@ -91,7 +91,7 @@ public record SeriesSnapshots(ArchiveSeries series, long member) {
     // The files of a snapshot that cannot be completed would take the room of the log.
     series.folder().requireRoom(sentBytes);
     for (CheckpointEntry entry : lacking.values()) {
-      try (var upload = series.folder().resolve(FileContents.sharedName(entry)).write()) {
+      try (var upload = series.folder().resolve(FileCopier.sharedName(entry)).write()) {
         if (contents.send(checkpoint.folder(), entry, upload) != entry.getCrc()) {
           throw new IOException(entry.getName() + " has changed while it was read; check the disk");
         }
@@ -132,7 +132,7 @@ public record SeriesSnapshots(ArchiveSeries series, long member) {
     Set<String> unused = new TreeSet<>(files.entries().keySet());
     unused.removeIf(
         name ->
-            !name.startsWith(FileContents.SHARED)
+            !name.startsWith(FileCopier.SHARED)
                 && !(name.startsWith("snapshot-") && name.endsWith(Location.UNFINISHED)));
     unused.removeAll(needed);
     for (SeriesFiles.Snapshot snapshot : files.snapshots()) {
@@ -145,7 +145,7 @@ public record SeriesSnapshots(ArchiveSeries series, long member) {
             .get()
             .header()
             .getFilesList()
-            .forEach(entry -> unused.remove(FileContents.sharedName(entry)));
+            .forEach(entry -> unused.remove(FileCopier.sharedName(entry)));
       }
     }
     for (String name : unused) {

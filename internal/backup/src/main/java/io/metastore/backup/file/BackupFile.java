@@ -158,8 +158,8 @@ public final class BackupFile implements BackupSource {
     }
   }
 
-  private void copyFiles(FileContents.Receiver receiver) throws IOException {
-    FileContents contents = new FileContents();
+  private void copyFiles(FileCopier.Receiver receiver) throws IOException {
+    FileCopier contents = new FileCopier();
     boolean shared = header.getFilesList().stream().anyMatch(one -> !one.getSha256().isEmpty());
     try (InputStream in = new BufferedInputStream(file.read(), BUFFER_BYTES);
         BlockReader blocks = blocks(file, in)) {
@@ -177,7 +177,7 @@ public final class BackupFile implements BackupSource {
     }
     if (shared) {
       for (CheckpointEntry entry : header.getFilesList()) {
-        contents.readShared(file.sibling(FileContents.sharedName(entry)), entry, receiver);
+        contents.readShared(file.sibling(FileCopier.sharedName(entry)), entry, receiver);
       }
     }
   }

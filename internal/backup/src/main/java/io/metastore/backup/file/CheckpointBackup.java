@@ -42,10 +42,10 @@ public record CheckpointBackup(BackupHeader header, CheckpointFolder folder, Dis
    */
   public void writeTo(OutputStream out, Runnable check) throws IOException {
     BackupFile.writeManifest(header, out);
-    FileContents contents = new FileContents();
+    FileCopier contents = new FileCopier();
     for (CheckpointEntry entry : header.getFilesList()) {
       check.run();
-      out.write(FileContents.encoded(contents.send(folder, entry, out)));
+      out.write(FileCopier.encoded(contents.send(folder, entry, out)));
     }
   }
 

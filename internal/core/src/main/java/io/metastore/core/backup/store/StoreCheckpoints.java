@@ -80,7 +80,12 @@ public final class StoreCheckpoints {
    * @throws StorageException if a file of the store is damaged
    */
   public CheckpointBackup take() throws IOException {
-    lock.lock();
+    try {
+      lock.lockInterruptibly();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("the backup was interrupted", e);
+    }
     var folder = new CheckpointFolder(directory.resolve(FOLDER + ++folders));
     Path trial = directory.resolve(FOLDER + ++folders);
     try {

@@ -14,7 +14,7 @@ import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
 /** Copier of the files of a checkpoint, which checks them on the way. Belongs to one thread. */
-public final class FileContents {
+public final class FileCopier {
   /** Beginning of the names of the files that the snapshots of a series share. */
   public static final String SHARED = "file-";
 

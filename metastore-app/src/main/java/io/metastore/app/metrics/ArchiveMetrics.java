@@ -39,7 +39,7 @@ final class ArchiveMetrics {
     snapshotBytes = gauge(registry, "metastore_archive_snapshot_bytes", "Size of that snapshot.");
   }
 
-  private static Gauge gauge(PrometheusRegistry registry, String name, String help) {
+  static Gauge gauge(PrometheusRegistry registry, String name, String help) {
     return Gauge.builder().name(name).help(help).withoutExemplars().register(registry);
   }
 

@@ -1,16 +1,19 @@
 package io.metastore.app.metrics;
 
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
+import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Metrics of the snapshots that a member saves by itself. Thread-safe. */
+/** Metrics of the snapshots that a member saves by itself, or sends to clients. Thread-safe. */
 final class BackupMetrics {
   private static final double MILLIS_PER_SECOND = 1000;
 
   private final PrometheusRegistry registry;
+  private final Gauge sentBytes;
+  private final Gauge sentTime;
   private final AtomicBoolean registered = new AtomicBoolean();
   private final AtomicLong failures = new AtomicLong();
   // Of the newest snapshot; 0 without one. One thread writes them.
@@ -19,6 +22,16 @@ final class BackupMetrics {
 
   BackupMetrics(PrometheusRegistry registry) {
     this.registry = registry;
+    sentBytes =
+        ArchiveMetrics.gauge(
+            registry,
+            "metastore_snapshot_sent_bytes",
+            "Size of the last snapshot that a client has received from this member.");
+    sentTime =
+        ArchiveMetrics.gauge(
+            registry,
+            "metastore_snapshot_sent_timestamp_seconds",
+            "Unix time at which a client had received it. 0 if there is none.");
   }
 
   /** The metrics appear with the first call, so a member without a schedule raises no alert. */
@@ -28,6 +41,11 @@ final class BackupMetrics {
     if (registered.compareAndSet(false, true)) {
       register();
     }
+  }
+
+  void sent(long size) {
+    sentBytes.set((double) size);
+    sentTime.set(System.currentTimeMillis() / MILLIS_PER_SECOND);
   }
 
   void failed() {

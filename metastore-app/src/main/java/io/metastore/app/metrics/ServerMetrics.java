@@ -13,7 +13,6 @@ import java.util.function.LongSupplier;
 /** Metrics that the node records while it runs. Thread-safe. */
 public final class ServerMetrics implements NodeMetrics {
   private static final double NANOS_PER_SECOND = 1e9;
-  private static final double MILLIS_PER_SECOND = 1e3;
 
   /** etcd's buckets for disk latencies: 14 buckets from 1 ms, each twice the last one. */
   private static final double[] DISK_SECONDS = doubling(0.001, 14);
@@ -53,8 +52,7 @@ public final class ServerMetrics implements NodeMetrics {
   private final LearnerMetrics learners;
 
   private final Gauge snapshotsInstalling;
-  private final Gauge snapshotBytes;
-  private final Gauge snapshotTime;
+
   private final ArchiveMetrics archive;
   private final BackupMetrics backups;
   private final NodeMetrics audit;
@@ -137,14 +135,6 @@ public final class ServerMetrics implements NodeMetrics {
         counter(
             "metastore_store_differences_total",
             "Comparisons in which members' stores differ, and reports of damaged files.");
-    snapshotBytes =
-        gauge(
-            "metastore_snapshot_sent_bytes",
-            "Size of the last snapshot that a client has received from this member.");
-    snapshotTime =
-        gauge(
-            "metastore_snapshot_sent_timestamp_seconds",
-            "Unix time at which a client had received it. 0 if there is none.");
   }
 
   private LearnerMetrics newLearnerMetrics() {
@@ -376,8 +366,7 @@ public final class ServerMetrics implements NodeMetrics {
 
   @Override
   public void snapshotSent(long bytes) {
-    snapshotBytes.set((double) bytes);
-    snapshotTime.set(System.currentTimeMillis() / MILLIS_PER_SECOND);
+    backups.sent(bytes);
   }
 
   @Override

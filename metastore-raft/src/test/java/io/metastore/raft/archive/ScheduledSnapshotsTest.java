@@ -199,7 +199,10 @@ final class ScheduledSnapshotsTest {
   /** Saves the snapshot that is due, and checks which files remain. */
   private void assertLeft(String... times) throws IOException {
     try (Running snapshots = start(temp)) {
-      awaitNewest(snapshots, now);
+      Await.until(
+          "a result",
+          () -> snapshots.failures() > 0 || snapshots.newest().equals(Optional.of(now)));
+      assertEquals(0, snapshots.failures());
     }
     assertEquals(Stream.of(times).map(ScheduledSnapshotsTest::name).toList(), names());
   }

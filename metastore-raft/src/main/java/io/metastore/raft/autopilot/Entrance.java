@@ -167,6 +167,10 @@ public final class Entrance {
       throws IOException, StartException, InterruptedException {
     WaitLog log = new WaitLog(own.name());
     long began = System.nanoTime();
+    Path path = options.member().dataDirectory();
+    boolean restores = archive != null && !DataDirectory.holdsMember(path);
+    // The archive comes before the claim. It may take long, and a claim outlives its instance.
+    boolean mayClaim = !restores;
     try (PeerListener port =
         PeerListener.open(
             own.name() + "/joining",
@@ -175,18 +179,23 @@ public final class Entrance {
             (from, kind, body) -> answer(founding, kind, body))) {
       while (true) {
         Survey found = survey(founding);
-        StartPolicy policy = founding.conclude(found, Duration.ofNanos(System.nanoTime() - began));
+        StartPolicy policy =
+            founding.conclude(found, Duration.ofNanos(System.nanoTime() - began), mayClaim);
         Decision next = decide(policy);
 
         String obstacle = next.reason();
         if (next.action() == Action.RESUME || next.action() == Action.FOUND) {
-          boolean empty = !DataDirectory.holdsMember(options.member().dataDirectory());
-          Optional<String> refusal =
-              empty && archive != null ? archive.attempt() : Optional.empty();
-          if (refusal.isEmpty()) {
+          return own;
+        }
+        if (next.action() != Action.CLAIM) {
+          mayClaim = !restores;
+        } else if (!mayClaim && archive != null) {
+          Optional<String> refusal = archive.attempt();
+          if (DataDirectory.holdsMember(path)) {
             return own;
           }
-          obstacle = refusal.get();
+          mayClaim = refusal.isEmpty();
+          obstacle = refusal.orElse(obstacle);
         }
         if (next.action() == Action.JOIN) {
           // A random one, so that no bad member is in the way.

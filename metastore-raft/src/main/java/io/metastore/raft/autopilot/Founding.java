@@ -4,6 +4,7 @@ import io.metastore.api.AutoCluster;
 import io.metastore.core.message.InstanceState;
 import io.metastore.raft.autopilot.StartPolicy.Action;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
@@ -18,6 +19,10 @@ import java.util.concurrent.locks.ReentrantLock;
  * <p>Thread-safe; one thread takes the surveys.
  */
 final class Founding {
+  /** An instance that has restored an archive counts its rounds anew. */
+  private static final Comparator<InstanceState> LATER =
+      Comparator.comparing(StartPolicy::isRestored).thenComparingLong(InstanceState::getRound);
+
   private final InstanceState self;
   private final AutoCluster settings;
   private final ReentrantLock lock = new ReentrantLock();
@@ -45,7 +50,7 @@ final class Founding {
           other.getName(),
           other,
           (old, now) ->
-              Survey.hasData(now) || (!Survey.hasData(old) && now.getRound() > old.getRound())
+              Survey.hasData(now) || (!Survey.hasData(old) && LATER.compare(now, old) > 0)
                   ? now
                   : old);
       return state();
@@ -82,6 +87,11 @@ final class Founding {
    * @param waited time since the instance's start
    */
   StartPolicy conclude(Survey found, Duration waited) {
+    return conclude(found, waited, true);
+  }
+
+  /** Ends a round. Without {@code mayClaim}, the others do not learn of a decision to claim. */
+  StartPolicy conclude(Survey found, Duration waited, boolean mayClaim) {
     lock.lock();
     try {
       found.states().forEach(this::exchange);
@@ -89,7 +99,7 @@ final class Founding {
       var policy = new StartPolicy(state().build(), superseded, waited, settings, found);
       Action action = policy.decide().action();
       if (action != Action.FOUND) {
-        claims = action == Action.CLAIM;
+        claims = mayClaim && action == Action.CLAIM;
         round++;
       }
       return policy;

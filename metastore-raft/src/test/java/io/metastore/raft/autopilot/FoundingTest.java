@@ -53,6 +53,18 @@ final class FoundingTest {
     }
   }
 
+  @Test
+  void anInstanceThatRestoresAnArchiveClaimsOnlyAfterwards() {
+    Founding restoring = new Waiter("a").founding;
+    Founding other = new Waiter("b").founding;
+    var found = new Survey(Map.of("b", other.state().build()), Map.of(), List.of());
+    assertEquals(Action.CLAIM, restoring.conclude(found, Duration.ZERO, false).decide().action());
+    InstanceState before = restoring.state().build();
+    assertEquals(List.of(), other.exchange(before).getClaimantsList());
+    other.exchange(before.toBuilder().setRestored("hash").setRound(0).addClaimants("a").build());
+    assertEquals(List.of("a"), other.exchange(before).getClaimantsList());
+  }
+
   private void step(Waiter one, List<Waiter> started) {
     Waiter other = one.unasked.poll();
     if (other == null) {

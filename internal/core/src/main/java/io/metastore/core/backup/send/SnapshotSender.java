@@ -238,7 +238,7 @@ public final class SnapshotSender implements AutoCloseable {
             try {
               writeNow(out);
             } catch (IOException | RuntimeException e) {
-              written.completeExceptionally(e);
+              written.completeExceptionally(closed ? MetastoreException.of(ErrorCode.STOPPED) : e);
               return;
             } finally {
               free.release();
@@ -333,6 +333,8 @@ public final class SnapshotSender implements AutoCloseable {
   public void close() {
     closed = true;
     running.forEach(RunningSnapshot::close);
+    // Only an interrupt ends the check of a checkpoint, which reads the whole store.
+    var unused = threads.shutdownNow();
     threads.close();
   }
 }

@@ -30,6 +30,7 @@ import io.metastore.core.mvcc.PublishedView;
 import io.metastore.testkit.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -40,6 +41,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -208,5 +212,29 @@ final class SnapshotSenderTest {
     sender.close();
     assertRefused(ErrorCode.STOPPED, snapshot);
     snapshot.close();
+  }
+
+  @Test
+  void closingInterruptsASnapshotThatBlocks() throws Exception {
+    CountDownLatch blocked = new CountDownLatch(1);
+    AtomicBoolean interrupted = new AtomicBoolean();
+    var written =
+        sender.write(
+            new OutputStream() {
+              @Override
+              public void write(int one) throws IOException {
+                blocked.countDown();
+                try {
+                  boolean unused = new CountDownLatch(1).await(30, TimeUnit.SECONDS);
+                } catch (InterruptedException e) {
+                  interrupted.set(true);
+                }
+                throw new IOException("blocked");
+              }
+            });
+    blocked.await();
+    sender.close();
+    assertTrue(interrupted.get());
+    assertInstanceOf(MetastoreException.class, written.exceptionNow());
   }
 }

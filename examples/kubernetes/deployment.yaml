@@ -78,6 +78,21 @@ spec:
             # A pod that has lost its cluster is not ready either. A pod with a full store stays ready.
             - name: MANAGEMENT_ENDPOINT_HEALTH_GROUP_READINESS_INCLUDE
               value: readinessState,metastore
+          # A start may copy a large store, and ends by itself if it fails. So it gets a day.
+          startupProbe:
+            httpGet:
+              path: /actuator/health/liveness
+              port: 8080
+            periodSeconds: 5
+            timeoutSeconds: 5
+            failureThreshold: 17280
+          # Fails when the member has stopped for good, but not when it lacks a quorum.
+          livenessProbe:
+            httpGet:
+              path: /actuator/health/liveness
+              port: 8080
+            timeoutSeconds: 5
+            failureThreshold: 6
           readinessProbe:
             httpGet:
               path: /actuator/health/readiness

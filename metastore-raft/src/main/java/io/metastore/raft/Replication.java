@@ -202,14 +202,23 @@ final class Replication {
   /** Forks the tasks that are not on the way of a write. The log must be running. */
   void start(TaskScope scope) {
     scope.fork("log-mark", directory.logMark()::writeLoop);
-    scope.forkRetrying("deposed-leaders", log::abandonDeposedLoop);
     scope.forkRetrying("catch-up-gate", catchUp::run);
     scope.forkRetrying("startup", startup::run);
     scope.fork("recovery", () -> localStore.recover(ratis));
     scope.forkRetrying("first-founder", () -> localStore.lookForFounders(localPeer));
-    scope.forkRetrying("cluster-clock", () -> clock.run(peers, this::timekeepers, log::status));
     membership.start(scope);
     replicaLag.start(scope, options.member().name(), barrier);
+    if (archiver != null) {
+      archiver.start(scope);
+    }
+    if (!options.member().peerSockets().isEmpty()) {
+      startPeerTasks(scope);
+    }
+  }
+
+  private void startPeerTasks(TaskScope scope) {
+    scope.forkRetrying("deposed-leaders", log::abandonDeposedLoop);
+    scope.forkRetrying("cluster-clock", () -> clock.run(peers, this::timekeepers, log::status));
     long self = directory.identity().memberId();
     var urls =
         new PeerUrlUpdate(self, options.member(), membership.facade(), ratis.peers().locator());
@@ -219,9 +228,6 @@ final class Replication {
             options.tuning().leaderMissedWithin(),
             member -> options.metrics().peerLost(self, member))
         .start(scope, this::observePeers);
-    if (archiver != null) {
-      archiver.start(scope);
-    }
   }
 
   /** Leaves out replicas. The cluster does not need a stopped one, yet each leader would log it. */

@@ -40,7 +40,15 @@ class FailedMemberIT {
       List<Long> seen = new CopyOnWriteArrayList<>();
       var unused = store.watch(Keys.prefix("after"), event -> seen.add(event.revision()));
 
-      all.node("a").lifecycle.fail(new StorageException("the disk fails"));
+      all.node("a")
+          .lifecycle
+          .scope()
+          .fork(
+              "write",
+              () -> {
+                throw new StorageException("the disk fails");
+              });
+      Await.until("the failure", all.node("a").lifecycle::isClosing);
 
       long last =
           Await.answer(

@@ -44,10 +44,17 @@ public final class MetastoreAutoConfiguration {
   Metastore metastore(
       ConfigurableApplicationContext context, ObjectProvider<StoreDecorator> decorators) {
     StoreDecorator decorator = decorators.getIfUnique(() -> store -> store);
-    return decorator.decorate(
-        EarlyStore.of(context)
-            .orElseGet(
-                () -> StoreOpener.open(MetastoreProperties.of(context.getEnvironment()), context)));
+    Metastore opened =
+        decorator.decorate(
+            EarlyStore.of(context)
+                .orElseGet(
+                    () ->
+                        StoreOpener.open(
+                            MetastoreProperties.of(context.getEnvironment()), context)));
+    if (MetastoreProperties.of(context.getEnvironment()).embedded() != null) {
+      StoreLiveness.watch(opened, context);
+    }
+    return opened;
   }
 
   @Bean

@@ -72,6 +72,10 @@ final class JoinedNode implements AutoCloseable {
     locks = new ClusterLocks(store, ttl, calls);
   }
 
+  boolean hasFailed() {
+    return store.failure().isPresent();
+  }
+
   List<String> nodes() {
     return view.nodes();
   }

@@ -258,9 +258,11 @@ public final class MetastoreClusterManager implements ClusterManager {
     }
   }
 
+  /** Returns true from the join until the node leaves, or its embedded store stops for good. */
   @Override
   public boolean isActive() {
-    return node != null;
+    JoinedNode joined = node;
+    return joined != null && !joined.hasFailed();
   }
 
   @Override

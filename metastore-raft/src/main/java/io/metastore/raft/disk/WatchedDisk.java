@@ -148,6 +148,11 @@ public final class WatchedDisk {
     }
   }
 
+  /** Returns true if {@link #probeLoop} has work. */
+  public boolean isProbeDue() {
+    return probeDue.availablePermits() > 0;
+  }
+
   private void probe() {
     Call watched = write();
     // The file disappears when it is opened, so no crash leaves it.

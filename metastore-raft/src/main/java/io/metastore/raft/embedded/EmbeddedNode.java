@@ -15,7 +15,9 @@ import io.metastore.raft.options.StartException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,6 +71,8 @@ final class EmbeddedNode implements AutoCloseable {
   private final Start start;
   private final TaskScope scope;
   private final CompletableFuture<Void> failure = new CompletableFuture<>();
+  private final Set<NodeFeed> feeds = ConcurrentHashMap.newKeySet();
+
   // These two are written by the one task of the scope.
   private volatile Run run;
   private volatile boolean runClosed;
@@ -103,6 +107,11 @@ final class EmbeddedNode implements AutoCloseable {
   /** Returns the monitor of the present node. */
   NodeMonitor monitor() {
     return run.monitor();
+  }
+
+  /** Returns the open watches. Each adds and removes itself. */
+  Set<NodeFeed> feeds() {
+    return feeds;
   }
 
   /** Returns the node that replaces one that has stopped. Fails if a failure ends the store. */
@@ -140,10 +149,14 @@ final class EmbeddedNode implements AutoCloseable {
     boolean misplaced = isMisplaced(cause);
     if (!misplaced && !ProgramGate.of(ended.node()).restarts()) {
       failure.completeExceptionally(cause);
+      closeEnded();
       return;
     }
+    closeEnded();
     try {
-      closeEnded();
+      if (ProgramGate.of(ended.node()).hangs()) {
+        throw new StartException("a part of the member hangs, and may still write");
+      }
       run = misplaced ? joinAgain() : recover();
       runClosed = false;
       ended.successor().complete(run.node());
@@ -163,16 +176,15 @@ final class EmbeddedNode implements AutoCloseable {
             && BlankDirectory.isOfFounder(options.member().dataDirectory()));
   }
 
-  private void closeEnded() throws StartException {
+  private void closeEnded() {
     runClosed = true;
     try {
       run.close();
-    } catch (IllegalStateException e) {
-      if (ProgramGate.of(run.node()).hangs()) {
-        throw new StartException("a part of the member hangs, and may still write", e);
-      }
+    } catch (RuntimeException e) {
       LOG.debug("the next start recovers as after a crash", e);
     }
+    // A failure may have cancelled the tasks that tell watches of their end.
+    feeds.forEach(feed -> feed.end(ErrorCode.STOPPED));
   }
 
   /** The program runs already, so it waits for an unavailable cluster without a limit. */

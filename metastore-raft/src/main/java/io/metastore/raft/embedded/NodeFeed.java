@@ -12,6 +12,7 @@ import io.metastore.raft.Node;
 import io.metastore.raft.ProgramGate;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,8 @@ final class NodeFeed implements WatchFeed, WatchReceiver {
 
   private final EmbeddedNode embedded;
   private final WatchSink sink;
+  // True from the end of a stream until the next node runs.
+  private final AtomicBoolean ended = new AtomicBoolean();
   // The request that creates the watch comes before all other calls.
   private volatile WatchCreateRequest create = WatchCreateRequest.getDefaultInstance();
   private volatile Node node;
@@ -47,6 +50,7 @@ final class NodeFeed implements WatchFeed, WatchReceiver {
     if (request.hasCreateRequest()) {
       create = request.getCreateRequest();
       nextRevision = create.getStartRevision();
+      embedded.feeds().add(this);
       attach(node);
     } else if (now != null) {
       forward(now, request);
@@ -100,6 +104,7 @@ final class NodeFeed implements WatchFeed, WatchReceiver {
   @Override
   public void close() {
     closed = true;
+    embedded.feeds().remove(this);
     meter.close();
     Attached now = attached;
     if (now != null) {
@@ -138,16 +143,24 @@ final class NodeFeed implements WatchFeed, WatchReceiver {
 
   @Override
   public void end(ErrorCode reason) {
+    if (ended.getAndSet(true)) {
+      return;
+    }
     meter.close();
     // A failed task may end the stream before the node knows whether it starts again.
     if (withinRevision || (reason != ErrorCode.STOPPED && !ProgramGate.of(node).restarts())) {
+      embedded.feeds().remove(this);
       sink.end(reason);
       return;
     }
     var unused =
         embedded
             .successorOf(node)
-            .thenAccept(this::attach)
+            .thenAccept(
+                next -> {
+                  ended.set(false);
+                  attach(next);
+                })
             .exceptionally(
                 failure -> {
                   sink.end(reason);

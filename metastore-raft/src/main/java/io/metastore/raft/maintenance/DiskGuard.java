@@ -5,6 +5,8 @@ import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.disk.WatchedDisk;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +29,7 @@ public final class DiskGuard {
   private final Duration limit;
   private final GuardedMember parts;
   private final LeaseExpirer leaseExpirer;
+  private final Set<WatchedDisk> probed = new HashSet<>();
   private long lastLook = System.nanoTime();
 
   /** Creates the guard of a member without starting it. */
@@ -40,17 +43,21 @@ public final class DiskGuard {
 
   /** Starts the task in a scope. */
   public void start(TaskScope scope) {
-    for (WatchedDisk disk : parts.disks().all()) {
-      scope.forkRetrying(disk.name() + "-disk-probe", disk::probeLoop);
-    }
     // A platform thread: each wake-up of a virtual one wakes two or three threads of an idle JVM.
-    scope.forkPlatformRetrying("disk-guard", this::lookLoop);
+    scope.forkPlatformRetrying("disk-guard", () -> lookLoop(scope));
   }
 
-  private void lookLoop() throws InterruptedException {
+  private void lookLoop(TaskScope scope) throws InterruptedException {
     while (true) {
       TaskScope.pause(limit.toNanos() / WatchedDisk.LOOKS_IN_LIMIT);
       look();
+      for (WatchedDisk disk : parts.disks().all()) {
+        // Most disks never need a probe, so its thread starts with the first one.
+        if (disk.isProbeDue() && !probed.contains(disk)) {
+          scope.forkRetrying(disk.name() + "-disk-probe", disk::probeLoop);
+          probed.add(disk);
+        }
+      }
     }
   }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import com.google.protobuf.ByteString;
+import io.metastore.api.Metastore;
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.message.PutRequest;
 import io.metastore.raft.HookedProvider;
@@ -14,15 +15,19 @@ import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
-/** Failures that no further start removes. */
+/** Failures that no further start removes, and the threads of a node. */
 @Tag("long")
+@Isolated
 class EmbeddedNodeTest {
   private final StorageException fault = new StorageException("the disk fails");
   private final AtomicBoolean failing = new AtomicBoolean();
@@ -74,5 +79,23 @@ class EmbeddedNodeTest {
   void aLostDirectoryIsNotReplacedByAnEmptyStore() throws Exception {
     assertEndsWithTheFault(options("lost"), options("data"));
     assertEquals(1, starts.get());
+  }
+
+  @Test
+  void aSoleMemberHasNoThreadsForWhatItDoesNotUse() throws Exception {
+    Set<Thread> before = Thread.getAllStackTraces().keySet();
+    try (Metastore store = new NodeProvider().openWith(Metastore.inMemory())) {
+      Await.answer("a put", () -> store.put("k", "v"));
+      List<String> names =
+          Thread.getAllStackTraces().keySet().stream()
+              .filter(thread -> !before.contains(thread))
+              .map(Thread::getName)
+              .filter(
+                  name ->
+                      name.matches(
+                          "embedded/(commit|watch-hub|peer-health|cluster-clock|deposed-leaders)"))
+              .toList();
+      assertEquals(List.of("embedded/commit"), names);
+    }
   }
 }

@@ -5,6 +5,8 @@ import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.task.Carriers;
 import io.metastore.core.task.TaskScope;
 import io.metastore.protocol.logging.LogLine;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
@@ -32,12 +34,17 @@ final class Senders {
     this.hub = hub;
   }
 
-  void start(TaskScope scope) {
+  /** Starts one task, which a stream needs even to end. Returns the starts of the other tasks. */
+  List<Runnable> start(TaskScope scope) {
+    scope.fork("watch-send-0", this::run);
+    List<Runnable> starts = new ArrayList<>();
     // A platform thread, because it reads the history.
-    scope.forkPlatform("watch-send-large", this::runLarge);
-    for (int i = 0; i < TASKS; i++) {
-      scope.fork("watch-send-" + i, this::run);
+    starts.add(() -> scope.forkPlatform("watch-send-large", this::runLarge));
+    for (int i = 1; i < TASKS; i++) {
+      String name = "watch-send-" + i;
+      starts.add(() -> scope.fork(name, this::run));
     }
+    return starts;
   }
 
   /** Gives a stream a turn. */

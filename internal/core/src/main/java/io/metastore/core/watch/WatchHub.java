@@ -13,12 +13,15 @@ import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreState;
 import io.metastore.core.task.TaskScope;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongFunction;
 
 /**
@@ -45,6 +48,9 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
   private final Senders senders;
   private final CatchUp catchUp;
   private final Dispatcher dispatcher;
+  // Starts of tasks, which are run and removed under the lock.
+  private final Queue<Runnable> unstarted = new ConcurrentLinkedQueue<>();
+  private final ReentrantLock starting = new ReentrantLock();
   private volatile long latest;
   private volatile boolean closed;
   // True if a stream may wait for room before it takes its next request.
@@ -113,14 +119,32 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
   }
 
   /**
-   * Starts the hub's tasks in a scope. A task fails only because of a storage failure or a defect.
+   * Lets the hub's tasks run in a scope, from the first stream on. A task fails only because of a
+   * storage failure or a defect.
    */
   public void start(TaskScope scope) {
     // Platform threads, because with some engines reading the history is a long native call.
-    scope.forkPlatform("watch-hub", dispatcher::run);
+    unstarted.add(() -> scope.forkPlatform("watch-hub", dispatcher::run));
     // This thread reads the history, too.
-    scope.forkPlatform("watch-catch-up", catchUp::run);
-    senders.start(scope);
+    unstarted.add(() -> scope.forkPlatform("watch-catch-up", catchUp::run));
+    unstarted.addAll(senders.start(scope));
+    streams.forEach(this::startTasksFor);
+  }
+
+  private void startTasksFor(BufferedStream stream) {
+    starting.lock();
+    try {
+      for (Runnable start = unstarted.peek(); start != null; start = unstarted.peek()) {
+        start.run();
+        unstarted.remove();
+      }
+    } catch (IllegalStateException scopeCancelled) {
+      stream.end(ErrorCode.STOPPED);
+    } catch (OutOfMemoryError noThread) {
+      stream.end(ErrorCode.REQUEST_TOO_MANY_REQUESTS);
+    } finally {
+      starting.unlock();
+    }
   }
 
   /**
@@ -135,6 +159,8 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
       stream.end(ErrorCode.CORRUPT);
     } else if (streams.size() > limits.streamsMax()) {
       stream.end(ErrorCode.REQUEST_TOO_MANY_REQUESTS);
+    } else if (!unstarted.isEmpty()) {
+      startTasksFor(stream);
     }
     return stream;
   }

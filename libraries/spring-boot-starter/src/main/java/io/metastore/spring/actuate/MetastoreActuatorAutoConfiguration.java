@@ -38,6 +38,11 @@ public final class MetastoreActuatorAutoConfiguration {
     }
 
     @Bean
+    MeterBinder metastoreMemberMeters(Metastore store) {
+      return new MemberMeters(store);
+    }
+
+    @Bean
     MeterBinder metastoreConfigMeters(ObjectProvider<ImportedConfiguration> configuration) {
       String name = "metastore.config.changes";
       return registry ->

@@ -1,0 +1,100 @@
+package io.metastore.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.metastore.api.EmbeddedSetup;
+import io.metastore.api.Metastore;
+import io.metastore.api.storage.Keyspace;
+import io.metastore.api.storage.StorageEngine;
+import io.metastore.api.storage.WriteBatch;
+import io.metastore.core.version.ClusterVersion;
+import io.metastore.raft.directory.StoreFolders;
+import io.metastore.raft.embedded.NodeProvider;
+import io.metastore.raft.options.EngineOptions;
+import io.metastore.raft.ratis.file.SealedFile;
+import io.metastore.testkit.Await;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Only a finalization raises the cluster version. No recovery does. */
+@Tag("deployments")
+class FinalizationIT {
+  private static final ClusterVersion OLD = ClusterVersion.V5;
+  private static final int NEWEST = ClusterVersion.NEWEST.number();
+
+  @TempDir private Path temp;
+
+  /** Gives the store of a stopped member the version of the previous release. */
+  private static void makeOld(Path data, String engine) throws Exception {
+    try (StorageEngine store =
+        new EngineOptions(Nodes.provider(engine), Map.of())
+            .open(new StoreFolders(data).current())) {
+      WriteBatch batch = new WriteBatch();
+      batch.put(Keyspace.MEMBER, new byte[] {3}, OLD.record().toByteArray());
+      store.commit(batch);
+      store.flush();
+    }
+  }
+
+  private static void assertOld(Node node) throws Exception {
+    Nodes.get(node.ready());
+    assertEquals(
+        OLD.number(), Nodes.read(() -> node.upgrades().status(Nodes.TIMEOUT)).getVersion());
+  }
+
+  @Test
+  void aCallOrTheSettingFinalizes() throws Exception {
+    EmbeddedSetup setup =
+        Metastore.embedded(temp).withStorage("memory").withRequestTimeout(Nodes.TIMEOUT);
+    NodeProvider.Member first = NodeProvider.openMemberWith(setup);
+    Nodes.get(first.node().ready());
+    first.store().close();
+    makeOld(temp, "memory");
+    try (Metastore store = new NodeProvider().openWith(setup)) {
+      assertEquals(OLD.number(), store.admin().clusterVersion());
+      assertEquals(NEWEST, store.admin().finalizeUpgrade());
+    }
+    makeOld(temp, "memory");
+    try (Metastore store =
+        new NodeProvider().openWith(setup.finalizingUpgradesAfter(Duration.ofMillis(1)))) {
+      Await.until("the finalization", () -> store.admin().clusterVersion() == NEWEST);
+    }
+  }
+
+  @Test
+  void aForcedClusterKeepsTheVersion() throws Exception {
+    try (TestCluster cluster = TestCluster.start(temp, "memory", 3)) {
+      cluster.awaitPublished();
+      List.of("n1", "n2", "n3").forEach(cluster::stop);
+      makeOld(cluster.data("n1"), "memory");
+      assertOld(cluster.startForced("n1"));
+    }
+  }
+
+  @Test
+  void aRejoinARecoveryAndANewCopyKeepTheVersion() throws Exception {
+    try (Instances all = new Instances(temp)) {
+      all.open("voter", all.settings.withFounders(1));
+      all.start("a");
+      for (String name : List.of("a", "voter")) {
+        all.stop(List.of(name));
+        makeOld(temp.resolve(name), "rocksdb");
+      }
+      all.start("voter");
+      all.start("a");
+      assertOld(all.node("a"));
+
+      all.crash(List.of("voter"));
+      Path code = temp.resolve("a/recovery-code");
+      Await.until("a code", () -> Files.exists(code));
+      all.open("new", all.settings.withRecoveryCode(SealedFile.readText(code)));
+      assertOld(all.node("new"));
+    }
+  }
+}

@@ -1,9 +1,10 @@
-# A Spring Boot program with MetaStore's starter, Actuator and a web server. Its pods form one cluster.
-# Set your image below, and run:
+# A Spring Boot program with MetaStore's starter, metastore-backup-s3, Actuator and a web server. Its pods form one cluster.
+# Set your image and your bucket below, and run:
 #   kubectl create secret generic shop-cluster --from-literal=token="$(openssl rand -hex 16)"
+#   kubectl create secret generic shop-bucket --from-literal=AWS_ACCESS_KEY_ID=... --from-literal=AWS_SECRET_ACCESS_KEY=...
 #   kubectl apply -f deployment.yaml
 #
-# The data live only in the pods. If all pods are deleted at once, the next ones begin with an empty store.
+# If all pods are deleted at once, the next ones restore the data from the bucket. The writes of the last minute may be lost.
 apiVersion: v1
 kind: Service
 metadata:
@@ -57,12 +58,22 @@ spec:
       containers:
         - name: shop
           image: registry.example.com/shop:1
+          # With a workload identity, set the pod's serviceAccountName instead.
+          envFrom:
+            - secretRef:
+                name: shop-bucket
           env:
             - name: METASTORE_EMBEDDED_DIRECTORY
               value: /data/metastore
             # Without a limit, the store grows with each write.
             - name: METASTORE_EMBEDDED_MAINTENANCE_HISTORY
               value: 1h
+            # Each cluster needs a prefix of its own.
+            - name: METASTORE_EMBEDDED_ARCHIVE_TARGET
+              value: s3://your-bucket/shop?region=eu-west-1
+            # Pods without a cluster wait until they can read the bucket, also at the first start.
+            - name: METASTORE_EMBEDDED_ARCHIVE_RESTORELOSTCLUSTER
+              value: "true"
             - name: METASTORE_AUTOCLUSTER_ADDRESSES
               value: shop-peers:2380
             - name: METASTORE_AUTOCLUSTER_TOKEN

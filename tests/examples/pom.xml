@@ -42,6 +42,12 @@
     </dependency>
     <dependency>
       <groupId>io.metastore</groupId>
+      <artifactId>metastore-backup-s3</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.metastore</groupId>
       <artifactId>metastore-transport-grpc</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

@@ -40,6 +40,8 @@ ports:
 # Further flags of metastore serve, without the dashes.
 settings:
   auto-compaction-retention: 1h
+  # An archive in a bucket. Its credentials come from env or serviceAccountName.
+  # archive-dir: s3://bucket/prefix?region=eu-west-1
 
 # The heap and the caches follow the memory limit, which is at least 384Mi.
 resources:
@@ -86,6 +88,8 @@ nodeSelector: {}
 tolerations: []
 topologySpreadConstraints: []
 priorityClassName: ''
+# An existing service account, such as one with a workload identity for a bucket.
+serviceAccountName: ''
 podAnnotations: {}
 podLabels: {}
 # Further environment variables, as in a container.

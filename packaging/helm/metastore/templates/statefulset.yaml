@@ -26,6 +26,9 @@ spec:
       {{- end }}
     spec:
       {{- include "metastore.pod" . | nindent 6 }}
+      {{- with .Values.serviceAccountName }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
       affinity:
         podAntiAffinity:
           {{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (include "metastore.selector" . | fromYaml)) }}

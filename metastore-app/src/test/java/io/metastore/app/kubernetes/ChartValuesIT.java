@@ -86,6 +86,16 @@ class ChartValuesIT {
   }
 
   @Test
+  void membersGetABucketAndAnIdentityForIt() throws Exception {
+    String flag = "archive-dir=s3://bucket/prefix?region=auto&path-style=true";
+    Document pod =
+        rendered("StatefulSet", "--set=serviceAccountName=backups,settings." + flag)
+            .at("spec", "template", "spec");
+    assertEquals("backups", pod.text("serviceAccountName"));
+    assertTrue(pod.texts("containers", 0, "args").contains("--" + flag));
+  }
+
+  @Test
   void alertsAndDashboardAreThoseOfTheDistribution() throws Exception {
     Path monitoring = Programs.CHECKOUT.resolve("packaging/monitoring");
 

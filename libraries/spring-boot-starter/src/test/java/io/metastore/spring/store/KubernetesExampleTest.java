@@ -32,6 +32,8 @@ final class KubernetesExampleTest {
     PropertySource<?> deployment = parts.get(1);
     EmbeddedSetup setup = settings(deployment);
     AutoCluster cluster = setup.cluster().orElseThrow();
+    assertEquals("s3", setup.backups().getFirst().target().getScheme());
+    assertTrue(setup.backups().getFirst().restoresLostCluster());
     assertTrue(setup.options().maintenance().history().isPositive());
 
     String address = text(service, "metadata.name") + ":" + text(service, "spec.ports[0].port");

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -161,22 +162,47 @@ public final class S3Server implements AutoCloseable {
 
   /** Returns true if an upload in parts is unfinished. At least one must have been begun. */
   public boolean hasUnfinishedUpload() {
-    return call("GET", inFiler(".uploads/")).contains("FullPath");
+    return !list(".uploads").isEmpty();
+  }
+
+  /** Returns the keys of the files and folders in an existing folder, sorted. */
+  public List<String> list(String folder) {
+    String listing =
+        new String(call("GET", inFiler(folder + "?limit=1000")), StandardCharsets.UTF_8);
+    return Pattern.compile("FullPath\":\"/buckets/" + BUCKET + "/([^\"]+)")
+        .matcher(listing)
+        .results()
+        .map(found -> found.group(1))
+        .sorted()
+        .toList();
+  }
+
+  /** Changes one bit of an object, unless it is empty. */
+  public void damage(String key) {
+    byte[] bytes = call("GET", inFiler(key));
+    if (bytes.length > 0) {
+      bytes[bytes.length / 2] ^= 1;
+      var unused = call("PUT", inFiler(key), bytes);
+    }
   }
 
   private String inFiler(String path) {
     return "http://" + HOST + ":" + filerPort + "/buckets/" + BUCKET + "/" + path;
   }
 
-  private String call(String method, String url) {
+  private byte[] call(String method, String url, byte... content) {
     assertTrue(process.isAlive(), "SeaweedFS has ended");
     try {
       HttpURLConnection connection =
           (HttpURLConnection) URI.create(url).toURL().openConnection(Proxy.NO_PROXY);
       connection.setRequestMethod(method);
       connection.setRequestProperty("Accept", "application/json");
+      if (content.length > 0) {
+        connection.setDoOutput(true);
+        connection.getOutputStream().write(content);
+      }
       try (InputStream body = connection.getInputStream()) {
-        return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        return body.readAllBytes();
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

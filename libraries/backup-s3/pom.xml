@@ -107,6 +107,10 @@
                   <shadedPattern>io.metastore.s3.reactivestreams</shadedPattern>
                 </relocation>
                 <relocation>
+                  <pattern>org.slf4j.LoggerFactory</pattern>
+                  <shadedPattern>io.metastore.s3.SilentLoggers</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>software.amazon.awssdk</pattern>
                   <shadedPattern>io.metastore.s3.sdk</shadedPattern>
                 </relocation>

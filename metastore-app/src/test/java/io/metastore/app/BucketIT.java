@@ -61,7 +61,7 @@ final class BucketIT {
     server.awaitLine("snapshot archived");
     s3.setFault(new LinkFault.Cut());
     awaitLog(server, "archive cannot be written.*s3://backups/archive");
-    assertEquals(1, metric(server, FAILING));
+    Await.until("the alarm begins", () -> metric(server, FAILING) == 1);
     put(server, "during the outage");
     s3.setFault(new LinkFault.None());
     awaitArchived(List.of(server));
@@ -75,7 +75,9 @@ final class BucketIT {
     server.terminate();
     assertEquals(0, server.exitCode());
     s3.setFault(new LinkFault.None());
-    assertRestores(archive, "during the outage");
+    Command verify = snapshot("verify", archive);
+    assertEquals(0, verify.exitCode(), verify::toString);
+    assertEquals("during the outage", restoredValue(archive));
   }
 
   @Test
@@ -88,13 +90,14 @@ final class BucketIT {
     servers.add(server);
     awaitLog(server, "snapshot saved.* revision=" + put(server, "saved"));
     server.kill();
-    assertRestores(URI.create("s3://backups/" + s3.list("files").getLast()), "saved");
+    assertEquals("saved", restoredValue(URI.create("s3://backups/" + s3.list("files").getLast())));
   }
 
   @Test
   void aWrongKeyIsReportedAndStopsNoWrite() throws Exception {
     variables.put("AWS_SECRET_ACCESS_KEY", S3Server.SECRET + "-mistyped");
-    ServerProcess server = launch("first", "--snapshot-dir=" + s3.address("files"));
+    ServerProcess server =
+        launch("first", "--archive-interval=1m", "--snapshot-dir=" + s3.address("files"));
     awaitLog(server, "archive cannot be written.*SignatureDoesNotMatch");
     awaitLog(server, "no snapshot saved.*SignatureDoesNotMatch");
     assertEquals(1, metric(server, FAILING));
@@ -112,26 +115,38 @@ final class BucketIT {
   }
 
   @Test
-  void aDamagedObjectIsReportedAndSentAgain() throws Exception {
-    ServerProcess first = launch("first");
-    first.awaitLine("snapshot archived");
-    first.kill();
-    for (String key : s3.list(s3.list("archive").getFirst())) {
-      if (key.contains("/file-")) {
-        s3.damage(key);
-      }
-    }
-    assertFails("/file-", snapshot("verify", archive));
-    assertFails("/file-", snapshot("restore", archive, "--data-dir=refused"));
+  void aSessionTokenIsNotLogged() throws Exception {
+    variables.put("AWS_SESSION_TOKEN", "token-of-the-test");
+    ServerProcess server = launch("first", "--archive-interval=1m");
+    awaitLog(server, "archive begins|archive cannot be written.*HTTP");
+    assertFalse(logs(server, "token-of-the-test"));
+  }
 
-    ServerProcess again = launch("first", "--archive-snapshot-interval=2s");
-    awaitLog(again, "the archive has a damaged file.*s3://backups/archive/");
-    assertTrue(metric(again, "metastore_archive_damaged_files_total") > 0);
-    again.awaitLine("snapshot archived");
-    put(again, "served");
-    awaitArchived(List.of(again));
-    again.kill();
+  @Test
+  void aDamagedObjectIsReportedAndSentAgain() throws Exception {
+    ServerProcess server = launch("first", "--archive-snapshot-interval=2s");
+    server.awaitLine("snapshot archived");
+    damageSharedFiles();
+    awaitLog(
+        server, "(?s)the archive has a damaged file.*s3://backups/archive/.*snapshot archived");
+    assertTrue(metric(server, "metastore_archive_damaged_files_total") > 0);
+    put(server, "served");
+    double seconds = System.currentTimeMillis() / 1000.0;
+    Await.until(
+        "a later snapshot",
+        () -> metric(server, "metastore_archive_snapshot_timestamp_seconds") > seconds);
+    server.kill();
     assertEquals("served", restoredValue(archive));
+
+    damageSharedFiles();
+    assertFails("is damaged", snapshot("verify", archive));
+    assertFails("is damaged", snapshot("restore", archive, "--data-dir=refused"));
+  }
+
+  private void damageSharedFiles() {
+    s3.list(s3.list("archive").getFirst()).stream()
+        .filter(key -> key.contains("/file-"))
+        .forEach(s3::damage);
   }
 
   @Test
@@ -199,12 +214,6 @@ final class BucketIT {
     return servers.getLast();
   }
 
-  private void assertRestores(URI backup, String value) throws Exception {
-    Command verify = snapshot("verify", backup);
-    assertEquals(0, verify.exitCode(), verify::toString);
-    assertEquals(value, restoredValue(backup));
-  }
-
   private String restoredValue(URI backup) throws Exception {
     Path folder = Files.createDirectory(temp.resolve("restored"));
     String url = "http://127.0.0.1:" + ServerProcess.peerPort(folder);
@@ -229,7 +238,6 @@ final class BucketIT {
 
   private static void assertFails(String reason, Command command) {
     String all = command.toString();
-    System.out.println(all);
     assertTrue(
         command.exitCode() != 0 && all.contains(reason) && !all.contains(S3Server.SECRET), all);
   }

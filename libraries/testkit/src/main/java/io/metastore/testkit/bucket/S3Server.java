@@ -177,11 +177,11 @@ public final class S3Server implements AutoCloseable {
         .toList();
   }
 
-  /** Changes one bit of an object, unless it is empty. */
+  /** Changes one byte of an object, unless it is empty. */
   public void damage(String key) {
     byte[] bytes = call("GET", inFiler(key));
     if (bytes.length > 0) {
-      bytes[bytes.length / 2] ^= 1;
+      bytes[bytes.length / 2]++;
       var unused = call("PUT", inFiler(key), bytes);
     }
   }

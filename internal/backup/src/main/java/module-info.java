@@ -27,7 +27,8 @@ module io.metastore.backup {
   exports io.metastore.backup.file to
       io.metastore.app,
       io.metastore.core,
-      io.metastore.raft;
+      io.metastore.raft,
+      io.metastore.tools;
   exports io.metastore.backup.snapshot to
       io.metastore.app,
       io.metastore.raft,

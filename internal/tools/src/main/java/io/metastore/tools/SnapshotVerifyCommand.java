@@ -3,6 +3,7 @@ package io.metastore.tools;
 import io.metastore.backup.BackupException;
 import io.metastore.backup.archive.ArchiveSeries;
 import io.metastore.backup.archive.SeriesCheck;
+import io.metastore.backup.file.BackupFile;
 import io.metastore.backup.location.Location;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -29,7 +30,8 @@ public final class SnapshotVerifyCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "<directory>",
-      description = "Archive, or one series in it. May be s3://bucket/prefix.")
+      description =
+          "Archive, or one series in it. May be s3://bucket/prefix, or a scheduled snapshot there.")
   private String address = "";
 
   /** Creates the command, which prints to a stream. */
@@ -41,6 +43,12 @@ public final class SnapshotVerifyCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Location archive =
         ArchivePoint.remote(spec, address).orElseGet(() -> Location.of(Path.of(address)));
+    if (!archive.path().isEmpty()) {
+      BackupFile snapshot = BackupFile.open(archive);
+      snapshot.verify();
+      out.println(archive + " is intact: revision " + snapshot.header().getRevision());
+      return 0;
+    }
     List<ArchiveSeries> all = ArchiveSeries.in(archive);
     if (all.isEmpty()) {
       throw new BackupException(archive + " has no series: it is not an archive, or is empty");

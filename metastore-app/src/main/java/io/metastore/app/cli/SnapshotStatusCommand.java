@@ -11,8 +11,11 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Command {@code metastore snapshot status}: checks a snapshot and prints its figures. */
 @Command(
@@ -27,7 +30,9 @@ final class SnapshotStatusCommand implements Callable<Integer> {
   private final PrintStream out;
 
   @Parameters(paramLabel = "<file>", description = "Snapshot of MetaStore or of etcd.")
-  private Path file = Path.of("");
+  private String file = "";
+
+  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
@@ -39,7 +44,12 @@ final class SnapshotStatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, StartException {
-    try (SnapshotFile snapshot = SnapshotFile.open(file, false)) {
+    if (file.contains("://")) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "status reads a local file; check a URL with `metastore snapshot verify`");
+    }
+    try (SnapshotFile snapshot = SnapshotFile.open(Path.of(file), false)) {
       SnapshotStatus status = LoadedStore.status(snapshot, StorageEngines::ofDistribution);
       if (json) {
         SnapshotFigures.printJson(SnapshotFigures.of(status), out);

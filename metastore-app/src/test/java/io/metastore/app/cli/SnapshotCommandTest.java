@@ -38,6 +38,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -263,6 +264,15 @@ final class SnapshotCommandTest {
         data);
     assertRefused(DATA, "is not an archive", "snapshot", "verify", archive);
     assertRefused(FAILED, "there is no such", "snapshot", "verify", temp.resolve("missing"));
+  }
+
+  @Test
+  void aSnapshotAtAUrlIsVerified() throws Exception {
+    Path file = Files.move(snapshot(SnapshotFormat.METASTORE), temp.resolve("n1.snapshot"));
+    assertEquals(0, run("snapshot", "verify", file.toUri()), this::err);
+    assertRefused(2, "snapshot verify", "snapshot", "status", file.toUri());
+    Files.writeString(file, "damage", StandardOpenOption.APPEND);
+    assertRefused(DATA, "after its end", "snapshot", "verify", file.toUri());
   }
 
   /** Adds a series whose manifest promises a revision, and returns its folder. */

@@ -6,18 +6,22 @@ import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.options.FileErrors;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Alarm for an archive that cannot be written. It logs one line when a part of the work begins to
- * fail, and one when that part succeeds again. Thread-safe.
+ * Alarm for an archive that cannot be written. It logs one line for each reason why a part of the
+ * work fails, and one when that part succeeds again. Thread-safe.
  */
 final class ArchiveAlarm {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveAlarm.class);
+  private static final int REASONS_MAX = 16;
 
   /** Tasks of the archive. Each fails independently of the others. */
   enum Work {
@@ -30,6 +34,8 @@ final class ArchiveAlarm {
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock.
   private final Set<Work> failing = EnumSet.noneOf(Work.class);
+  // Guarded by lock.
+  private final Map<Work, Set<String>> reasons = new EnumMap<>(Work.class);
 
   // Guarded by lock. Beginning of the present failures, on the clock of System.nanoTime().
   private long sinceNanos;
@@ -53,12 +59,27 @@ final class ArchiveAlarm {
   }
 
   void failed(Work work, IOException cause) {
-    if (set(work, true)) {
+    boolean begins = set(work, true);
+    String reason = FileErrors.describe(cause);
+    if (addReason(work, reason) || begins) {
       LogLine.warn(LOG)
           .addKeyValue("name", name)
           .addKeyValue("part", work)
-          .addKeyValue("because", FileErrors.describe(cause))
+          .addKeyValue("because", reason)
           .log("archive cannot be written; clients are served, and it is tried again");
+    }
+  }
+
+  /**
+   * Returns true if a reason is new in this outage. Numbers, as in names of files, do not count.
+   */
+  boolean addReason(Work work, String reason) {
+    lock.lock();
+    try {
+      Set<String> known = reasons.computeIfAbsent(work, any -> new HashSet<>());
+      return known.size() < REASONS_MAX && known.add(reason.replaceAll("\\w*\\d\\w*", ""));
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -99,6 +120,7 @@ final class ArchiveAlarm {
       }
       boolean changed = fails ? failing.add(work) : failing.remove(work);
       if (changed) {
+        reasons.remove(work);
         metrics.archiveFailing(!failing.isEmpty());
       }
       return changed;

@@ -1,6 +1,8 @@
 package io.metastore.raft.archive;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.storage.StorageEngine;
@@ -81,6 +83,17 @@ final class ArchiveSnapshotsTest {
             Nodes.provider("memory"), engine, temp, 1, InstantSource.system(), () -> {}),
         figures,
         alarm);
+  }
+
+  @Test
+  void eachKindOfFailureIsLoggedOnceInAnOutage() {
+    var log = ArchiveAlarm.Work.LOG;
+    alarm.failed(log, new IOException("no answer"));
+    assertTrue(alarm.addReason(log, "log-1-2f: denied"));
+    assertFalse(alarm.addReason(log, "log-1-a30: denied"));
+    assertFalse(alarm.addReason(log, "no answer"));
+    alarm.succeeded(log);
+    assertTrue(alarm.addReason(log, "no answer"));
   }
 
   @Test

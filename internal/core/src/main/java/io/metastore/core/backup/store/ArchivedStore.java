@@ -139,7 +139,9 @@ public final class ArchivedStore implements AutoCloseable {
         if (e.isNewerFormat()) {
           throw e;
         }
-        LOG.warn("a snapshot is damaged, an older one is used: {}", e.getMessage());
+        if (!oldest) {
+          LOG.warn("a snapshot is damaged, an older one is tried: {}", e.getMessage());
+        }
         damage = Optional.of(e);
       }
     }

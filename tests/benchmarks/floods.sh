@@ -35,7 +35,7 @@ flood() { # json-file row seconds
 fill_for_flood() { # server row
   fill_for "$1" mix:1
   [[ $2 == *listflood:* && ${filled[$1]:-} != *"[$listed_keys]"* ]] || return 0
-  generate "$results/$1/fill.json" "put --sequential-keys $listed_keys --total 20000 --warmup 0s --clients 500" ||
+  generate "$results/$1/fill.json" "put --sequential-keys $listed_keys --total 20000 --warmup 0s --clients 500 --conns $MEMBERS" ||
     say "filling $1 failed: $(generator_failure "$results/$1/fill.json")"
   filled[$1]+="[$listed_keys]"
 }

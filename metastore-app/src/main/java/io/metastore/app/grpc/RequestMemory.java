@@ -55,7 +55,8 @@ final class RequestMemory implements AutoCloseable {
     // Only the caller's other requests count, so one request of any size is accepted.
     double spared =
         (double) holdings.spared(flow) - Math.ceil(Holdings.spared(charged.get(), charged.get()));
-    return spared > (double) Math.max(0, roomBytes - pool().bytes());
+    // Half of the usual room, because a request without room fails instead of waiting.
+    return spared / 2 > (double) Math.max(0, roomBytes - pool().bytes());
   }
 
   /** Changes the size of a request that cannot be refused. */

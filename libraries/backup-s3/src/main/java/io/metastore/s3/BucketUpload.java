@@ -160,14 +160,17 @@ final class BucketUpload extends BackupTarget.Upload {
     return new SequenceInputStream(
         Collections.enumeration(
             blocks.stream()
-                .map(block -> new ByteArrayInputStream(block.array(), 0, block.position()))
+                .map(
+                    block ->
+                        new ByteArrayInputStream(
+                            block.array(), block.arrayOffset(), block.position()))
                 .toList()));
   }
 
   private String md5() {
     try {
       MessageDigest digest = MessageDigest.getInstance("MD5");
-      blocks.forEach(block -> digest.update(block.array(), 0, block.position()));
+      blocks.forEach(block -> digest.update(block.array(), block.arrayOffset(), block.position()));
       return Base64.getEncoder().encodeToString(digest.digest());
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException(e);

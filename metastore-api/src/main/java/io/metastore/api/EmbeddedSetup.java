@@ -300,7 +300,12 @@ public final class EmbeddedSetup {
    */
   public void restoreSnapshot(Path file, long revisionBump) {
     requireComplete();
-    Administration.restoreSnapshot(file, options(), revisionBump);
+    // An instance begins with the directory of a single store, which gets a cluster id of its own.
+    Member founder =
+        values.cluster == null
+            ? member()
+            : Member.alone().withPeerTransport(member().peerTransport());
+    Administration.restoreSnapshot(file, options().asMember(founder), revisionBump);
   }
 
   /** Returns those options that the record has. */

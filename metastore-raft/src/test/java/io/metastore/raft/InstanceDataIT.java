@@ -215,7 +215,10 @@ final class InstanceDataIT {
     write("lost", "paid");
     all.store("lost").admin().saveSnapshot(temp.resolve("snapshot"));
     for (String name : List.of("a", "b", "c")) {
-      Administration.restoreSnapshot(temp.resolve("snapshot"), OpenOptions.at(temp.resolve(name)));
+      Metastore.embedded(temp.resolve(name))
+          .inCluster(all.settings)
+          .withElections(Duration.ofMillis(200), Duration.ofSeconds(2))
+          .restoreSnapshot(temp.resolve("snapshot"), 0);
     }
     var refusal = assertThrows(RefusedException.class, () -> all.open("a", all.settings));
     assertTrue(refusal.toString().contains("two clusters"), refusal::getMessage);

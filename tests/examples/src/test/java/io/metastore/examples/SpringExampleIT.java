@@ -66,7 +66,7 @@ final class SpringExampleIT {
   }
 
   @Test
-  void productionProfileRenewsItsCertificate() throws Exception {
+  void productionProfileSavesABackupAndRenewsItsCertificate() throws Exception {
     Installed.require(Path.of("/usr/bin/openssl"), "openssl");
     for (String step : List.of("authority.sh", "issue.sh", "mkdir")) {
       GUIDE.run(folder, step);
@@ -75,6 +75,8 @@ final class SpringExampleIT {
       start(GUIDE.command("=production").replace("=1", "=" + number), number, FreePorts.next());
     }
     awaitAll("Started ReportsApplication");
+    await(
+        "a backup", some -> some.stream().anyMatch(one -> one.log().contains("snapshot archived")));
 
     GUIDE.run(folder, "issue.sh");
     awaitAll("files for TLS have changed");

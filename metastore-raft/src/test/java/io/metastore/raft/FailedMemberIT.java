@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.metastore.api.Keys;
 import io.metastore.api.Metastore;
+import io.metastore.api.Watch;
 import io.metastore.api.storage.StorageException;
 import io.metastore.testkit.Await;
 import io.metastore.testkit.network.FreePorts;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +40,16 @@ class FailedMemberIT {
       Metastore store = all.store("a");
       long first = Await.answer("a put", () -> store.put("before", "1")).revision();
       List<Long> seen = new CopyOnWriteArrayList<>();
-      var unused = store.watch(Keys.prefix("after"), event -> seen.add(event.revision()));
+      var quiet = store.watch(Keys.prefix("after"), event -> seen.add(event.revision()));
+      // The watched keys stay quiet until after a compaction.
+      try (Watch busy = store.watch(Keys.one("busy"))) {
+        long compacted = 0;
+        for (int i = 0; i < 3; i++) {
+          Await.answer("a put", () -> store.put("busy", "1"));
+          compacted = busy.poll(Duration.ofMinutes(1)).orElseThrow().revision();
+        }
+        store.compact(compacted);
+      }
 
       all.node("a")
           .lifecycle
@@ -60,7 +71,8 @@ class FailedMemberIT {
               .revision();
       assertEquals(
           first, Await.answer("a get", () -> store.get("before")).orElseThrow().modRevision());
-      Await.until("the event", () -> seen.contains(last));
+      Await.until("the event", () -> seen.contains(last) || quiet.outcome().isPresent());
+      assertEquals(Optional.empty(), quiet.outcome());
     }
   }
 }

@@ -63,6 +63,14 @@ final class Senders {
     return !largeStreams.isEmpty();
   }
 
+  /** Runs the waiting turns on the calling thread. Only for streams that are ending. */
+  void finish() {
+    List<BufferedStream> waiting = new ArrayList<>();
+    streams.drainTo(waiting);
+    largeStreams.drainTo(waiting);
+    waiting.forEach(stream -> closeOnFailure(stream, stream::drain));
+  }
+
   private void run() throws InterruptedException {
     while (true) {
       BufferedStream stream = streams.take();

@@ -218,6 +218,8 @@ public final class WatchHub implements PublicationListener, AutoCloseable {
   public void close() {
     closed = true;
     streams.forEach(stream -> stream.end(ErrorCode.STOPPED));
+    // A failure may have cancelled the senders, and receivers must learn where they can continue.
+    senders.finish();
   }
 
   /** Ends every stream, because the store of this member is wrong. Clients go to another member. */

@@ -292,6 +292,8 @@ public final class EmbeddedSetup {
    * for each founder of a new cluster, with the same arguments. After {@link #inCluster}, one
    * instance is enough if it starts first.
    *
+   * @param file a snapshot, or the directory of an {@linkplain #backingUpTo archive}, whose newest
+   *     data are restored
    * @param revisionBump more revisions than were written after the snapshot, so that clients read
    *     their keys again and fencing tokens keep growing; 0 keeps the revision and the history
    * @throws IllegalArgumentException if the store has no directory, or is no founder

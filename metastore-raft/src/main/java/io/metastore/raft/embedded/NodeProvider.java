@@ -11,6 +11,9 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.error.RefusedException;
 import io.metastore.api.net.Urls;
 import io.metastore.api.storage.StorageEngineProvider;
+import io.metastore.backup.archive.ArchiveEnd;
+import io.metastore.backup.archive.RestorePoint;
+import io.metastore.backup.location.Location;
 import io.metastore.backup.snapshot.SnapshotFile;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.core.message.MemberListRequest;
@@ -35,6 +38,7 @@ import io.metastore.raft.options.SystemText;
 import io.metastore.raft.options.TuningOptions;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -92,16 +96,27 @@ public final class NodeProvider implements EmbeddedProvider {
               + " but this member joins a cluster");
     }
     StorageEngineProvider engine = engine(member.storage());
-    try (SnapshotFile snapshot = SnapshotFile.open(file, true)) {
+    try {
       NodeOptions options = nodeOptions(EmbeddedSetup.of(member), engine, directory, List.of());
-      var unused =
-          new MemberRestore(options.member().name(), directory, options.engine(), options.cluster())
-              .run(snapshot.contents(), revisionBump);
+      var unused = restore(MemberRestore.of(options, options.cluster()), file, revisionBump);
     } catch (StartException e) {
       throw Failures.withCause(refused(String.valueOf(e.getMessage())), e);
     } catch (IOException e) {
       throw Failures.withCause(
           refused("file: " + file + " cannot be restored: " + FileErrors.describe(e)), e);
+    }
+  }
+
+  private static MemberRestore.Restored restore(MemberRestore member, Path backup, long bump)
+      throws IOException, StartException {
+    if (Files.isDirectory(backup)) {
+      ArchiveEnd end =
+          ArchiveEnd.of(Location.of(backup))
+              .orElseThrow(() -> new IOException("the directory has no archive"));
+      return member.run(end.series(), RestorePoint.NEWEST, bump);
+    }
+    try (SnapshotFile snapshot = SnapshotFile.open(backup, true)) {
+      return member.run(snapshot.contents(), bump);
     }
   }
 

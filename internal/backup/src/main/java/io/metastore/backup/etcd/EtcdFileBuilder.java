@@ -37,7 +37,7 @@ public final class EtcdFileBuilder implements BackupSink, Closeable {
   private static final byte[] NOTHING = {};
 
   /** Size up to which sorting a version is faster than reading it again. */
-  private static final int SMALL_BYTES_MAX = 2 << 10;
+  private static final int SMALL_BYTES_MAX = 16 << 10;
 
   /** Part of the disk's free room that small versions may take. */
   private static final int PART_OF_ROOM = 4;

@@ -2,7 +2,6 @@ package io.metastore.raft.autopilot;
 
 import io.metastore.api.backup.BackupPlan;
 import io.metastore.backup.archive.ArchiveEnd;
-import io.metastore.backup.archive.RestorePoint;
 import io.metastore.backup.location.Location;
 import io.metastore.protocol.logging.LogLine;
 import io.metastore.raft.backup.MemberRestore;
@@ -105,7 +104,7 @@ final class ArchiveRecovery {
         .addKeyValue("series", end.series().folder())
         .log("no instance has data, so this one restores the archive");
     MemberRestore.Restored restored =
-        MemberRestore.of(options, cluster).run(end.series(), RestorePoint.NEWEST, bump);
+        MemberRestore.of(options, cluster).recover(end.series(), bump);
     LogLine.warn(LOG)
         .addKeyValue("name", options.member().name())
         .addKeyValue("data-until", Instant.ofEpochMilli(end.restorable().getTimeMillis()))

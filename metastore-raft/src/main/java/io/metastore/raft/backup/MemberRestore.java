@@ -158,6 +158,20 @@ public record MemberRestore(
    */
   public Restored run(ArchiveSeries series, RestorePoint point, long bump)
       throws StartException, BackupException {
+    return replay(series, point, bump, MemberRestore::version);
+  }
+
+  /** Restores the end of a series for a recovery, which never raises the cluster version. */
+  public Restored recover(ArchiveSeries series, long bump) throws StartException, BackupException {
+    return replay(series, RestorePoint.NEWEST, bump, BackupHeader::getVersion);
+  }
+
+  private Restored replay(
+      ArchiveSeries series,
+      RestorePoint point,
+      long bump,
+      Function<BackupHeader, VersionRecord> version)
+      throws StartException, BackupException {
     return run(
         directory -> {
           try (LoadedStore loaded = new LoadedStore(directory.temporary(), installed, engine)) {
@@ -165,7 +179,7 @@ public record MemberRestore(
             try (ArchivedStore archived =
                 ArchivedStore.<StartException>open(series, point, loaded::load)) {
               BackupSource contents = archived.contents();
-              header = header(contents.header(), bump, version(contents.header()));
+              header = header(contents.header(), bump, version.apply(contents.header()));
               if (!loaded.canBecome(contents.header())) {
                 Filled copied = copy(directory, contents, header);
                 return loaded.isCheckpoint() ? ofCheckpoint(header, copied.state()) : copied;

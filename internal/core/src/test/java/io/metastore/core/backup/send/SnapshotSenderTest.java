@@ -54,7 +54,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SnapshotSenderTest {
   private static final int HASH_BYTES = 32;
   private static final int REVISION = 201;
-  private static final int VALUE_BYTES = 4096;
+  private static final int VALUE_BYTES = 20_000;
   private static final SnapshotRequest ETCD = SnapshotRequest.getDefaultInstance();
 
   @TempDir Path folder;

@@ -80,7 +80,8 @@ public final class ProgramGate {
       throws ExecutionException, InterruptedException, TimeoutException {
     CompletableFuture<Void> ready = node.ready();
     while (true) {
-      long idle = Math.min(System.nanoTime() - beganNanos, node.upkeep.copy().idleNanos());
+      long now = System.nanoTime();
+      long idle = Math.min(now - beganNanos, node.upkeep.copy().idleNanos(now));
       long left = timeout.toNanos() - idle;
       try {
         ready.get(left, TimeUnit.NANOSECONDS);

@@ -87,6 +87,23 @@ final class DamagedFileIT {
     }
   }
 
+  @Test
+  void aMemberThatMustNotRebuildStopsAndKeepsItsFile() throws Exception {
+    try (TestCluster cluster = filled(3)) {
+      String name = cluster.follower();
+      cluster.stop(name);
+      cluster.stopOnCorruption();
+      RaftNode node = (RaftNode) cluster.start(name);
+      assertTrue(node.awaitReady(TIMEOUT));
+      Path file = flipBit(cluster, name, ".sst");
+      node.engine.damage().suspect();
+      Exception end = assertThrows(Exception.class, () -> get(node.terminated()));
+      assertTrue(end.toString().contains(String.valueOf(file.getFileName())), end::toString);
+      cluster.stop(name);
+      assertTrue(Files.exists(file));
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {".sst", "MANIFEST"})
   void anIntactMemberSendsWhatADamagedLeaderCannot(String kind) throws Exception {

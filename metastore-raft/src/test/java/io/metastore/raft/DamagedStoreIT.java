@@ -11,6 +11,7 @@ import io.metastore.api.file.FileTrees;
 import io.metastore.api.storage.StorageException;
 import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.message.MemberRemoveRequest;
+import io.metastore.core.message.MemberReport;
 import io.metastore.raft.options.StartException;
 import java.io.File;
 import java.io.IOException;
@@ -94,8 +95,10 @@ class DamagedStoreIT {
       if (!running) {
         damage(file);
       }
-      // A read in the background may find the damage before the put does.
-      cluster.stopOnCorruption();
+      // Without an intact leader the guard does nothing, so only the write can stop the member.
+      for (Node other : cluster.nodes()) {
+        other.report().addDetails(() -> MemberReport.newBuilder().setDamaged(true).build());
+      }
       Node damaged = cluster.start(name);
       if (running) {
         assertTrue(damaged.awaitReady(TIMEOUT));

@@ -11,6 +11,7 @@ import io.metastore.api.storage.StorageView;
 import io.metastore.api.storage.WriteBatch;
 import io.metastore.core.consensus.NodeMetrics;
 import io.metastore.raft.disk.WatchedDisk;
+import io.metastore.raft.options.FileErrors;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -260,6 +261,11 @@ public final class ReplaceableEngine implements StorageEngine {
     WatchedDisk.Call watched = disk.writeMuch();
     try (Shared shared = acquire()) {
       shared.engine.checkpoint(directory);
+    } catch (StorageException e) {
+      if (!FileErrors.saysFull(FileErrors.describeRootCause(e))) {
+        damage.suspect(); // a file of the store may be missing or unreadable
+      }
+      throw e;
     } finally {
       watched.close();
     }

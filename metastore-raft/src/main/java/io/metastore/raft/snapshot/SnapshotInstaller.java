@@ -109,6 +109,7 @@ public final class SnapshotInstaller {
    */
   Installed fetch(PeerAddress leader, long indexMin)
       throws IOException, InterruptedException, StartException {
+    long began = System.nanoTime();
     metrics.snapshotInstalling(true);
     try {
       discardStores();
@@ -121,6 +122,9 @@ public final class SnapshotInstaller {
     } catch (IOException | RuntimeException e) {
       // An interrupt also shows as the failure of a file.
       if (!(e instanceof Download.SilenceException) && !Thread.currentThread().isInterrupted()) {
+        if (progress.idleNanos(began) <= 0) {
+          progress.lost();
+        }
         // A part of a snapshot must not keep the disk full until the next attempt.
         abandon(e instanceof StorageException && !FetchBackoff.isFullDisk(e));
       }
@@ -164,7 +168,7 @@ public final class SnapshotInstaller {
 
       return installed;
     } finally {
-      progress.restored(!opened && !Thread.currentThread().isInterrupted());
+      progress.restored(opened);
     }
   }
 

@@ -51,6 +51,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -297,6 +299,48 @@ final class SnapshotTransferTest {
   void aTransferThatNoLeaderTakesUpIsRemovedOnBothSides() {
     dropHalfWay(new SnapshotFetches(scope, false, Duration.ZERO), installer());
     TestThreads.await("it is gone", () -> leaderHasNone() && !Files.exists(folders.incoming()));
+  }
+
+  @Test
+  void aCopyAfterARefusedOneIsProgress() {
+    restoreFails.set(true);
+    SnapshotInstaller installer = installer();
+    assertTrue(failsWithProgress(installer));
+    assertTrue(failsWithProgress(installer), "another member may send this one");
+  }
+
+  @Test
+  void aCopyThatAlwaysFailsHalfWayIsNoProgress() {
+    heldFrom = Download.PIECE_BYTES;
+    gate.completeExceptionally(MetastoreException.of(ErrorCode.UNHEALTHY));
+    SnapshotInstaller installer = installer();
+    for (int i = 0; i < 3; i++) {
+      assertTrue(failsWithProgress(installer));
+    }
+    assertFalse(failsWithProgress(installer), "a start would never time out");
+  }
+
+  private static boolean failsWithProgress(SnapshotInstaller installer) {
+    long began = System.nanoTime();
+    assertThrows(Exception.class, () -> installer.fetch(LEADER, 0));
+    return installer.progress().idleNanos(began) <= 0;
+  }
+
+  @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "removes an open file")
+  void aSenderThatHasLostAFileVerifiesItsStore() throws Exception {
+    snapshots.close();
+    source.close();
+    open("rocksdb");
+    source.flush();
+    try (Stream<Path> files = Files.list(temp.resolve("rocksdb"))) {
+      Files.delete(files.filter(file -> file.toString().endsWith(".sst")).findAny().orElseThrow());
+    }
+    var engine = new ReplaceableEngine(source, NodeMetrics.NONE, new WatchedDisk("store", temp));
+    assertThrows(StorageException.class, () -> engine.checkpoint(temp.resolve("checkpoint")));
+    assertTrue(engine.damage().awaitSuspicion(0));
+    assertThrows(StorageException.class, () -> engine.verifications().forEach(Runnable::run));
+    assertTrue(engine.damage().known().isPresent());
   }
 
   @Test

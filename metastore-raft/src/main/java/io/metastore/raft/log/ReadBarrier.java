@@ -138,9 +138,10 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
   private void serve(@Nullable Round first) {
     Round round = first;
     while (round != null && round.index().state() == Future.State.SUCCESS) {
-      Round passed = round; // an only voter needs no answer of another member
-      round = next(/* afterRound= */ true);
-      pass(passed);
+      // An only voter needs no answer. Callers that come during these reads run their own rounds.
+      boolean callersWait = release();
+      pass(round);
+      round = callersWait ? next(/* afterRound= */ false) : null;
     }
     Round asked = round;
     if (asked != null) {
@@ -165,6 +166,17 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
     } else {
       metrics.readBarrierFailed();
       round.callers().forEach(caller -> caller.fail(failure));
+    }
+  }
+
+  /** Lets any thread begin the next round. Returns true if callers wait for it already. */
+  private boolean release() {
+    lock.lock();
+    try {
+      running = List.of();
+      return !waiting.isEmpty();
+    } finally {
+      lock.unlock();
     }
   }
 

@@ -17,6 +17,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ public final class FakeRaftLog implements RaftLog {
 
   private final BlockingQueue<Submission> submissions = new LinkedBlockingQueue<>();
   private final BlockingQueue<CompletableFuture<Void>> rounds = new LinkedBlockingQueue<>();
+  volatile Consumer<CompletableFuture<Void>> onRound = rounds::add;
   volatile boolean leads = true;
   volatile Function<byte[], Appended> appends = group -> Appended.refused(retryable());
   volatile long leader = 2;
@@ -93,7 +95,7 @@ public final class FakeRaftLog implements RaftLog {
       throw new IllegalStateException("of this test");
     }
     CompletableFuture<Void> round = new CompletableFuture<>();
-    rounds.add(round);
+    onRound.accept(round);
     return round;
   }
 

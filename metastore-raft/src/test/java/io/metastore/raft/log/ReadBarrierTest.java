@@ -8,9 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.core.consensus.NodeMetrics;
+import io.metastore.core.task.Burst;
 import io.metastore.raft.Nodes;
 import io.metastore.raft.TestTimer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -82,6 +84,45 @@ final class ReadBarrierTest {
   @DisplayName("28: a read index that never comes is a request that timed out")
   void aRoundThatIsNotAnsweredTimesOut() {
     assertEquals(ErrorCode.TIMEOUT, failure(barrier(10, Duration.ofMillis(5)).await()));
+  }
+
+  /** Otherwise steady reads keep one event loop, or the apply thread, from its own work. */
+  @Test
+  void aThreadOfAnOnlyVoterDoesNotTakeOverTheReadsThatComeWhileItReads() {
+    ReadBarrier barrier = barrier(10, LONG);
+    List<CompletableFuture<Void>> duringRound = new ArrayList<>();
+    log.onRound =
+        first -> {
+          log.onRound = later -> later.complete(null);
+          duringRound.add(awaitOnAnotherThread(barrier));
+          first.complete(null);
+        };
+    List<Boolean> servedItself = new ArrayList<>();
+    Runnable read = () -> servedItself.add(awaitOnAnotherThread(barrier).isDone());
+    Burst.run(() -> duringRound.add(barrier.await().thenRun(read)));
+    assertEquals(List.of(true), servedItself);
+    duringRound.forEach(CompletableFuture::resultNow);
+  }
+
+  @Test
+  void aCallerThatComesDuringTheRoundOfAnOnlyVoterGetsTheNextOne() {
+    ReadBarrier barrier = barrier(10, LONG);
+    List<CompletableFuture<Void>> callers = new ArrayList<>();
+    log.onRound =
+        first -> {
+          log.onRound = later -> later.complete(null);
+          callers.add(barrier.await());
+          first.complete(null);
+        };
+    callers.add(barrier.await());
+    callers.forEach(CompletableFuture::resultNow);
+    assertEquals(List.of(1, 1), passed);
+  }
+
+  private static CompletableFuture<Void> awaitOnAnotherThread(ReadBarrier barrier) {
+    return CompletableFuture.supplyAsync(() -> List.of(barrier.await()), TestTimer.SHARED)
+        .join()
+        .getFirst();
   }
 
   @Test

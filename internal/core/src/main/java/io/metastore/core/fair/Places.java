@@ -43,6 +43,11 @@ public final class Places {
       return pool.bytes() == 0 || pool.hasRoom(bytes + spared);
     }
 
+    /** Only a large call could starve. A small one must not block the room that it leaves. */
+    private boolean holdsOthersBack() {
+      return bytes > bytesMin && holdings.ofConnection(flow) == 0;
+    }
+
     private void hold(long size) {
       queue.take(waiter);
       pool.add(size - heldBytes);
@@ -117,9 +122,9 @@ public final class Places {
     stopped = true;
   }
 
-  /** While the first call does not fit, the others go one at a time, so neither side starves. */
+  /** While a large call does not fit, the others go one at a time, so neither side starves. */
   private @Nullable Waiter<Place> next() {
-    Waiter<Place> first = queue.peek(one -> holdings.ofConnection(one.flow) == 0 || one.fits());
+    Waiter<Place> first = queue.peek(one -> one.fits() || one.holdsOthersBack());
     if (first == null || first.item().fits()) {
       return first;
     }

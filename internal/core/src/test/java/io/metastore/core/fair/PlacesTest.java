@@ -26,6 +26,17 @@ final class PlacesTest {
   }
 
   @Test
+  void othersUseAllTheRoomThatAWaitingPoolLeaves() {
+    Places many = new Places(MemoryPool.of(32), 1);
+    for (int i = 0; i < 100; i++) {
+      var unused = many.request(new Flow("pool", i), 1);
+    }
+    for (int other = 0; other < 4; other++) {
+      assertTrue(many.request(new Flow(other, ""), 1).granted().isDone(), "caller " + other);
+    }
+  }
+
+  @Test
   void aLargeCallNeitherStopsSmallOnesNorStarvesBehindThem() {
     var slow = request(10);
     var large = request(25);

@@ -8,6 +8,7 @@ import io.metastore.api.backup.BackupPlan;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.RefusedException;
 import java.lang.reflect.RecordComponent;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
@@ -26,7 +27,8 @@ import org.junit.jupiter.api.function.Executable;
 final class SetupTest {
   private static final URI OWN = URI.create("https://127.0.0.1:1");
   private static final URI OTHER = URI.create("https://127.0.0.1:2");
-  private static final InetSocketAddress LISTEN = new InetSocketAddress("127.0.0.1", 3);
+  private static final InetSocketAddress LISTEN =
+      new InetSocketAddress(InetAddress.getLoopbackAddress(), 3);
   private static final URI TARGET = Path.of("backups").toUri();
   private static final Duration TIME = Duration.ofSeconds(9);
   private static final Path CRT = Path.of("crt");

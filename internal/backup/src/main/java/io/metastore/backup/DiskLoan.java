@@ -4,6 +4,7 @@ import io.metastore.protocol.logging.LogLine;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -45,7 +46,7 @@ public final class DiskLoan implements Closeable {
 
   /** Closes loans on a file system for as long as their room is needed. */
   static void giveWayOn(long device) {
-    for (DiskLoan loan : OPEN) {
+    for (DiskLoan loan : List.copyOf(OPEN)) {
       if (loan.room.isNeededOn(device) && OPEN.remove(loan)) {
         LogLine.warn(LOG)
             .addKeyValue("because", loan.room.refusal())

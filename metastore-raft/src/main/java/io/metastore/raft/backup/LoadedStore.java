@@ -105,12 +105,15 @@ public final class LoadedStore implements Closeable {
   }
 
   private EngineOptions other() throws StartException {
-    String missing =
-        "the backup has the files of the storage engine %s, which must be installed to read them";
     return new EngineOptions(
         installed
             .apply(checkpointOf)
-            .orElseThrow(() -> new StartException(missing.formatted(checkpointOf))),
+            .orElseThrow(
+                () ->
+                    new StartException(
+                        "the backup has the files of the storage engine "
+                            + checkpointOf
+                            + ", which must be installed to read them")),
         Map.of());
   }
 

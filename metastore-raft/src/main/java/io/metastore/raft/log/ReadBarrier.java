@@ -68,6 +68,8 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
   private final Duration timeout;
   private final Duration closingMax;
   private final NodeMetrics metrics;
+
+  @SuppressWarnings("UnnecessaryLambda") // One object serves all rounds.
   private final Runnable rounds = () -> serve(next(/* afterRound= */ false));
 
   private final ReentrantLock lock = new ReentrantLock();

@@ -46,7 +46,10 @@ public final class FairPool {
   }
 
   private final Executor threads;
+
+  @SuppressWarnings("UnnecessaryLambda") // It is removed from the pool by its identity.
   private final Runnable next = () -> withNext(Job::run);
+
   private final ReentrantLock lock = new ReentrantLock();
   private final FairQueue<Job<?>> queue = new FairQueue<>(); // guarded by lock
 
@@ -81,7 +84,8 @@ public final class FairPool {
           }
           return overtakes;
         };
-    Waiter<Job<?>> test = express.add(new Job<>(ticket::flow, overtake));
+    // A ticket of its own, so that the test does not count as the time of the call.
+    Waiter<Job<?>> test = express.add(new Job<>(() -> ticket.flow(), overtake));
     // A test that still waits would keep the result in memory.
     var unused = job.result().whenComplete((result, failure) -> express.withdraw(test));
     return job.result();

@@ -12,6 +12,7 @@ import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.SnapshotResponse;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Optional;
@@ -101,10 +102,16 @@ public record RemoteSnapshot(ConnectOptions member, boolean ownFormat) {
       sender.logIn();
       Iterator<SnapshotResponse> pieces = pieces(sender, ownFormat, /* checkpoint= */ ownFormat);
       long received = 0;
+      // ByteString.writeTo would allocate a copy of each piece.
+      byte[] buffer = new byte[128 << 10];
       while (pieces.hasNext()) {
         SnapshotResponse piece = pieces.next();
         ByteString blob = piece.getBlob();
-        blob.writeTo(out);
+        for (ByteBuffer rest = blob.asReadOnlyByteBuffer(); rest.hasRemaining(); ) {
+          int part = Math.min(rest.remaining(), buffer.length);
+          rest.get(buffer, 0, part);
+          out.write(buffer, 0, part);
+        }
         received += blob.size();
         progress.received(received, piece.getRemainingBytes());
       }

@@ -6,6 +6,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 import org.rocksdb.RocksDBException;
 
@@ -67,16 +73,39 @@ final class CheckpointRestorer {
     DurableFiles.syncContent(to);
   }
 
-  /** Returns false if it was interrupted. */
-  private static boolean verifyData(Path checkpoint, Path directory, BooleanSupplier interrupted) {
-    try (Database database = Database.openReadOnly(directory)) {
-      for (Path file : FileChecks.dataFiles(directory, database)) {
-        if (interrupted.getAsBoolean()) {
-          return false;
+  /** Takes files from a queue and verifies them. Empties the queue if one is damaged. */
+  private static Optional<RocksDBException> firstDamage(
+      Queue<Path> files, BooleanSupplier interrupted) {
+    try {
+      while (!interrupted.getAsBoolean()) {
+        Path file = files.poll();
+        if (file == null) {
+          break;
         }
         FileChecks.verify(file);
       }
-      return true;
+      return Optional.empty();
+    } catch (RocksDBException e) {
+      files.clear();
+      return Optional.of(e);
+    }
+  }
+
+  /** Returns false if it was interrupted. */
+  private static boolean verifyData(Path checkpoint, Path directory, BooleanSupplier interrupted) {
+    try (Database database = Database.openReadOnly(directory)) {
+      Queue<Path> files = new ConcurrentLinkedQueue<>(FileChecks.dataFiles(directory, database));
+      // Two threads, because a backup or a new member waits for this.
+      try (ExecutorService second =
+          Executors.newSingleThreadExecutor(
+              Thread.ofPlatform().daemon().name("rocksdb-verify").factory())) {
+        var other = CompletableFuture.supplyAsync(() -> firstDamage(files, interrupted), second);
+        Optional<RocksDBException> damage = firstDamage(files, interrupted).or(other::join);
+        if (damage.isPresent()) {
+          throw damage.get();
+        }
+      }
+      return files.isEmpty();
     } catch (RocksDBException e) {
       throw new StorageException(
           checkpoint + " is damaged: " + RocksDbErrors.text(e) + "; take another checkpoint", e);

@@ -58,15 +58,20 @@ final class DamagedFileIT {
             .resolve("store")
             .toFile()
             .listFiles((folder, file) -> file.contains(kind));
-    File largest = Stream.of(files).max(Comparator.comparingLong(File::length)).orElseThrow();
-    try (RandomAccessFile content = new RandomAccessFile(largest, "rw")) {
+    // The newest, because RocksDB deletes the inputs of a merge some time after it.
+    File newest =
+        Stream.of(files)
+            .filter(file -> !kind.equals(".sst") || file.length() > 500_000)
+            .max(Comparator.comparing(File::getName))
+            .orElseThrow();
+    try (RandomAccessFile content = new RandomAccessFile(newest, "rw")) {
       long at = kind.equals(".sst") ? content.length() / 2 : 8;
       content.seek(at);
       int old = content.read();
       content.seek(at);
       content.write(old ^ 1);
     }
-    return largest.toPath();
+    return newest.toPath();
   }
 
   private static void awaitRebuilt(TestCluster cluster, String name) throws Exception {

@@ -13,8 +13,6 @@
   <description>Buckets of Amazon S3 and of compatible stores as the target of backups.</description>
 
   <properties>
-    <!-- The jar of an earlier build is relocated already. -->
-    <maven.jar.forceCreation>true</maven.jar.forceCreation>
     <surefire.useModulePath>false</surefire.useModulePath>
   </properties>
 
@@ -85,6 +83,10 @@
             <!-- A build that relocates nothing leaves no incomplete jar. -->
             <id>default-jar</id>
             <phase>${relocation.phase}</phase>
+            <configuration>
+              <!-- The jar of an earlier build is relocated already. A jar:jar by itself must keep that jar. -->
+              <forceCreation>true</forceCreation>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -38,12 +38,19 @@ public final class OurNode implements AutoCloseable {
    */
   public static OurNode start(Path folder, String engine, Map<String, String> settings)
       throws Exception {
-    return start(folder, engine, settings, Node::start);
+    ServerConfig config = config(folder, engine, settings);
+    return start(
+        config, engine, options -> Node.startWith(options, null, config.engine().backups()));
   }
 
   /** Starts a server whose member a test starts itself. */
   public static OurNode start(
       Path folder, String engine, Map<String, String> settings, Server.NodeStarter nodes)
+      throws Exception {
+    return start(config(folder, engine, settings), engine, nodes);
+  }
+
+  private static ServerConfig config(Path folder, String engine, Map<String, String> settings)
       throws Exception {
     Map<String, List<String>> all = new HashMap<>();
     all.put("data-dir", List.of(dataDirectory(folder).toString()));
@@ -54,7 +61,11 @@ public final class OurNode implements AutoCloseable {
     // The lowest cost, for fast hashes.
     all.put("bcrypt-cost", List.of("4"));
     settings.forEach((name, value) -> all.put(name, List.of(value)));
-    ServerConfig config = ServerConfig.of(all, Map.of());
+    return ServerConfig.of(all, Map.of());
+  }
+
+  private static OurNode start(ServerConfig config, String engine, Server.NodeStarter nodes)
+      throws Exception {
     return new OurNode(
         Server.start(config, StorageEngines.installed(config).named(engine, "storage"), nodes));
   }

@@ -3,7 +3,6 @@ package io.metastore.testkit.storage;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.StorageEngine;
@@ -16,7 +15,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 
 /** Contract of the verification of files, which an engine need not offer. */
 abstract class VerificationContract extends EngineCase {
@@ -38,14 +39,20 @@ abstract class VerificationContract extends EngineCase {
     steps.forEach(Runnable::run);
   }
 
-  @Test
-  void verificationFindsAFlippedBitInAnOpenStore() throws IOException {
+  /** An engine that does not verify its files has no such test. */
+  @TestFactory
+  List<DynamicTest> verificationFindsAFlippedBitInAnOpenStore() {
     StorageEngine engine = open();
     byte[] value = new byte[1 << 20];
     Seed.random("verificationFindsAFlippedBitInAnOpenStore").nextBytes(value);
     commit(engine, batch -> batch.put(Keyspace.CURRENT, text("key"), value));
     engine.flush();
-    assumeFalse(engine.verifications().isEmpty(), "the engine does not verify its files");
+    return engine.verifications().isEmpty()
+        ? List.of()
+        : List.of(DynamicTest.dynamicTest("in the largest file", () -> assertFound(engine, value)));
+  }
+
+  private void assertFound(StorageEngine engine, byte[] value) throws IOException {
     // A cache must not hide the damage.
     try (StorageView view = engine.view()) {
       assertArrayEquals(value, view.get(Keyspace.CURRENT, text("key")).orElseThrow());

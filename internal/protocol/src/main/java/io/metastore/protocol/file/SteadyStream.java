@@ -15,10 +15,8 @@ import java.util.concurrent.CompletionException;
  * #close} wait for that, and report its failure. Belongs to one thread at a time.
  */
 public final class SteadyStream extends OutputStream {
-  private static final long PIECE_BYTES_MIN = 8L << 20;
-
-  /** Bytes that a write of the Raft log may have to wait for. */
-  private static final long PIECE_BYTES_MAX = 32L << 20;
+  /** A write of the Raft log may have to wait for two pieces. */
+  private static final long PIECE_BYTES = 5L << 20;
 
   private final FileChannel file;
   private long unforced;
@@ -40,7 +38,7 @@ public final class SteadyStream extends OutputStream {
     while (bytes.hasRemaining()) {
       unforced += file.write(bytes);
     }
-    if (unforced >= (forced.isDone() ? PIECE_BYTES_MIN : PIECE_BYTES_MAX)) {
+    if (unforced >= PIECE_BYTES) {
       flush();
       // A platform thread, because the call blocks in the kernel.
       forced =

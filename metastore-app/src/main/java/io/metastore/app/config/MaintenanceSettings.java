@@ -1,6 +1,5 @@
 package io.metastore.app.config;
 
-
 import io.metastore.app.config.value.CompactionRetention;
 import io.metastore.app.config.value.Setting;
 import io.metastore.raft.options.MaintenanceOptions;

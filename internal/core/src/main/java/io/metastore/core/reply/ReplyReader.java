@@ -1,6 +1,5 @@
 package io.metastore.core.reply;
 
-
 /** Client that takes one reply. Any thread may call the methods, which must not block. */
 public interface ReplyReader {
   /** Reader inside this process. Only its requests for the next piece count as progress. */

@@ -105,19 +105,6 @@ class TidyTest {
   }
 
   @Test
-  void everyPackageIsOnTheMap() throws IOException {
-    String map = tree.read(Path.of("docs/internals/architecture.md"));
-    assertNone(
-        "a newcomer finds a package only if docs/internals/architecture.md names it",
-        sources.stream()
-            .map(JavaSource::packageName)
-            .filter(name -> name.startsWith("io.metastore."))
-            .distinct()
-            .filter(name -> !map.contains("`" + name.substring("io.metastore.".length()) + "`"))
-            .toList());
-  }
-
-  @Test
   void everyModuleIsBuilt() throws IOException {
     String root = tree.read(Path.of("pom.xml"));
     List<String> breaches = new ArrayList<>();

@@ -5,10 +5,12 @@ import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.ScanDirection;
 import io.metastore.api.storage.StorageEngine;
+import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageView;
 import io.metastore.core.mvcc.DiskReaders;
 import io.metastore.core.task.ThreadPool;
 import io.metastore.testkit.storage.ForwardingEngine;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +18,8 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Engine with slow reads. A record of a key or a lease is cached from its first get on. The engine
@@ -30,6 +34,7 @@ public final class SlowDisk extends ForwardingEngine {
   private final Set<String> cached = ConcurrentHashMap.newKeySet();
   private final Queue<String> stalls = new ConcurrentLinkedQueue<>();
   private volatile Runnable diskRead = () -> {};
+  private volatile Consumer<String> beforeGet = key -> {};
   private volatile boolean slow;
 
   /** Wraps an engine. Reads are fast at first. */
@@ -55,6 +60,16 @@ public final class SlowDisk extends ForwardingEngine {
     slow = true;
   }
 
+  /** Makes the gets of some of the engine's keys fail. */
+  public void damage(Predicate<String> keys) {
+    beforeGet =
+        key -> {
+          if (keys.test(key)) {
+            throw StorageException.damage("damaged", null);
+          }
+        };
+  }
+
   /** Returns the rows for which another thread than a disk reader has waited. */
   public List<String> stalls() {
     return List.copyOf(stalls);
@@ -70,6 +85,7 @@ public final class SlowDisk extends ForwardingEngine {
     return new StorageView() {
       @Override
       public Optional<byte[]> get(Keyspace keyspace, byte[] key) {
+        beforeGet.accept(new String(key, StandardCharsets.ISO_8859_1));
         if (slow && !isCached(keyspace, key)) {
           if (Thread.currentThread().getName().startsWith(POOL)) {
             diskRead.run();

@@ -6,6 +6,7 @@ import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.api.storage.StorageEngineProvider;
+import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageOptions;
 import io.metastore.core.apply.Commit;
 import io.metastore.core.apply.EntryCodec;
@@ -26,6 +27,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /**
  * State machine on a real engine, with a list as its log. After a restart, the log replays
@@ -191,5 +194,17 @@ public final class StoreUnderTest implements AutoCloseable {
     public void replied(EntryCodec.Header entry, List<Reply> given) {
       replies = given;
     }
+  }
+
+  /** Returns a source of views whose first call by another thread fails with damage. */
+  public Supplier<PublishedView> viewsWithDamage() {
+    Thread test = Thread.currentThread();
+    AtomicBoolean met = new AtomicBoolean();
+    return () -> {
+      if (!Thread.currentThread().equals(test) && !met.getAndSet(true)) {
+        throw StorageException.damage("flipped bit", null);
+      }
+      return view();
+    };
   }
 }

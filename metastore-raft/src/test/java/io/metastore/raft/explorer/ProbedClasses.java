@@ -94,7 +94,7 @@ final class ProbedClasses extends ClassLoader {
               int access, String name, String descriptor, String signature, String[] exceptions) {
             MethodVisitor method =
                 super.visitMethod(access, name, descriptor, signature, exceptions);
-            if (!name.equals("isOfStorage")) {
+            if (!name.equals("isFatal")) {
               return method;
             }
             method.visitCode();

@@ -125,7 +125,15 @@ public final class Compactor {
    */
   public void start(TaskScope scope, Applier applier, Removal removal) {
     // A platform thread: engine calls would pin a virtual thread's carrier.
-    scope.forkPlatform("compact", () -> run(applier, removal));
+    scope.forkPlatform(
+        "compact",
+        () -> {
+          try {
+            scope.outlastingDamage(() -> run(applier, removal)).run();
+          } finally {
+            end();
+          }
+        });
   }
 
   /**
@@ -216,13 +224,9 @@ public final class Compactor {
 
   private void run(Applier applier, Removal removal)
       throws InterruptedException, ExecutionException {
-    try {
-      do {
-        awaitMark();
-      } while (purge(applier, removal));
-    } finally {
-      end();
-    }
+    do {
+      awaitMark();
+    } while (purge(applier, removal));
   }
 
   private void awaitMark() throws InterruptedException {

@@ -58,7 +58,7 @@ public final class CountIndexer {
   /** Starts the steps as a task of a scope. */
   public void start(TaskScope scope, Compactor.Applier applier) {
     // A platform thread: engine calls would pin a virtual thread's carrier.
-    scope.forkPlatform("count", () -> run(applier));
+    scope.forkPlatform("count", scope.outlastingDamage(() -> run(applier)));
   }
 
   /**

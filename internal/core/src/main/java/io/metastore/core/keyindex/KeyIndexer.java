@@ -65,7 +65,7 @@ public final class KeyIndexer {
   /** Starts the passes as a task of a scope. */
   public void start(TaskScope scope, Compactor.Applier applier) {
     // A platform thread: engine calls would pin a virtual thread's carrier.
-    scope.forkPlatform("keys", () -> run(applier));
+    scope.forkPlatform("keys", scope.outlastingDamage(() -> run(applier)));
   }
 
   private void run(Compactor.Applier applier) throws InterruptedException, ExecutionException {

@@ -1,11 +1,14 @@
 package io.metastore.core.watch;
 
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.storage.StorageException;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.message.Event;
 import io.metastore.core.mvcc.KeyEvent;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.task.TaskScope;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -103,6 +106,23 @@ final class CatchUp {
         return 1;
       }
       return stretch(view, behind, view.revisionToRead());
+    } catch (StorageException e) {
+      if (!e.isDamage()) {
+        throw e;
+      }
+      serveAroundDamage(behind);
+      return behind.size();
+    }
+  }
+
+  /** Serves each watcher alone, so that damage ends only the streams that need the block. */
+  private void serveAroundDamage(List<LaggingWatcher> behind) throws InterruptedException {
+    if (behind.size() == 1) {
+      behind.getFirst().watch.stream().end(ErrorCode.CORRUPT);
+      return;
+    }
+    for (LaggingWatcher one : behind) {
+      int unused = step(Arrays.asList(new LaggingWatcher(one.watch, one.at)));
     }
   }
 

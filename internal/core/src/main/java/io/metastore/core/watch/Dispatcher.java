@@ -1,5 +1,6 @@
 package io.metastore.core.watch;
 
+import io.metastore.api.storage.StorageException;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.message.Event;
 import io.metastore.core.mvcc.KeyEvent;
@@ -157,10 +158,19 @@ final class Dispatcher {
             readSection(view);
           }
         }
+      } catch (StorageException e) {
+        // The catch-up thread finds out which watchers need a damaged block.
+        if (!e.isDamage()) {
+          throw e;
+        }
       }
     }
     if (position < through) {
-      synced.clear(subscriber -> lag(subscriber.watch()));
+      synced.clear(
+          subscriber -> {
+            var unused = subscriber.taken(); // the events of a section that has failed
+            lag(subscriber.watch());
+          });
       position = through;
     }
     recent.restart(position + 1);

@@ -1,5 +1,7 @@
 package io.metastore.core.watch;
 
+import io.metastore.api.error.ErrorCode;
+import io.metastore.api.storage.StorageException;
 import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.task.Carriers;
@@ -99,6 +101,11 @@ final class Senders {
         int fragmentBytes = Math.min(hub.options().responseBytesMax(), Matching.SECTION_BYTES);
         return large.read(view, views.diskReaders(), hub.memory().eventBytesMax(), fragmentBytes);
       }
+    } catch (StorageException e) {
+      if (!e.isDamage()) {
+        throw e;
+      }
+      large.watch().stream().end(ErrorCode.CORRUPT);
     }
     TaskScope.pause(CatchUp.PAUSE_NANOS);
     return null;

@@ -139,4 +139,32 @@ final class CountIndexerTest {
     first.done().complete(true);
     commitUntilCurrent();
   }
+
+  @Test
+  void theIndexerOutlastsDamage() throws InterruptedException {
+    scope.close();
+    offers.clear();
+    try (TaskScope tasks = TaskScope.open("damaged")) {
+      new CountIndexer(store.viewsWithDamage(), System::nanoTime, LIMITS).start(tasks, this::offer);
+      commitUntilCurrent();
+    }
+  }
+
+  @Test
+  void aPurgeOutlastsDamage() throws Exception {
+    scope.close();
+    store.done(StoreUnderTest.compaction(5));
+    Compactor compactor = new Compactor(store.viewsWithDamage(), System::nanoTime);
+    CompletableFuture<Void> purged = compactor.whenPurged(5);
+    try (TaskScope tasks = TaskScope.open("damaged")) {
+      compactor.start(
+          tasks,
+          (batch, wanted) -> {
+            store.stateMachine().applyMaintenance(batch);
+            return CompletableFuture.completedFuture(true);
+          },
+          awaited -> {});
+      purged.get(1, TimeUnit.MINUTES);
+    }
+  }
 }

@@ -361,12 +361,12 @@ final class KeyIndexTest {
   }
 
   @Test
-  void theIndexerBuildsTheIndexOfAnExistingStore() throws InterruptedException {
+  void theIndexerOutlastsDamageAndBuildsTheIndexOfAnExistingStore() throws InterruptedException {
     try (StoreUnderTest store = StoreUnderTest.open("memory", directory)) {
       fill(store, LARGE);
       Semaphore committed = new Semaphore(0);
       try (TaskScope scope = TaskScope.open("test")) {
-        new KeyIndexer(store::view, new OperationCounts(), System::nanoTime)
+        new KeyIndexer(store.viewsWithDamage(), new OperationCounts(), System::nanoTime)
             .start(
                 scope,
                 (batch, wanted) -> {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.metastore.api.error.ErrorCode;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchResponse;
 import java.nio.file.Path;
@@ -73,6 +74,29 @@ final class LargeRevisionTest {
       assertFalse(whole.getFragment());
       assertEquals(10, whole.getEventsCount());
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/watch-", "/watch-catch-up", "/watch-send-large"})
+  void damageEndsOnlyTheStreamThatNeedsTheRecord(String tasks) {
+    Client other = store.client();
+    other.create(Client.key("k10").setPrevKv(true));
+    client.create(withPrevious());
+    Eventually.is(() -> store.statistics().synced() == 2);
+    store
+        .disk()
+        .damage(key -> key.contains("k11") && Thread.currentThread().getName().contains(tasks));
+
+    long deleted = store.apply(WatchedStore.deleting("k", "l"));
+
+    Eventually.is(() -> client.ended().isPresent() || store.failure().isPresent());
+    assertEquals(Optional.of(ErrorCode.CORRUPT), client.ended());
+    assertEquals(0, client.unread());
+    assertTrue(client.resumableAt <= deleted);
+    assertEquals(List.of("k10"), keys(other.next()));
+    Eventually.is(() -> store.statistics().synced() == 1);
+    long next = store.put("k10", "again");
+    assertEquals(next, other.next().getEvents(0).getKv().getModRevision());
   }
 
   @Test

@@ -1,10 +1,16 @@
 package io.metastore.core.task;
 
+import io.metastore.api.storage.StorageException;
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Causes of failures. */
 public final class Failures {
+  /** Causes can form a cycle. */
+  private static final int CAUSES_MAX = 16;
+
   private Failures() {}
 
   /**
@@ -21,5 +27,15 @@ public final class Failures {
   public static Throwable cause(Throwable failure) {
     Throwable cause = failure.getCause();
     return failure instanceof CompletionException && cause != null ? cause : failure;
+  }
+
+  /** Returns true if a failure or one of its causes reports a damaged file of the store. */
+  public static boolean isDamage(Throwable failure) {
+    return chain(failure).anyMatch(cause -> cause instanceof StorageException e && e.isDamage());
+  }
+
+  /** Returns a failure and its causes. */
+  static Stream<Throwable> chain(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(CAUSES_MAX);
   }
 }

@@ -4,11 +4,9 @@ import io.metastore.api.storage.StorageException;
 import io.metastore.protocol.logging.LogLine;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,14 +14,13 @@ import org.slf4j.LoggerFactory;
  * Task that starts its body again after a failure. See {@link TaskScope#forkRetrying}.
  *
  * @param cancelled returns true if the scope is cancelled, also if the body has lost the interrupt
+ * @param onlyDamage true if every failure other than damage ends the task
  */
-record RetriedTask(TaskScope.Task body, BooleanSupplier cancelled) implements TaskScope.Task {
+record RetriedTask(TaskScope.Task body, BooleanSupplier cancelled, boolean onlyDamage)
+    implements TaskScope.Task {
   private static final Logger LOG = LoggerFactory.getLogger(RetriedTask.class);
   private static final Duration PAUSE = Duration.ofMillis(500);
   private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
-
-  /** Causes can form a cycle. */
-  private static final int CAUSES_MAX = 16;
 
   @Override
   public void run() throws Exception {
@@ -33,7 +30,7 @@ record RetriedTask(TaskScope.Task body, BooleanSupplier cancelled) implements Ta
         body.run();
         return;
       } catch (RuntimeException | IOException | ExecutionException | TimeoutException | Error e) {
-        if (cancelled.getAsBoolean() || isOfStorage(e)) {
+        if (cancelled.getAsBoolean() || isFatal(e)) {
           throw e;
         }
         // Before the report: a task also fails because its member closes, and is then cancelled.
@@ -50,9 +47,8 @@ record RetriedTask(TaskScope.Task body, BooleanSupplier cancelled) implements Ta
     }
   }
 
-  private static boolean isOfStorage(Throwable failure) {
-    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-        .limit(CAUSES_MAX)
-        .anyMatch(StorageException.class::isInstance);
+  private boolean isFatal(Throwable failure) {
+    return !Failures.isDamage(failure)
+        && (onlyDamage || Failures.chain(failure).anyMatch(StorageException.class::isInstance));
   }
 }

@@ -90,20 +90,28 @@ public final class TaskScope implements AutoCloseable {
    * Starts a task that the owner can do without for a while. If the body fails, the failure is
    * logged, and the body starts again after a pause.
    *
-   * <p>Two things still fail the scope: a {@code StorageException}, also as a cause, and a checked
-   * exception by which the body decides to stop its owner. {@code IOException}, {@code
-   * ExecutionException} and {@code TimeoutException} are no such decisions.
+   * <p>Two things still fail the scope: a {@code StorageException} other than damage, also as a
+   * cause, and a checked exception by which the body decides to stop its owner. {@code
+   * IOException}, {@code ExecutionException} and {@code TimeoutException} are no such decisions.
    *
    * @throws IllegalStateException if the scope is cancelled or closed
    */
   public void forkRetrying(String task, Task body) {
-    fork(task, new RetriedTask(body, this::isCancelled));
+    fork(task, new RetriedTask(body, this::isCancelled, false));
   }
 
   /** Does the same as {@link #forkRetrying}, on a {@linkplain #forkPlatform platform thread}. */
   public void forkPlatformRetrying(String task, Task body) {
     // The caller has the reason for a platform thread.
-    forkPlatform(task, new RetriedTask(body, this::isCancelled));
+    forkPlatform(task, new RetriedTask(body, this::isCancelled, false));
+  }
+
+  /**
+   * Returns a body for a task of this scope that starts again if it meets a damaged file, because
+   * the store may be rebuilt meanwhile. Any other failure ends it.
+   */
+  public Task outlastingDamage(Task body) {
+    return new RetriedTask(body, this::isCancelled, true);
   }
 
   private boolean isCancelled() {

@@ -39,10 +39,20 @@ final class RetriedTaskTest {
   }
 
   @Test
+  void taskOutlastsDamage() throws Exception {
+    StorageException damage = StorageException.damage("flipped bit", null);
+    try (TaskScope scope = TaskScope.open("scope")) {
+      scope.forkRetrying("own", failingOnce(damage));
+      scope.forkRetrying("cause", failingOnce(new ExecutionException(damage)));
+      scope.join();
+    }
+    assertEquals(2, successes.get());
+  }
+
+  @Test
   void failureOfTheStorageAndDecisionToStopFailTheScope() {
-    StorageException damage = new StorageException("damaged");
-    for (Exception end :
-        List.of(damage, new ExecutionException(damage), new Exception("removed"))) {
+    StorageException full = new StorageException("disk full");
+    for (Exception end : List.of(full, new ExecutionException(full), new Exception("removed"))) {
       try (TaskScope scope = TaskScope.open("scope")) {
         scope.forkRetrying("task", failingOnce(end));
         assertSame(end, assertThrows(ExecutionException.class, scope::join).getCause());

@@ -29,7 +29,8 @@ import picocli.CommandLine.Parameters;
     name = "import",
     description = {
       "Write the keys of a JSON or YAML file.",
-      "The file is an export, or a mapping of keys to values. It is checked completely before the"
+      "The file is a mapping of keys to values, or comes from `metastore export`,"
+          + " `etcdctl get -w json` or `consul kv export`. It is checked completely before the"
           + " first write. Existing keys are overwritten, and other keys stay."
     })
 final class ImportCommand extends ClientCommand {
@@ -91,13 +92,8 @@ final class ImportCommand extends ClientCommand {
         file.check(
             entry -> {
               keys++;
-              if (entry.lacksValue()) {
-                out()
-                    .note(
-                        label
-                            + ":"
-                            + entry.line()
-                            + ": has no value, so the key gets an empty one.");
+              if (!entry.remark().isEmpty()) {
+                out().note(label + ":" + entry.line() + ": " + entry.remark());
               }
               transactions.add(Write.put(entry.key(), entry.value()));
             },

@@ -16,6 +16,8 @@ interface FileTokens {
     TEXT,
     /** Empty scalar of YAML without quotes. */
     MISSING,
+    /** JSON's null. */
+    NULL,
     /** Scalar with the tag {@code !!binary}. */
     BASE64,
     END_OF_FILE

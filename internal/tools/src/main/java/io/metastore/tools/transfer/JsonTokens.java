@@ -42,7 +42,7 @@ final class JsonTokens implements FileTokens {
         case START_ARRAY -> new Token(Kind.LIST, "", line);
         case START_OBJECT -> new Token(Kind.MAPPING, "", line);
         case END_ARRAY, END_OBJECT -> new Token(Kind.CLOSE, "", line);
-        case VALUE_NULL -> throw text.mistake(line, "null is not allowed: write \"\" or \"null\"");
+        case VALUE_NULL -> new Token(Kind.NULL, "null", line);
         default -> new Token(Kind.TEXT, parser.getText(), line);
       };
     } catch (JsonProcessingException e) {

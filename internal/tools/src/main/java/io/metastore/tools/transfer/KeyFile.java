@@ -5,6 +5,7 @@ import io.metastore.tools.ExitCodes;
 import io.metastore.tools.terminal.CommandFailure;
 import io.metastore.tools.terminal.OutputTable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.IntBuffer;
 import java.nio.channels.FileChannel;
 import java.util.Arrays;
@@ -30,20 +31,39 @@ public record KeyFile(
   /** A byte takes at most so many characters, as an escape of JSON. */
   private static final int CHARS_PER_BYTE_MAX = 6;
 
+  private static final int BBOLT_MAGIC = 0xEDDA0CED;
+  private static final int GZIP_MAGIC = 0x1F8B;
+
   /**
    * Key with its value.
    *
    * @param line the line at which it begins, from 1
-   * @param lacksValue true if the value is empty because the file has none
+   * @param remark what the user should know about it; empty for nothing
    */
-  public record Entry(Bytes key, Bytes value, long line, boolean lacksValue) {}
+  public record Entry(Bytes key, Bytes value, long line, String remark) {}
 
   /** Returns JSON for a file that begins with a bracket or a brace, otherwise YAML. */
   public static KeyFileFormat guessFormat(FileChannel file, String name) throws IOException {
+    refuseSnapshot(file, name);
     char[] start = new char[1024];
     int count = new SavedText(file, name, false, Long.MAX_VALUE).read(start);
     String text = new String(start, 0, Math.max(0, count)).strip();
     return text.startsWith("[") || text.startsWith("{") ? KeyFileFormat.JSON : KeyFileFormat.YAML;
+  }
+
+  private static void refuseSnapshot(FileChannel file, String name) throws IOException {
+    ByteBuffer start = ByteBuffer.allocate(20);
+    file.read(start, 0);
+    if (start.getInt(16) == BBOLT_MAGIC) {
+      throw new CommandFailure(
+          ExitCodes.DATA, name + " is a snapshot of etcd: use `metastore snapshot restore`");
+    }
+    if (start.getShort(0) == GZIP_MAGIC) {
+      throw new CommandFailure(
+          ExitCodes.DATA,
+          name
+              + " is compressed: unpack it. In place of a snapshot of Consul, use `consul kv export`");
+    }
   }
 
   /**
@@ -72,7 +92,7 @@ public record KeyFile(
                 "key and value have %d bytes, but a request holds at most %d; see --max-request-bytes"
                     .formatted(size, entryBytesMax));
           }
-          entries.accept(new Entry(key, entry.value(), entry.line(), entry.lacksValue()));
+          entries.accept(new Entry(key, entry.value(), entry.line(), entry.remark()));
           progress.accept(text.position());
         };
     new KeyFileParser(text, yaml ? new YamlTokens(text) : new JsonTokens(text), checked).parse();

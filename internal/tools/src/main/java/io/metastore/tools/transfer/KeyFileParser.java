@@ -10,13 +10,15 @@ import java.io.IOException;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Parser of the entries in the tokens of a file. */
+/** Parser of the entries in the tokens of a file, which may come from etcd's or Consul's tools. */
 final class KeyFileParser {
   private static final String BASE64 = "_base64";
   private static final Set<String> FIELDS = Set.of("key", "value");
@@ -24,6 +26,19 @@ final class KeyFileParser {
   /** Fields of {@code metastore get --json} that an import cannot set. */
   private static final Set<String> IGNORED =
       Set.of("create_revision", "mod_revision", "version", "lease");
+
+  /** Fields of {@code consul kv export} and of Consul's HTTP API. Their values are Base64. */
+  private static final Set<String> OF_CONSUL =
+      Set.of(
+          "flags", "namespace", "partition", "lockindex", "createindex", "modifyindex", "session");
+
+  private static final String NESTED =
+      "keys and values are text, not lists or mappings: put this one in quotes";
+  private static final String PART_OF_ETCD =
+      "the keys look like etcd's Base64: import the output of `etcdctl get -w json` unchanged";
+  private static final String NO_VALUE = "has no value, so the key gets an empty one.";
+  private static final String EXPORTS =
+      "Export with `etcdctl get --prefix -w json` or `consul kv export`";
 
   private final SavedText text;
   private final FileTokens tokens;
@@ -39,14 +54,15 @@ final class KeyFileParser {
     boolean empty = true;
     for (Token top = tokens.next(); top.kind() != Kind.END_OF_FILE; top = tokens.next()) {
       if (top.kind() == Kind.LIST) {
-        list();
+        list(false);
       } else if (top.kind() == Kind.MAPPING) {
         mapping();
       } else if (top.text().isEmpty()) {
         // An empty document of YAML.
         continue;
       } else {
-        throw text.mistake(top.line(), "expected a list of entries, or lines such as /key: value");
+        throw text.mistake(
+            top.line(), "expected a list of entries, or lines such as /key: value. " + EXPORTS);
       }
       empty = false;
     }
@@ -56,58 +72,163 @@ final class KeyFileParser {
   }
 
   private void mapping() throws IOException {
-    boolean hasKeyField = false;
+    String before = "";
     for (Token key = tokens.next(); key.kind() != Kind.CLOSE; key = tokens.next()) {
-      // The output of get --json would become two keys with the names of its fields.
-      if (hasKeyField && key.text().replace(BASE64, "").equals("value")) {
-        throw text.mistake(key.line(), "entries with the fields key and value belong in a list");
-      }
-      hasKeyField = key.text().replace(BASE64, "").equals("key");
       Bytes name = bytes(key, false);
       Token value = tokens.next();
+      boolean nested = value.kind() == Kind.MAPPING || value.kind() == Kind.LIST;
+      if (nested && before.isEmpty() && key.text().matches("header|kvs")) {
+        responseOfEtcd(key, value);
+        return;
+      }
+      // These outputs would become keys with the names of their fields.
+      String refusal =
+          switch ((before + " " + key.text()).replace(BASE64, "")) {
+            case "key value" -> "entries with the fields key and value belong in a list";
+            case "key create_revision" -> "is a single entry of an export. " + EXPORTS;
+            case "Revision RaftTerm" -> "is the output of `etcdctl -w fields`. " + EXPORTS;
+            case "count header" -> nested ? PART_OF_ETCD : "";
+            case "action node" -> nested ? "is from etcd's v2 API. " + EXPORTS : "";
+            default -> "";
+          };
+      if (!refusal.isEmpty()) {
+        throw text.mistake(key.line(), refusal);
+      }
+      before = key.text();
       entries.accept(
-          new KeyFile.Entry(name, bytes(value, false), key.line(), value.kind() == Kind.MISSING));
+          new KeyFile.Entry(
+              name, bytes(value, false), key.line(), value.kind() == Kind.MISSING ? NO_VALUE : ""));
     }
   }
 
-  private void list() throws IOException {
-    for (Token item = tokens.next(); item.kind() != Kind.CLOSE; item = tokens.next()) {
-      if (item.kind() != Kind.MAPPING) {
-        throw text.mistake(item.line(), "an entry must have the fields key and value");
-      }
-      Map<String, Bytes> fields = new HashMap<>();
-      boolean lacksValue = false;
-      for (Token name = tokens.next(); name.kind() != Kind.CLOSE; name = tokens.next()) {
-        String typed = name.text().toLowerCase(Locale.ROOT);
-        String field = typed.replace(BASE64, "");
-        if (!FIELDS.contains(field) && !IGNORED.contains(typed)) {
-          throw text.mistake(
-              name.line(),
-              "unknown field \"%s\": an entry has key or key_base64, and value or value_base64"
-                  .formatted(OutputTable.beginning(Bytes.of(name.text()))));
-        }
-        Token content = tokens.next();
-        lacksValue |= field.equals("value") && content.kind() == Kind.MISSING;
-        if (fields.put(field, bytes(content, typed.endsWith(BASE64))) != null) {
-          throw text.mistake(name.line(), "the entry has a second " + field);
-        }
-      }
-      Bytes key = fields.get("key");
-      Bytes value = fields.get("value");
-      if (key == null || value == null) {
-        throw text.mistake(item.line(), "the entry has no " + (key == null ? "key" : "value"));
-      }
-      entries.accept(new KeyFile.Entry(key, value, item.line(), lacksValue));
+  /**
+   * Reads the output of {@code etcdctl get -w json} or of the JSON gateway, from its first field
+   * on.
+   */
+  private void responseOfEtcd(Token first, Token firstValue) throws IOException {
+    fieldOfEtcd(first, firstValue);
+    for (Token name = tokens.next(); name.kind() != Kind.CLOSE; name = tokens.next()) {
+      fieldOfEtcd(name, tokens.next());
     }
+  }
+
+  private void fieldOfEtcd(Token name, Token value) throws IOException {
+    if (name.text().equals("kvs") && value.kind() == Kind.LIST) {
+      list(true);
+    } else if (name.text().equals("header") && value.kind() == Kind.MAPPING) {
+      for (Token part = tokens.next(); part.kind() != Kind.CLOSE; part = tokens.next()) {
+        if (!part.text().matches("cluster_id|member_id|revision|raft_term")
+            || tokens.next().kind() != Kind.TEXT) {
+          throw text.mistake(part.line(), NESTED);
+        }
+      }
+    } else if (!name.text().matches("count|more") || value.kind() != Kind.TEXT) {
+      throw text.mistake(name.line(), "is not the output of `etcdctl get`. " + EXPORTS);
+    } else if (value.text().equals("true")) {
+      throw text.mistake(name.line(), "etcd has more keys: export them without --limit");
+    }
+  }
+
+  private void list(boolean ofEtcd) throws IOException {
+    long line = 0;
+    boolean anyValue = false;
+    boolean looksEncoded = !ofEtcd;
+    for (Token item = tokens.next(); item.kind() != Kind.CLOSE; item = tokens.next()) {
+      line = item.line();
+      Map<String, Token> fields = fields(item);
+      anyValue |= fields.containsKey("value");
+      // Our own output has a lease in each entry, and etcd's omits a zero.
+      looksEncoded =
+          looksEncoded
+              && fields.containsKey("mod_revision")
+              && !textOf(fields, "lease").equals("0")
+              && isEncodedText(textOf(fields, "key"));
+      if (looksEncoded && !fields.containsKey("value")) {
+        throw text.mistake(line, PART_OF_ETCD);
+      }
+      entries.accept(entry(line, fields, ofEtcd));
+    }
+    if (line > 0 && !anyValue) {
+      throw text.mistake(line, "no entry has the field value: export them without --keys-only");
+    }
+    if (line > 0 && looksEncoded) {
+      throw text.mistake(line, PART_OF_ETCD);
+    }
+  }
+
+  private static boolean isEncodedText(String key) {
+    try {
+      return key.length() % 4 == 0
+          && new String(Base64.getDecoder().decode(key), UTF_8).matches("[^\\p{Cntrl}\\uFFFD]+");
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
+  }
+
+  private Map<String, Token> fields(Token item) throws IOException {
+    if (item.kind() != Kind.MAPPING) {
+      throw text.mistake(item.line(), "an entry must have the fields key and value");
+    }
+    Map<String, Token> fields = new HashMap<>();
+    for (Token name = tokens.next(); name.kind() != Kind.CLOSE; name = tokens.next()) {
+      String typed = name.text().toLowerCase(Locale.ROOT);
+      String field = typed.replace(BASE64, "");
+      if (!FIELDS.contains(field) && !IGNORED.contains(typed) && !OF_CONSUL.contains(typed)) {
+        throw text.mistake(
+            name.line(),
+            "unknown field \"%s\": an entry has key or key_base64, and value or value_base64"
+                .formatted(OutputTable.beginning(Bytes.of(name.text()))));
+      }
+      Token content = tokens.next();
+      if (content.kind() == Kind.LIST || content.kind() == Kind.MAPPING) {
+        throw text.mistake(content.line(), NESTED);
+      }
+      if (typed.endsWith(BASE64) && content.kind() == Kind.TEXT) {
+        content = new Token(Kind.BASE64, content.text(), content.line());
+      }
+      if (fields.put(field, content) != null) {
+        throw text.mistake(name.line(), "the entry has a second " + field);
+      }
+    }
+    return fields;
+  }
+
+  private KeyFile.Entry entry(long line, Map<String, Token> fields, boolean ofEtcd) {
+    boolean foreign = ofEtcd || !Collections.disjoint(fields.keySet(), OF_CONSUL);
+    Token key = fields.get("key");
+    Token value = fields.get("value");
+    // etcd omits an empty value, and Consul's API writes null.
+    if (foreign && (value == null || value.kind() == Kind.NULL)) {
+      value = new Token(Kind.TEXT, "", line);
+    }
+    if (key == null || value == null) {
+      throw text.mistake(line, "the entry has no " + (key == null ? "key" : "value"));
+    }
+    Bytes name = bytes(key, ofEtcd);
+    String remark = value.kind() == Kind.MISSING ? NO_VALUE : "";
+    for (String lost : List.of("flags", "session", "lease")) {
+      if (foreign && !textOf(fields, lost).matches("0?")) {
+        remark = OutputTable.beginning(name) + " is imported without its " + lost + ".";
+      }
+    }
+    return new KeyFile.Entry(name, bytes(value, foreign), line, remark);
+  }
+
+  private static String textOf(Map<String, Token> fields, String name) {
+    Token field = fields.get(name);
+    return field == null ? "" : field.text();
   }
 
   private Bytes bytes(Token scalar, boolean base64) {
+    if (scalar.kind() == Kind.NULL) {
+      throw text.mistake(scalar.line(), "null is not allowed: write \"\" or \"null\"");
+    }
+
     if (scalar.kind() == Kind.MISSING) {
       return Bytes.EMPTY;
     }
     if (scalar.kind() != Kind.TEXT && scalar.kind() != Kind.BASE64) {
-      throw text.mistake(
-          scalar.line(), "keys and values are text, not lists or mappings: put this one in quotes");
+      throw text.mistake(scalar.line(), NESTED);
     }
     try {
       if (base64 || scalar.kind() == Kind.BASE64) {

@@ -14,6 +14,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -117,6 +118,14 @@ final class KeyFileTest {
         "a: 1;b: # Title;c: 2|f:2: # begins a comment",
         "- key: a;  value: #|f:2: # begins a comment",
         "a: 1;b: ! x|f:2: a value that begins with !",
+        "{\"kvs\":[],\"more\":true}|f:1: etcd has more keys",
+        "{\"kvs\":[{\"key\":\"L2E=\"}]}|f:1: no entry has the field value",
+        "{\"header\":{},\"members\":[]}|f:1: is not the output of",
+        "header:;  color: red|f:2: keys and values are text",
+        "[{\"key\":\"L2E=\",\"mod_revision\":2,\"value\":\"MQ==\"}]|f:1: the keys look like etcd",
+        "{\"key\":\"L2E=\",\"create_revision\":2}|f:1: is a single entry",
+        "\"Revision\" : 2;\"RaftTerm\" : 2|f:2: is the output of",
+        "{\"action\":\"get\",\"node\":{}}|f:1: is from etcd",
         "a=1|f:1: expected a list",
         "# nothing|f:1: the file is empty",
         "- key: a;  value: 1;- key: b|f:3: the entry has no value",
@@ -141,5 +150,25 @@ final class KeyFileTest {
     assertTrue(large.startsWith("f:2: key and value have 300001 bytes"), large);
     String endless = mistake(("{\n\"a\": \"" + "x".repeat(3_000_000)).getBytes(UTF_8));
     assertTrue(endless.startsWith("f:2: the text from here on is too long"), endless);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'header':{'revision':3},'kvs':[{'key':'L2FwcA==','lease':7,'value':'dHJ1ZQ=='},{'key':'L2Rldg=='}],'count':2}",
+        "[{'key':'/app','flags':0,'value':'dHJ1ZQ=='},{'key':'/dev','value':'','flags':1}]",
+        "[{'LockIndex':0,'Key':'/app','Flags':0,'Value':'dHJ1ZQ=='},{'Key':'/dev','Flags':0,'Value':null}]",
+        "[{'key':'/app','mod_revision':2,'value':'true'},{'key':'/dev','mod_revision':3,'value':''}]"
+      })
+  void exportsOfEtcdAndConsulAreRead(String text) throws IOException {
+    assertEquals(
+        Map.of(Bytes.of("/app"), Bytes.of("true"), Bytes.of("/dev"), Bytes.EMPTY),
+        read(text.replace('\'', '"').getBytes(UTF_8)));
+  }
+
+  @Test
+  void snapshotsAreRefusedByName() {
+    assertTrue(mistake(HexFormat.of().parseHex("00".repeat(16) + "edda0ced")).contains("of etcd"));
+    assertTrue(mistake(HexFormat.of().parseHex("1f8b08")).contains("of Consul"));
   }
 }

@@ -81,7 +81,12 @@ final class StoreUpkeep {
     this.engine = engine;
     this.views = views;
     flusher = new Flusher(engine, views);
-    compactor = new Compactor(views::acquire, System::nanoTime, CountIndex::allowsPurge);
+    compactor =
+        new Compactor(
+            views::acquire,
+            System::nanoTime,
+            CountIndex::allowsPurge,
+            () -> engine.sizes().totalBytes());
     countIndexer = new CountIndexer(views::acquire, System::nanoTime, CountLimits.of(memory));
     checkpoints =
         new StoreCheckpoints(

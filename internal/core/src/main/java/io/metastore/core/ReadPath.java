@@ -9,6 +9,7 @@ import io.metastore.core.auth.Permissions;
 import io.metastore.core.consensus.Consensus;
 import io.metastore.core.fair.FairPool;
 import io.metastore.core.fair.Ticket;
+import io.metastore.core.hash.CompactionHashes;
 import io.metastore.core.hash.StoreHash;
 import io.metastore.core.member.Downgrades;
 import io.metastore.core.message.AlarmMember;
@@ -249,8 +250,8 @@ final class ReadPath {
   }
 
   /** Hashes the history up to a revision. */
-  CompletableFuture<HashKVResponse> hashKv(long revision) {
-    return runOnHashThread(view -> StoreHash.kv(view, revision, views.diskReaders()::areClosing))
+  CompletableFuture<HashKVResponse> hashKv(long revision, CompactionHashes hashes) {
+    return runOnHashThread(view -> hashes.kv(view, revision, views.diskReaders()::areClosing))
         .thenApply(response -> response.setHeader(complete(response.getHeader())).build());
   }
 

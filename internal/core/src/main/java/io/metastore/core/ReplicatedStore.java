@@ -354,7 +354,7 @@ public final class ReplicatedStore implements MetadataStore {
 
   @Override
   public CompletableFuture<HashKVResponse> hashKv(HashKVRequest request, Duration timeout) {
-    return reads.hashKv(request.getRevision());
+    return reads.hashKv(request.getRevision(), parts.maintenance().compactor().hashes());
   }
 
   @Override

@@ -10,8 +10,9 @@ import java.util.concurrent.TimeUnit;
 
 /** Real etcd server in a process of its own, on free ports. */
 public final class Etcd implements AutoCloseable {
-  /** Path of the executable in Debian's package. */
-  public static final Path EXECUTABLE = Path.of("/usr/bin/etcd");
+  /** Path of the executable in Debian's package, or the property {@code metastore.etcd}. */
+  public static final Path EXECUTABLE =
+      Path.of(System.getProperty("metastore.etcd", "/usr/bin/etcd"));
 
   /**
    * Flags of etcdctl for longer timeouts than its defaults, 5 s and 2 s, which a busy machine can

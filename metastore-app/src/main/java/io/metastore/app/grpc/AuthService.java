@@ -81,12 +81,13 @@ final class AuthService {
     ServerServiceDefinition.Builder service =
         ServerServiceDefinition.builder(AuthGrpc.SERVICE_NAME);
     // A client that needs a new token may still send the expired one.
-    Methods unauthenticated = methods.unauthenticated();
-    unauthenticated.add(
-        service,
-        AuthGrpc.getAuthenticateMethod(),
-        (caller, request, timeout) -> login(request, timeout));
-    unauthenticated.add(
+    methods
+        .unauthenticated()
+        .add(
+            service,
+            AuthGrpc.getAuthenticateMethod(),
+            (caller, request, timeout) -> login(request, timeout));
+    methods.add(
         service, AuthGrpc.getAuthStatusMethod(), (caller, request, timeout) -> auth.status());
     addQueries(service, methods);
     addUsers(service, methods);

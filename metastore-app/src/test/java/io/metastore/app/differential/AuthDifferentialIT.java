@@ -57,7 +57,9 @@ final class AuthDifferentialIT {
     try (ClientLoop loop = new ClientLoop();
         Etcd etcd = Etcd.start(folder);
         OurNode node = OurNode.start(folder, "memory");
-        AuthClient theirs = new AuthClient(new GatewayChannel(etcd.port(), loop.group(), true));
+        AuthClient theirs =
+            new AuthClient(
+                new GatewayChannel(etcd.port(), loop.group(), KnownDifference.OLD_ETCD));
         AuthClient ours = new AuthClient(new GatewayChannel(node.port(), loop.group(), false))) {
       compare(theirs, ours);
     }

@@ -241,7 +241,7 @@ final class CallNeeds {
   private static List<Row> users() {
     String none = "none";
     return List.of(
-        Row.of(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance(), NOTHING)
+        Row.of(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance(), TOKEN_IF_ANY)
             .formerly(ABSENT),
         Row.of(
                 AuthGrpc.getAuthenticateMethod(),

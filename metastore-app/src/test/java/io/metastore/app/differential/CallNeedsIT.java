@@ -24,10 +24,17 @@ final class CallNeedsIT {
                   row ->
                       () ->
                           assertEquals(
-                              client.expected(row.before()),
+                              client.expected(needInEtcd(row)),
                               client.refusals(row),
                               row.method().getFullMethodName() + " " + row.request()));
       assertAll(checks);
     }
+  }
+
+  /** Every etcd ends a forbidden Observe without an error. */
+  private static CallNeeds.Need needInEtcd(CallNeeds.Row row) {
+    return KnownDifference.OLD_ETCD || row.method().getFullMethodName().endsWith("/Observe")
+        ? row.before()
+        : row.need();
   }
 }

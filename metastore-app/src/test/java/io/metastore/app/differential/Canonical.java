@@ -52,7 +52,11 @@ enum Canonical {
   }
 
   private static Answer.Refusal of(Message request, Answer.Refusal refusal) {
-    return request instanceof TxnRequest txn && TxnOperations.refusalDependsOnOrder(txn, refusal)
+    if (!(request instanceof TxnRequest txn) || !KnownDifference.OLD_ETCD) {
+      return refusal;
+    }
+    return TxnOperations.refusalDependsOnOrder(txn, refusal)
+            || TxnOperations.lacksKeyOrLease(txn, refusal)
         ? TxnOperations.BY_ANY
         : refusal;
   }

@@ -1,6 +1,7 @@
 package io.metastore.app.differential;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -35,6 +36,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -267,5 +269,29 @@ final class DifferentialIT {
       return new Answer.Response(wrong.build());
     }
     return answer;
+  }
+
+  @Test
+  void hashesOfTheLastTenCompactionsStay() throws Exception {
+    try (ClientLoop loop = new ClientLoop();
+        OurNode node = OurNode.start(folder, "rocksdb");
+        Subject ours = new Subject("ours", node.port(), loop.group())) {
+      for (int i = 0; i < 12; i++) {
+        ours.call(RandomKeys.putAll()).join();
+      }
+      LongFunction<Answer> hash =
+          at -> ours.call(HashKVRequest.newBuilder().setRevision(at).build()).join();
+      List<Answer> atTheirTime = new ArrayList<>();
+      for (long mark = 2; mark <= 12; mark++) {
+        ours.call(CompactionRequest.newBuilder().setRevision(mark).setPhysical(true).build())
+            .join();
+        atTheirTime.add(hash.apply(mark));
+      }
+      assertInstanceOf(Answer.Refusal.class, hash.apply(2));
+      Message any = HashKVRequest.getDefaultInstance();
+      assertEquals(
+          Canonical.OF_OUR_NODES.of(any, atTheirTime.get(1)),
+          Canonical.OF_OUR_NODES.of(any, assertInstanceOf(Answer.Response.class, hash.apply(3))));
+    }
   }
 }

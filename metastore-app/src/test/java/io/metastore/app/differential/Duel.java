@@ -9,7 +9,9 @@ import io.metastore.core.message.LeaseLeasesResponse;
 import io.metastore.core.message.LeaseRevokeRequest;
 import io.metastore.core.message.LeaseStatus;
 import io.metastore.core.message.PutRequest;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -29,6 +31,7 @@ final class Duel {
   private final Server ours;
   private final Canonical canonical;
   private final Reach reach = new Reach();
+  private final Set<Long> marks = new HashSet<>();
 
   /** Server, or a replacement for tests. */
   interface Server {
@@ -73,7 +76,7 @@ final class Duel {
     forget(first - 1);
     try (Side theirSide = new Side(etcd);
         Side ourSide = new Side(ours)) {
-      return new Run(theirSide, ourSide, canonical, reach, first).difference(program);
+      return new Run(theirSide, ourSide, canonical, reach, first, marks).difference(program);
     }
   }
 
@@ -93,6 +96,7 @@ final class Duel {
    * Compacts the history of earlier programs, so that it affects neither reads nor their duration.
    */
   private void forget(long revision) {
+    marks.add(revision);
     Message compaction = CompactionRequest.newBuilder().setRevision(revision).build();
     CompletableFuture<Answer> reply = ours.call(compaction);
     etcd.call(compaction).join();

@@ -56,7 +56,8 @@ final class GatewayDifferentialIT {
         Subject theirs = new Subject("etcd", etcd.port(), loop.group());
         Subject ours = new Subject("ours", node.port(), loop.group());
         Subject theirJson =
-            new Subject("etcd", new GatewayChannel(etcd.port(), loop.group(), true));
+            new Subject(
+                "etcd", new GatewayChannel(etcd.port(), loop.group(), KnownDifference.OLD_ETCD));
         Subject ourJson =
             new Subject("ours", new GatewayChannel(node.port(), loop.group(), false))) {
       for (Subject subject : List.of(theirs, ours)) {

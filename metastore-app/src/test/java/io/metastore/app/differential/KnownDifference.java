@@ -1,5 +1,11 @@
 package io.metastore.app.differential;
 
+import io.metastore.testkit.Etcd;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+
 /**
  * Differences that the comparison ignores, each with its reason. Either etcd 3.4.23, which Debian
  * packages, differs from current etcd (docs/internals/etcd-behaviours.md), or the answer is not
@@ -21,6 +27,9 @@ enum KnownDifference {
 
   /** Operation that refuses a transaction if several could. */
   FIRST_REFUSAL("masked: 3.4.23 checks all puts before all ranges, since 3.5 each in its turn"),
+
+  /** Put in a transaction whose key and lease are both missing. */
+  KEY_OR_LEASE("masked for 3.4.23, which names the key; 3.7 names the lease"),
 
   /** Transaction that deletes a key by a range without an end, and puts it with ignore_value. */
   FATAL_TXN("not sent: etcd dies of it; ours refuses it, see TxnRefusalsTest"),
@@ -58,8 +67,9 @@ enum KnownDifference {
       "masked: each product's is over its own records, and 3.4.23 does not tell the revision;"
           + " compared between our engines"),
 
-  /** HashKV at the compacted revision. */
-  HASH_AT_MARK("any answer: 3.4.23 refuses it as compacted, since 3.5 it is answered"),
+  /** HashKV at the revision of a compaction. */
+  HASH_AT_MARK(
+      "not sent: 3.4.23 refuses it; since 3.5 the answer depends on the progress of the purge"),
 
   /** Distribution of events over responses, and the revision in their headers. */
   EVENT_BATCHES("not compared: as they come; that no revision is divided is checked"),
@@ -96,6 +106,9 @@ enum KnownDifference {
           + " readyz, no reason in health, no storage in version, no path for HashKV and for the"
           + " state of auth");
 
+  /** True if the comparison is with etcd 3.4, false for current etcd. */
+  static final boolean OLD_ETCD = version().contains("etcd Version: 3.4.");
+
   private final String treatment;
 
   KnownDifference(String treatment) {
@@ -105,5 +118,14 @@ enum KnownDifference {
   /** Returns how the test handles the difference, and the reason. */
   String treatment() {
     return treatment;
+  }
+
+  private static String version() {
+    try (InputStream out =
+        new ProcessBuilder(Etcd.EXECUTABLE.toString(), "--version").start().getInputStream()) {
+      return new String(out.readAllBytes(), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

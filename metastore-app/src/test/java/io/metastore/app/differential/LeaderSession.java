@@ -86,12 +86,21 @@ final class LeaderSession {
     int status = http.getResponseCode();
     try (InputStream in = status == 200 ? http.getInputStream() : http.getErrorStream()) {
       String body = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+      // Our errors have the fields of both old and current etcd.
+      String shared =
+          KnownDifference.OLD_ETCD
+              ? body
+              : body.replaceFirst(
+                  "\"error\":\"[^\"]*\",(\"message\":\"[^\"]*\"),(\"code\":\\d+)", "$2,$1");
       transcript.add(
           path
               + " "
               + status
               + " "
-              + body.strip()
+              + shared
+                  .strip()
+                  // Current etcd puts a space after commas in some builds.
+                  .replace(", \"", ",\"")
                   .replaceAll("\"(cluster_id|member_id|raft_term)\":\"\\d+\",?", "")
                   .replaceAll(",\"details\":\\[]", ""));
       return body;

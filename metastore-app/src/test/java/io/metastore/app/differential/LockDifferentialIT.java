@@ -83,7 +83,8 @@ final class LockDifferentialIT {
     try (ClientLoop loop = new ClientLoop();
         Etcd etcd = Etcd.start(folder);
         OurNode node = OurNode.start(folder, "memory");
-        Contender theirs = new Contender(new GatewayChannel(etcd.port(), loop.group(), true));
+        Contender theirs =
+            new Contender(new GatewayChannel(etcd.port(), loop.group(), KnownDifference.OLD_ETCD));
         Contender ours = new Contender(new GatewayChannel(node.port(), loop.group(), false))) {
       compare(theirs, ours);
     }

@@ -17,6 +17,7 @@ import io.metastore.core.message.WatchProgressRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -32,6 +33,8 @@ final class Run {
   private final Reach reach;
   private final Watches watches;
   private final long first;
+  // The revisions of all compactions, also those of earlier programs.
+  private final Set<Long> marks;
   private final List<Message> requests = new ArrayList<>();
   private final List<Sent> reads = new ArrayList<>();
   private long head;
@@ -40,7 +43,8 @@ final class Run {
   private record Sent(
       int step, Message request, CompletableFuture<Answer> etcd, CompletableFuture<Answer> ours) {}
 
-  Run(Side etcd, Side ours, Canonical canonical, Reach reach, long first) {
+  Run(Side etcd, Side ours, Canonical canonical, Reach reach, long first, Set<Long> marks) {
+    this.marks = marks;
     this.etcd = etcd;
     this.ours = ours;
     this.canonical = canonical;
@@ -99,7 +103,7 @@ final class Run {
   private boolean isHashAtMark(Message request) {
     return request instanceof HashKVRequest hash
         && hash.getRevision() > 0
-        && hash.getRevision() == watches.mark();
+        && marks.contains(hash.getRevision());
   }
 
   private Optional<Difference> readsDifference(Program program) {
@@ -158,6 +162,7 @@ final class Run {
     Sent sent = send(request);
     Optional<Apart> apart = compared(sent);
     if (sent.etcd().join() instanceof Answer.Response) {
+      marks.add(request.getRevision());
       watches.compacted(request.getRevision());
     }
     return apart;

@@ -37,8 +37,7 @@ import picocli.CommandLine.ParameterException;
  * -Dmetastore.etcd=PATH} names another etcd, and {@code -Dmetastore.setups=N} tries more.
  */
 final class SettingsDifferentialIT {
-  private static final Path ETCD =
-      Path.of(System.getProperty("metastore.etcd", Etcd.EXECUTABLE.toString()));
+  private static final Path ETCD = Etcd.EXECUTABLE;
   private static final int SET_UPS = Sizes.of("metastore.setups", 40, 80);
 
   /**

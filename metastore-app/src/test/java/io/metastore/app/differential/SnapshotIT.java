@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the same history.
  */
 final class SnapshotIT {
-  private static final Path ETCDCTL = Path.of("/usr/bin/etcdctl");
+  private static final Path ETCDCTL = Etcd.EXECUTABLE.resolveSibling("etcdctl");
   private static final int STEPS = 200;
   private static final long DEADLINE_SECONDS = 300;
   private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
@@ -94,7 +94,7 @@ final class SnapshotIT {
 
   private static String run(String... command) throws IOException, InterruptedException {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder.environment().put("ETCDCTL_API", "3");
+    builder.environment().remove("ETCDCTL_API");
     Process process = builder.start();
     process.getOutputStream().close();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -217,14 +217,16 @@ final class SnapshotIT {
       String role = etcdctl(node.port(), "role", "get", "reader");
       etcdctl(node.port(), "auth", "enable");
       etcdctl(node.port(), "--user=root:secret", "snapshot", "save", ourFile);
-      String status = run(ETCDCTL.toString(), "snapshot", "status", ourFile, "-w", "json");
+      String tool =
+          (KnownDifference.OLD_ETCD ? ETCDCTL : ETCDCTL.resolveSibling("etcdutl")).toString();
+      String status = run(tool, "snapshot", "status", ourFile, "-w", "json");
       try (EtcdFile file = EtcdFile.open(Path.of(ourFile), true)) {
         assertTrue(
             status.contains("\"hash\":" + Integer.toUnsignedString(file.hash()) + ","), status);
       }
       Path restoredFolder = folder.resolve("restored");
       run(
-          ETCDCTL.toString(),
+          tool,
           "snapshot",
           "restore",
           ourFile,

@@ -57,4 +57,12 @@ final class TxnOperations {
     return all(txn).anyMatch(op -> op.getRequestDeleteRange().getRangeEnd().equals(NO_END))
         && all(txn).anyMatch(op -> needsKey(op.getRequestPut()));
   }
+
+  /** Returns true for {@link KnownDifference#KEY_OR_LEASE}. */
+  static boolean lacksKeyOrLease(TxnRequest txn, Answer.Refusal refusal) {
+    return refusal.text().endsWith(" not found")
+        && all(txn)
+            .map(RequestOp::getRequestPut)
+            .anyMatch(put -> needsKey(put) && put.getLease() != 0);
+  }
 }

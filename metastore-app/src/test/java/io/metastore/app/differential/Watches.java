@@ -63,11 +63,6 @@ final class Watches {
     mark = Math.max(mark, revision);
   }
 
-  /** Returns the newest compacted revision of the program; 0 before the first compaction. */
-  long mark() {
-    return mark;
-  }
-
   /** Opens a watch, now or at the end of the program. */
   Optional<Apart> create(WatchCreateRequest request, long head) throws InterruptedException {
     if (request.getStartRevision() != 0 && request.getStartRevision() <= head) {

@@ -3,6 +3,7 @@ package io.metastore.core.compact;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.WriteBatch;
+import io.metastore.core.hash.CompactionHashes;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.ReadState;
 import io.metastore.core.mvcc.StoreState;
@@ -74,6 +75,7 @@ public final class Compactor {
   private final Supplier<PublishedView> views;
   private final LongSupplier nanoTime;
   private final Predicate<ReadState> allowed;
+  private final CompactionHashes hashes;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition marked = lock.newCondition();
   private final Condition stepDue = lock.newCondition();
@@ -97,16 +99,21 @@ public final class Compactor {
    * @param nanoTime a monotonic clock
    */
   public Compactor(Supplier<PublishedView> views, LongSupplier nanoTime) {
-    this(views, nanoTime, state -> true);
+    this(views, nanoTime, state -> true, () -> Long.MAX_VALUE);
   }
 
   /**
    * Creates a compactor that waits for another reader of LOG.
    *
    * @param allowed returns false while the reader needs entries below a view's compaction mark
+   * @param storeBytes returns the size of the store
    */
   public Compactor(
-      Supplier<PublishedView> views, LongSupplier nanoTime, Predicate<ReadState> allowed) {
+      Supplier<PublishedView> views,
+      LongSupplier nanoTime,
+      Predicate<ReadState> allowed,
+      LongSupplier storeBytes) {
+    hashes = new CompactionHashes(storeBytes);
     this.allowed = allowed;
     this.views = views;
     this.nanoTime = nanoTime;
@@ -186,6 +193,11 @@ public final class Compactor {
     } finally {
       lock.unlock();
     }
+  }
+
+  /** Returns the hashes at earlier marks. */
+  public CompactionHashes hashes() {
+    return hashes;
   }
 
   private long replacements() {
@@ -270,6 +282,9 @@ public final class Compactor {
             .log("compaction purged");
         if (entries > 0) {
           removal.done(isAwaited(progress.done()));
+        }
+        try (PublishedView purged = views.get()) {
+          hashes.add(purged);
         }
         completed(progress.done());
       }

@@ -33,7 +33,7 @@ public final class KeyCommands {
   }
 
   /** Returns true if a put needs its key to exist, and it does not. */
-  public static boolean lacksKey(ReadState state, PutRequest request) {
+  private static boolean lacksKey(ReadState state, PutRequest request) {
     return needsKey(request)
         && state.current(request.getKey().toByteArray(), RecordPart.METADATA).isEmpty();
   }

@@ -154,17 +154,15 @@ public final class Txns {
    */
   private static void checkPut(
       ReadState state, PutRequest request, List<DeleteRangeRequest> deletes) {
-    // Unlike a plain put, a put in a transaction checks the key before the lease.
-    if (KeyCommands.lacksKey(state, request)
-        || (KeyCommands.needsKey(request)
-            && deletes.stream().anyMatch(delete -> KeyCommands.covers(delete, request.getKey())))) {
-      throw MetastoreException.of(ErrorCode.KEY_NOT_FOUND);
-    }
     KeyCommands.refusal(state, request)
         .ifPresent(
             code -> {
               throw MetastoreException.of(code);
             });
+    if (KeyCommands.needsKey(request)
+        && deletes.stream().anyMatch(delete -> KeyCommands.covers(delete, request.getKey()))) {
+      throw MetastoreException.of(ErrorCode.KEY_NOT_FOUND);
+    }
   }
 
   /**

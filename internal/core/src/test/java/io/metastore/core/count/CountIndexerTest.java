@@ -120,7 +120,8 @@ final class CountIndexerTest {
               boolean allowed = CountIndex.allowsPurge(state);
               asked.complete(allowed);
               return allowed;
-            });
+            },
+            () -> 0);
     compactor.start(scope, this::offer, awaited -> {});
     assertFalse(asked.get(1, TimeUnit.MINUTES));
     assertEquals(0, offers.size(), "the purge has begun");

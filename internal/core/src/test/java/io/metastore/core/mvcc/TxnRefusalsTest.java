@@ -161,9 +161,9 @@ final class TxnRefusalsTest {
   }
 
   @Test
-  void missingKeyCountsBeforeAMissingLeaseInATxnAndAfterItOutside() {
+  void missingLeaseCountsBeforeAMissingKey() {
     PutRequest.Builder put = touch("b").setLease(7);
-    assertEquals(Optional.of(ErrorCode.KEY_NOT_FOUND), refusal(txn(Ops.put(put))));
+    assertEquals(Optional.of(ErrorCode.LEASE_NOT_FOUND), refusal(txn(Ops.put(put))));
     assertEquals(
         Optional.of(ErrorCode.LEASE_NOT_FOUND),
         DrainedStore.refusal(store.drain(Texts.put(put)).getFirst()));

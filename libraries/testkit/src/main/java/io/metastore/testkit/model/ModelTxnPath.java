@@ -92,8 +92,8 @@ record ModelTxnPath(boolean succeeded, List<Step> steps) {
       case Put put -> {
         boolean keepsSomething = put.ignoreValue() || put.ignoreLease();
         boolean deleted = deletes.stream().anyMatch(delete -> delete.keys().contains(put.key()));
-        Refusal.when(model.lacksKey(put) || (keepsSomething && deleted), ErrorCode.KEY_NOT_FOUND);
         Refusal.when(model.lacksLease(put), ErrorCode.LEASE_NOT_FOUND);
+        Refusal.when(model.lacksKey(put) || (keepsSomething && deleted), ErrorCode.KEY_NOT_FOUND);
       }
       case Txn txn -> throw new IllegalStateException("a nested transaction without a path");
     }

@@ -113,6 +113,13 @@
       <outputDirectory>runtime/lib</outputDirectory>
       <fileMode>0644</fileMode>
     </file>
+    <file>
+      <!-- Gives the process of bin/etcd its name. Not in runtime/bin, which may be on a user's PATH. -->
+      <source>${project.build.directory}/runtime/bin/java</source>
+      <outputDirectory>runtime/lib</outputDirectory>
+      <destName>etcd</destName>
+      <fileMode>0755</fileMode>
+    </file>
   </files>
 
   <dependencySets>

@@ -1,6 +1,7 @@
 package io.metastore.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.app.version.Versions;
@@ -110,5 +111,67 @@ final class EtcdNameIT {
         "--listen-peer-urls=http://127.0.0.1:" + FreePorts.next());
 
     assertEquals(before, Tree.contents(data));
+  }
+
+  @Test
+  void scriptsFindTheProcessAndTheirLines() throws Exception {
+    Etcdctl.assumeInstalled();
+    String connected = "established TCP streaming connection with remote peer";
+    String removed = "the member has been permanently removed from the cluster";
+    try (ServerProcess a = launch("a");
+        ServerProcess b = launch("b")) {
+      for (ServerProcess server : List.of(a, b)) {
+        server.awaitLine("\"status\":\"SERVING\"");
+        assertTrue(server.errors().contains(connected), server.errors());
+      }
+      assertEquals("etcd\n", Files.readString(Path.of("/proc/" + a.pid(), "comm")));
+      assertTrue(Files.readString(Path.of("/proc/" + a.pid(), "cmdline")).startsWith("etcd\0"));
+
+      String id = Etcdctl.of(b).run("endpoint", "status").split(", ", -1)[1];
+      // An election may lose the request.
+      for (int i = 0; i < 10 && Etcdctl.of(a).run("member", "list").contains(id); i++) {
+        Etcdctl.of(a).run("member", "remove", id);
+      }
+      b.awaitLine(removed);
+      assertEquals(1, b.exitCode());
+      try (ServerProcess again = launch("b")) {
+        again.awaitLine(removed);
+        assertFalse(again.errors().contains(connected), again.errors());
+      }
+    }
+  }
+
+  private ServerProcess launch(String name) throws Exception {
+    return ServerProcess.launch(
+        List.of(etcd()),
+        Map.of(),
+        folder.resolve(name),
+        FreePorts.next(),
+        "--name=" + name,
+        "--strict-reconfig-check=false",
+        "--initial-cluster=a=%s,b=%s".formatted(peerUrl("a"), peerUrl("b")));
+  }
+
+  private String peerUrl(String name) throws Exception {
+    return "http://127.0.0.1:"
+        + ServerProcess.peerPort(Files.createDirectories(folder.resolve(name)));
+  }
+
+  @Test
+  void aFullLogIsRotated() throws Exception {
+    Path log = Files.write(folder.resolve("etcd.log"), new byte[1 << 20]);
+    try (ServerProcess server =
+        ServerProcess.launch(
+            List.of(etcd()),
+            Map.of(),
+            folder,
+            FreePorts.next(),
+            "--log-outputs=etcd.log,stderr",
+            "--enable-log-rotation",
+            "--log-rotation-config-json={\"maxsize\": 1}")) {
+      server.awaitLine("SERVING");
+      assertTrue(Files.readString(log).startsWith("{\"level\""));
+      assertFalse(server.errors().contains("remote peer"), server.errors());
+    }
   }
 }

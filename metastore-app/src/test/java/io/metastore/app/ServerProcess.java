@@ -165,7 +165,8 @@ public final class ServerProcess implements AutoCloseable {
     return launch(start, Map.of(), folder, clientPort, more.toArray(String[]::new));
   }
 
-  private static ServerProcess launch(
+  /** Starts a server by a command, without waiting for it. */
+  static ServerProcess launch(
       List<String> start,
       Map<String, String> environment,
       Path folder,

@@ -168,7 +168,7 @@ final class ServeCommand implements Callable<Integer> {
     ServerConfig config = ServerConfig.of(SettingFlags.given(spec), environment, dialect);
     ServerConfig.LogSettings log = config.service().log();
     try {
-      Logging.start(log.level(), log.format(), log.outputs());
+      Logging.start(log.level(), log.format(), log.outputs(), log.rotation());
     } catch (IOException e) {
       throw new ConfigException(
           config.spelled("log-outputs") + ": cannot be written: " + e.getMessage());
@@ -215,6 +215,9 @@ final class ServeCommand implements Callable<Integer> {
       Server server = end.start(start);
       notifier.listening(server.node(), warmUp.finished());
       Banner.print(config, out);
+      if (dialect == Dialect.ETCD) {
+        EtcdLogLines.whenReady(server.node(), warmUp.finished());
+      }
       warmUp.finish(server.terminated()::isDone);
       while (end.endsMisplaced(server)) {
         server = end.restart(server, start);

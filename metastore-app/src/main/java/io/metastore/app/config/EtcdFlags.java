@@ -58,7 +58,7 @@ public final class EtcdFlags {
           anyBool("", "initial-election-tick-advance", "socket-reuse-address"),
           anyBool("", "stop-grpc-service-on-defrag", "txn-mode-write-with-shared-buffer"),
           anyBool("", "enable-lease-checkpoint-persist"),
-          any("", "log-rotation-config-json", "logger"),
+          any("", "logger"),
           anyBool("", "cluster-active-size", "cluster-remove-delay", "cluster-sync-interval"),
           anyBool("", "max-result-buffer", "max-retry-attempts", "retry-interval", "snapshot"),
           anyBool("", "peer-heartbeat-interval", "peer-election-timeout", "force", "v", "vv"),
@@ -80,9 +80,6 @@ public final class EtcdFlags {
           bool("two servers cannot share a port", "socket-reuse-port"),
           bool("there is no v2 API, and its clients fail; use v3", "enable-v2"),
           any("there is no v2 API, and its clients fail; use v3", "enable-v2v3"),
-          bool(
-              "rotate the log with other tools, which must copy and truncate it",
-              "enable-log-rotation"),
           bool("use --log-level=debug", "debug"),
           any("all packages have the same log level; use --log-level", "log-package-levels"),
           any("use --log-outputs", "log-output"),

@@ -4,10 +4,12 @@ import static io.metastore.app.config.value.Setting.Group.LOGGING;
 
 import io.metastore.app.config.value.LogFormat;
 import io.metastore.app.config.value.LogLevel;
+import io.metastore.app.config.value.LogRotation;
 import io.metastore.app.config.value.Parsers;
 import io.metastore.app.config.value.Setting;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Settings of the log of the process. */
 final class LoggingSettings {
@@ -35,6 +37,23 @@ final class LoggingSettings {
           "stderr",
           Parsers.logOutputs(),
           "Where the log goes: stderr, stdout, and files, separated by commas.");
+  static final Setting<Boolean> ENABLE_LOG_ROTATION =
+      new Setting<>(
+          "enable-log-rotation",
+          LOGGING,
+          Setting.BOOLEAN,
+          "false",
+          text -> !text.isBlank() && Parsers.bool().parse(text),
+          "Rotate the files of --log-outputs.");
+  static final Setting<LogRotation> LOG_ROTATION_CONFIG =
+      new Setting<>(
+          "log-rotation-config-json",
+          LOGGING,
+          "json",
+          "{\"maxsize\":100}",
+          LogRotation::parse,
+          "Rules of the rotation: maxsize in MiB, maxage in days, maxbackups, localtime and compress."
+              + " By default all old files are kept.");
   static final Setting<Duration> WARNING_APPLY_DURATION =
       new Setting<>(
           "warning-apply-duration",
@@ -57,10 +76,25 @@ final class LoggingSettings {
           LOG_LEVEL,
           LOG_FORMAT,
           LOG_OUTPUTS,
+          ENABLE_LOG_ROTATION,
+          LOG_ROTATION_CONFIG,
           WARNING_APPLY_DURATION,
           WARNING_UNARY_REQUEST_DURATION);
 
   private LoggingSettings() {}
+
+  static @Nullable LogRotation rotation(Resolution found) throws ConfigException {
+    return found.get(ENABLE_LOG_ROTATION) ? found.get(LOG_ROTATION_CONFIG) : null;
+  }
+
+  static List<String> warnings(Resolution found) throws ConfigException {
+    return found.get(ENABLE_LOG_ROTATION)
+            && List.of("stderr", "stdout").containsAll(found.get(LOG_OUTPUTS))
+        ? List.of(
+            found.value(ENABLE_LOG_ROTATION).spelled()
+                + " has no effect: --log-outputs names no file")
+        : List.of();
+  }
 
   static SlowRequestLimits slowRequests(Resolution found) throws ConfigException {
     return new SlowRequestLimits(

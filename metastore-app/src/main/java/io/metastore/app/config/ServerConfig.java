@@ -6,6 +6,7 @@ import io.metastore.app.config.value.CompactionMode;
 import io.metastore.app.config.value.CompactionRetention;
 import io.metastore.app.config.value.LogFormat;
 import io.metastore.app.config.value.LogLevel;
+import io.metastore.app.config.value.LogRotation;
 import io.metastore.app.config.value.MetricsDetail;
 import io.metastore.raft.options.ClusterOptions;
 import io.metastore.raft.options.MaintenanceOptions;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checked settings of a server.
@@ -113,12 +115,14 @@ public record ServerConfig(
    * Log of the process.
    *
    * @param outputs {@code stderr}, {@code stdout} and paths of files
+   * @param rotation the rules for these files; null to let them grow
    * @param audit the audit log; empty for none
    */
   public record LogSettings(
       LogLevel level,
       LogFormat format,
       List<String> outputs,
+      @Nullable LogRotation rotation,
       Optional<AuditOptions> audit,
       SlowRequestLimits slowRequests) {}
 
@@ -281,6 +285,7 @@ public record ServerConfig(
             found.get(LoggingSettings.LOG_LEVEL),
             found.get(LoggingSettings.LOG_FORMAT),
             found.get(LoggingSettings.LOG_OUTPUTS),
+            LoggingSettings.rotation(found),
             AuditSettings.options(found),
             LoggingSettings.slowRequests(found)));
   }
@@ -323,6 +328,7 @@ public record ServerConfig(
     List<String> warnings = new ArrayList<>(ignored.warnings());
     warnings.addAll(ofUrls);
     warnings.addAll(MemoryLimit.warnings(found));
+    warnings.addAll(LoggingSettings.warnings(found));
     if (found.get(RaftLogSettings.UNSAFE_NO_FSYNC)) {
       warnings.add(
           found.value(RaftLogSettings.UNSAFE_NO_FSYNC).spelled() + ": " + RaftLogSettings.UNSAFE);

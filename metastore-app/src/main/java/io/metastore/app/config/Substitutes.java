@@ -37,6 +37,7 @@ final class Substitutes {
           entry(ConnectionSettings.GRPC_KEEPALIVE_MIN_TIME, shorter(Duration.ZERO, "0s")),
           entry(ConnectionSettings.GRPC_KEEPALIVE_INTERVAL, shorter(Duration.ZERO, "0s")),
           entry(ConnectionSettings.GRPC_KEEPALIVE_TIMEOUT, shorter(Duration.ofMillis(1), "20s")),
+          defaultIfRefused(LoggingSettings.LOG_ROTATION_CONFIG),
           defaultIfRefused(LoggingSettings.WARNING_APPLY_DURATION),
           defaultIfRefused(LoggingSettings.WARNING_UNARY_REQUEST_DURATION),
           entry(CorruptionSettings.CORRUPT_CHECK_TIME, shorter(Duration.ZERO, "0s")),
@@ -67,7 +68,7 @@ final class Substitutes {
     return Optional.of("simple").filter(simple -> text.matches("simple(,[^,=]*=[^,=]*)+"));
   }
 
-  /** Returns the rule for a flag that releases up to 0.3.0 accept with any value. */
+  /** Returns the rule for a flag that earlier releases accept with any value. */
   private static Map.Entry<Setting<?>, Rule> defaultIfRefused(Setting<?> setting) {
     return entry(
         setting,

@@ -10,13 +10,18 @@ import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import io.metastore.app.config.value.LogFormat;
 import io.metastore.app.config.value.LogLevel;
+import io.metastore.app.config.value.LogRotation;
+import io.metastore.core.task.TaskScope;
 import java.io.FileOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
@@ -56,9 +61,11 @@ public final class Logging {
    * Configures the log, including uncaught exceptions.
    *
    * @param outputs {@code stderr}, {@code stdout} and paths of files, to which the log is appended
+   * @param rotation the rules for these files; null to let them grow
    * @throws IOException if a file cannot be written; the log is then unchanged
    */
-  public static void start(LogLevel level, LogFormat format, List<String> outputs)
+  public static void start(
+      LogLevel level, LogFormat format, List<String> outputs, @Nullable LogRotation rotation)
       throws IOException {
     OutputStream[] streams = new OutputStream[outputs.size()];
     for (int i = 0; i < streams.length; i++) {
@@ -66,16 +73,26 @@ public final class Logging {
           switch (outputs.get(i)) {
             case "stderr" -> ProcessOutput.err();
             case "stdout" -> ProcessOutput.out();
-            default -> open(outputs.get(i));
+            default -> open(Path.of(outputs.get(i)), rotation);
           };
     }
     start(level, format, streams);
   }
 
-  /** The stream is never closed, because the log ends with the process. */
-  private static OutputStream open(String file) throws IOException {
-    OutputStream standard = ProcessOutput.at(Path.of(file)).orElse(null);
-    return standard == null ? new FileOutputStream(file, true) : standard;
+  /** The stream and its scope are never closed, because the log ends with the process. */
+  private static OutputStream open(Path file, @Nullable LogRotation rotation) throws IOException {
+    OutputStream standard = ProcessOutput.at(file).orElse(null);
+    if (standard != null) {
+      return standard;
+    }
+    if (rotation == null || (Files.exists(file) && !Files.isRegularFile(file))) {
+      return new FileOutputStream(file.toFile(), true);
+    }
+    RotatingFile rotating = new RotatingFile(file, rotation, InstantSource.system());
+    // A platform thread, because a compression takes seconds. The next start repeats an unfinished
+    // one.
+    TaskScope.open("log").forkPlatformRetrying("rotation", rotating::run);
+    return rotating;
   }
 
   private static void start(LogLevel level, LogFormat format, OutputStream... outputs) {

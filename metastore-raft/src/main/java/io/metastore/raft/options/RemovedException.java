@@ -22,7 +22,9 @@ public final class RemovedException extends Exception {
             + ") was removed from cluster "
             + Long.toHexString(clusterId)
             + " for good; to take part again it must be added as a new member,"
-            + " with an empty data directory",
+            + " with an empty data directory"
+            // Start scripts wait for this text.
+            + " (in etcd's words: the member has been permanently removed from the cluster)",
         null,
         false,
         false);

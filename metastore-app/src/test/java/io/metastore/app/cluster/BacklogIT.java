@@ -41,27 +41,27 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that members with a small heap do not fill it with what they cannot pass on yet, and that
- * they continue afterwards.
+ * Tests that members at the smallest memory limit do not fill their heap with what they cannot pass
+ * on yet, and that they continue afterwards.
  */
 @Tag("loads")
 final class BacklogIT {
   private static final ByteString VALUE = ByteString.copyFrom(new byte[1_000_000]);
 
   /** More than the heap. */
-  private static final int MANY = 270;
+  private static final int MANY = 170;
 
-  private static final int AT_ONCE = 30;
+  private static final int AT_ONCE = 10;
 
   /** Member with its own disks and client. */
   private record Member(Path data, DiskShim disk, ServerProcess process, MemberClient client) {
     static Member launch(ServerProcesses cluster, String name) throws Exception {
       DiskShim disk = DiskShim.build(cluster.folder(name).resolve("shim"));
       Map<String, String> environment = new HashMap<>(disk.environment());
-      environment.put("METASTORE_JAVA_OPTS", ServerProcess.JAVA_OPTIONS + " -Xms64m -Xmx256m");
       environment.put("METASTORE_REQUEST_TIMEOUT", "60000");
       // While the disks stall, an election because of a busy machine could not end.
-      ServerProcess process = cluster.launch(name, environment, "--election-timeout=5000");
+      ServerProcess process =
+          cluster.launch(name, environment, "--election-timeout=5000", "--memory-limit=384MiB");
       return new Member(cluster.data(name), disk, process, MemberClient.of(process.clientPort()));
     }
 
@@ -183,7 +183,7 @@ final class BacklogIT {
     List<ManagedChannel> channels = MEMBERS.stream().map(Member::connect).toList();
     try {
       for (ManagedChannel channel : channels) {
-        List<ListenableFuture<PutResponse>> answers = putLarge(channel, 3 * AT_ONCE);
+        List<ListenableFuture<PutResponse>> answers = putLarge(channel, 6 * AT_ONCE);
         await("writes are refused", () -> answers.stream().anyMatch(BacklogIT::isRefused));
       }
       for (Member member : MEMBERS) {

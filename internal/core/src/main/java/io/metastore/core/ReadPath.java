@@ -8,7 +8,6 @@ import io.metastore.core.apply.PublishedViews;
 import io.metastore.core.auth.Permissions;
 import io.metastore.core.consensus.Consensus;
 import io.metastore.core.fair.FairPool;
-import io.metastore.core.fair.Ticket;
 import io.metastore.core.hash.CompactionHashes;
 import io.metastore.core.hash.StoreHash;
 import io.metastore.core.member.Downgrades;
@@ -59,38 +58,17 @@ import java.util.stream.Stream;
  * by native calls. While the disk is slow, the {@link DiskReaders} take the keys that are not
  * cached, and the longer reads that need little memory.
  */
-final class ReadPath {
+record ReadPath(
+    PublishedViews views,
+    Consensus consensus,
+    ScanThreads scans,
+    Caller caller,
+    long replyBytesMax) {
   /** Number of single keys up to which a transaction is read like a get. */
   private static final int TXN_GETS_MAX = 4;
 
-  private final PublishedViews views;
-  private final Consensus consensus;
-  private final ScanThreads scans;
-  private final Caller caller;
-  private final long replyBytesMax;
-
-  ReadPath(
-      PublishedViews views,
-      Consensus consensus,
-      ScanThreads scans,
-      Caller caller,
-      long replyBytesMax) {
-    this.views = views;
-    this.consensus = consensus;
-    this.scans = scans;
-    this.caller = caller;
-    this.replyBytesMax = replyBytesMax;
-  }
-
-  /** Reads keys with a collector. The request must have been checked. */
-  CompletableFuture<RangeResponse> range(
-      RangeRequest request, Duration timeout, RangeCollector ranges) {
-    return awaitIndex(request.getSerializable(), timeout)
-        .thenCompose(passed -> start(request, ranges));
-  }
-
   /** Waits until this member has applied the log up to the read index. */
-  private CompletableFuture<Void> awaitIndex(boolean serializable, Duration timeout) {
+  CompletableFuture<Void> awaitIndex(boolean serializable, Duration timeout) {
     if (views.isDistrusted()) {
       // Its read barrier would wait.
       return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.CORRUPT));
@@ -100,7 +78,8 @@ final class ReadPath {
         : consensus.readBarrier().await(timeout);
   }
 
-  private CompletableFuture<RangeResponse> start(RangeRequest request, RangeCollector ranges) {
+  /** Reads keys with a collector, after {@link #awaitIndex}. */
+  CompletableFuture<RangeResponse> range(RangeRequest request, RangeCollector ranges) {
     Supplier<RangeResponse> read = () -> read(request, ranges);
     if (RangeReader.isSingleKey(request)) {
       return runGet(view -> isCached(view, request), read);
@@ -114,7 +93,8 @@ final class ReadPath {
     return get.getRevision() <= 0 && view.isCached(Keyspace.CURRENT, get.getKey().toByteArray());
   }
 
-  private CompletableFuture<TxnResponse> start(TxnRequest request, RangeCollector ranges) {
+  /** Runs a transaction that only reads, in the same way. */
+  CompletableFuture<TxnResponse> txn(TxnRequest request, RangeCollector ranges) {
     List<RangeRequest> gets = Txns.reads(request);
     if (gets.size() <= TXN_GETS_MAX && gets.stream().allMatch(RangeReader::isSingleKey)) {
       // Clients check in this way whether they still hold a lock.
@@ -131,12 +111,6 @@ final class ReadPath {
                         ScanThreads.isSmall(
                             branch.stream().map(RequestOp::getRequestRange).toList(), ranges));
     return runScan(small, probe -> probe.fits(gets), read);
-  }
-
-  /** Runs a transaction that only reads, with a collector. The request must have been checked. */
-  CompletableFuture<TxnResponse> txn(TxnRequest request, Duration timeout, RangeCollector ranges) {
-    return awaitIndex(Txns.isSerializable(request), timeout)
-        .thenCompose(passed -> start(request, ranges));
   }
 
   /** Returns a collector that refuses a reply above the limit. */
@@ -158,20 +132,16 @@ final class ReadPath {
       List<RangeRequest> ranges,
       Duration timeout,
       Function<PublishedView, R> read) {
-    Supplier<R> checked =
-        () -> {
-          try (PublishedView view = views.acquire()) {
-            if (caller.isChecked()) {
-              caller.permissions().check(write, view.view());
-            }
-            prefetch(write, view);
-            return read.apply(view);
-          }
+    Function<PublishedView, R> checked =
+        view -> {
+          check(may -> may.check(write, view.view()));
+          prefetch(write, view);
+          return read.apply(view);
         };
     return consensus
         .readBarrier()
         .await(timeout)
-        .thenCompose(passed -> runScan(probe -> probe.fits(ranges), checked));
+        .thenCompose(passed -> runScan(probe -> probe.fits(ranges), () -> withView(checked)));
   }
 
   /** Reads keys in their order, in pieces. The request must have been checked. */
@@ -205,16 +175,12 @@ final class ReadPath {
               .setAlarm(AlarmType.CORRUPT)
               .build());
     }
-    try (PublishedView view = views.acquire()) {
-      return Alarms.list(view.view(), AlarmType.NONE);
-    }
+    return withView(view -> Alarms.list(view.view(), AlarmType.NONE));
   }
 
   /** Returns the announced downgrade, as this member knows it. */
   DowngradeInfo downgrade() {
-    try (PublishedView view = views.acquire()) {
-      return Downgrades.find(view.view());
-    }
+    return withView(view -> Downgrades.find(view.view()));
   }
 
   /** Returns the announced downgrade, and the header of a response with it. Linearizable. */
@@ -262,22 +228,24 @@ final class ReadPath {
   }
 
   private <R> CompletableFuture<R> runOnHashThread(Function<PublishedView, R> hash) {
-    return scans
-        .hashes()
-        .run(
-            caller.ticket(),
-            () -> {
-              try (PublishedView view = views.acquire()) {
-                return hash.apply(view);
-              }
-            });
+    return scans.hashes().run(caller.ticket(), () -> withView(hash));
+  }
+
+  private <R> R withView(Function<PublishedView, R> read) {
+    try (PublishedView view = views.acquire()) {
+      return read.apply(view);
+    }
+  }
+
+  private void check(Consumer<Permissions> check) {
+    if (caller.isChecked()) {
+      check.accept(caller.permissions());
+    }
   }
 
   private RangeResponse read(RangeRequest request, RangeCollector ranges) {
     try (PublishedView view = acquireForRead()) {
-      if (caller.isChecked()) {
-        caller.permissions().check(request);
-      }
+      check(may -> may.check(request));
       views.operations().read(1);
       RangeResponse.Builder response = ranges.range(view, request);
       return response.setHeader(complete(response.getHeader())).build();
@@ -286,9 +254,7 @@ final class ReadPath {
 
   private TxnResponse read(TxnRequest request, RangeCollector ranges, boolean prefetched) {
     try (PublishedView view = acquireForRead()) {
-      if (caller.isChecked()) {
-        caller.permissions().check(request, view.view());
-      }
+      check(may -> may.check(request, view.view()));
       if (prefetched) {
         prefetch(request, view);
       }
@@ -301,9 +267,7 @@ final class ReadPath {
   private RangeStreamResponse read(RangeRequest request, RangeChunks chunks) {
     // Each piece has its own view, so that a slow client does not keep old data on disk.
     try (PublishedView view = acquireForRead()) {
-      if (caller.isChecked()) {
-        caller.permissions().check(request);
-      }
+      check(may -> may.check(request));
       if (!chunks.started()) {
         views.operations().read(1);
       }
@@ -355,17 +319,8 @@ final class ReadPath {
   private <R> CompletableFuture<R> runScan(
       boolean small, Predicate<ScanProbe> isShort, Supplier<R> read) {
     FairPool pool = small && views.diskReaders().areNeeded() ? scans.diskScans() : scans.scans();
-    BooleanSupplier probe =
-        () -> {
-          try (PublishedView view = views.acquire()) {
-            return isShort.test(new ScanProbe(view.view()));
-          }
-        };
+    BooleanSupplier probe = () -> withView(view -> isShort.test(new ScanProbe(view.view())));
     return pool.run(caller.ticket(), read, scans.shortScans(), probe);
-  }
-
-  Ticket ticket() {
-    return caller.ticket();
   }
 
   /** Runs a few seeks on threads that no client's scan occupies. */
@@ -376,14 +331,9 @@ final class ReadPath {
   /** Runs a read of one record on this thread, unless it would wait for a slow disk. */
   <R> CompletableFuture<R> runGet(Predicate<StorageView> isCached, Supplier<R> read) {
     try {
-      if (views.diskReaders().areNeeded()) {
-        try (PublishedView view = views.acquire()) {
-          if (!isCached.test(view.view())) {
-            return runBesideScans(read);
-          }
-        }
-      }
-      return CompletableFuture.completedFuture(read.get());
+      return views.diskReaders().areNeeded() && !withView(view -> isCached.test(view.view()))
+          ? runBesideScans(read)
+          : CompletableFuture.completedFuture(read.get());
     } catch (RuntimeException e) {
       // Every failure goes into the future, because the caller looks for failures only there.
       return CompletableFuture.failedFuture(e);

@@ -76,10 +76,8 @@ import java.util.function.Supplier;
  */
 public final class ReplicatedStore implements MetadataStore {
   private final Parts parts;
-  private final Identity identity;
   private final WritePath writes;
   private final ReadPath reads;
-  private final ScanThreads scans;
   private final LargeReplies replies;
   private final BooleanSupplier stalled;
   private final LeaseFacade leases;
@@ -117,9 +115,7 @@ public final class ReplicatedStore implements MetadataStore {
       BooleanSupplier stalled,
       ScanThreads scans,
       Caller caller) {
-    this.scans = scans;
     this.parts = parts;
-    this.identity = caller.identity();
     this.writes =
         new WritePath(
             parts.consensus(), parts.maintenance().quota(), parts.settings(), caller, null);
@@ -213,12 +209,15 @@ public final class ReplicatedStore implements MetadataStore {
   @Override
   public ReplicatedStore as(Identity identity, Ticket ticket) {
     return new ReplicatedStore(
-        parts, replies, stalled, scans, new Caller(identity, ticket, parts.views()));
+        parts, replies, stalled, reads.scans(), new Caller(identity, ticket, parts.views()));
   }
 
   private KeyFacade keys(ReplyReader reader) {
-    var lists = new ListPath(reads, writes, replies, parts.settings(), reader);
-    return new KeyFacade(reads, writes, lists, parts.settings());
+    return new KeyFacade(reads, writes, replies, reader, /* inPieces= */ true);
+  }
+
+  private KeyFacade wholeKeys() {
+    return new KeyFacade(reads, writes, replies, ReplyReader.LOCAL, /* inPieces= */ false);
   }
 
   /** Returns the path into the log, for the façades beside this one. */
@@ -228,32 +227,30 @@ public final class ReplicatedStore implements MetadataStore {
 
   @Override
   public CompletableFuture<RangeResponse> range(RangeRequest request, Duration timeout) {
-    return keys(ReplyReader.LOCAL)
-        .range(request, timeout, ListPath.Form.WHOLE)
-        .thenCompose(ListPath::whole);
+    return wholeKeys().range(request, timeout).thenCompose(KeyFacade::whole);
   }
 
   @Override
   public CompletableFuture<OpenResponse<RangeResponse>> openRange(
       RangeRequest request, Duration timeout, ReplyReader reader) {
-    return keys(reader).range(request, timeout, ListPath.Form.PIECES);
+    return keys(reader).range(request, timeout);
   }
 
   @Override
   public CompletableFuture<OpenResponse<DeleteRangeResponse>> openDeleteRange(
       DeleteRangeRequest request, Duration timeout, ReplyReader reader) {
-    return keys(reader).deleteRange(request, timeout, ListPath.Form.PIECES);
+    return keys(reader).deleteRange(request, timeout);
   }
 
   @Override
   public CompletableFuture<OpenResponse<TxnResponse>> openTxn(
       TxnRequest request, Duration timeout, ReplyReader reader) {
-    return keys(reader).txn(request, timeout, ListPath.Form.PIECES);
+    return keys(reader).txn(request, timeout);
   }
 
   @Override
   public CompletableFuture<PutResponse> put(PutRequest request, Duration timeout) {
-    return keys(ReplyReader.LOCAL).put(request, timeout).thenCompose(ListPath::whole);
+    return keys(ReplyReader.LOCAL).put(request, timeout).thenCompose(KeyFacade::whole);
   }
 
   @Override
@@ -265,16 +262,12 @@ public final class ReplicatedStore implements MetadataStore {
   @Override
   public CompletableFuture<DeleteRangeResponse> deleteRange(
       DeleteRangeRequest request, Duration timeout) {
-    return keys(ReplyReader.LOCAL)
-        .deleteRange(request, timeout, ListPath.Form.WHOLE)
-        .thenCompose(ListPath::whole);
+    return wholeKeys().deleteRange(request, timeout).thenCompose(KeyFacade::whole);
   }
 
   @Override
   public CompletableFuture<TxnResponse> txn(TxnRequest request, Duration timeout) {
-    return keys(ReplyReader.LOCAL)
-        .txn(request, timeout, ListPath.Form.WHOLE)
-        .thenCompose(ListPath::whole);
+    return wholeKeys().txn(request, timeout).thenCompose(KeyFacade::whole);
   }
 
   @Override
@@ -389,7 +382,7 @@ public final class ReplicatedStore implements MetadataStore {
   @Override
   public ServedWatchStream watch(WatchReceiver receiver) {
     ServedWatchStream stream = parts.watches().stream(receiver);
-    stream.restrictTo(identity);
+    stream.restrictTo(reads.caller().identity());
     return stream;
   }
 

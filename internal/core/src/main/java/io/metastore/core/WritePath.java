@@ -8,10 +8,14 @@ import io.metastore.core.consensus.Consensus;
 import io.metastore.core.consensus.Reply;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.AlarmType;
+import io.metastore.core.message.DeleteRangeRequest;
+import io.metastore.core.message.DeleteRangeResponse;
 import io.metastore.core.message.Proposal;
 import io.metastore.core.message.PutRequest;
 import io.metastore.core.message.PutResponse;
 import io.metastore.core.message.ResponseHeader;
+import io.metastore.core.message.TxnRequest;
+import io.metastore.core.message.TxnResponse;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.range.RangeCollector;
 import io.metastore.core.quota.Alarms;
@@ -108,6 +112,28 @@ record WritePath(
         Proposal.newBuilder().setPut(request),
         timeout,
         PutResponse.Builder.class,
+        response -> then.apply(response.setHeader(complete(response.getHeader())).build()));
+  }
+
+  /** The same for a delete. */
+  <R> CompletableFuture<R> delete(
+      DeleteRangeRequest request, Duration timeout, Function<DeleteRangeResponse, R> then) {
+    return propose(
+        () -> Requests.check(request),
+        Proposal.newBuilder().setDeleteRange(request),
+        timeout,
+        DeleteRangeResponse.Builder.class,
+        response -> then.apply(response.setHeader(complete(response.getHeader())).build()));
+  }
+
+  /** The same for a transaction, with the check of the request that it stands for. */
+  <R> CompletableFuture<R> txn(
+      Runnable check, TxnRequest request, Duration timeout, Function<TxnResponse, R> then) {
+    return propose(
+        check,
+        Proposal.newBuilder().setTxn(request),
+        timeout,
+        TxnResponse.Builder.class,
         response -> then.apply(response.setHeader(complete(response.getHeader())).build()));
   }
 

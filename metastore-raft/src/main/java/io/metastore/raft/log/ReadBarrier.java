@@ -55,7 +55,7 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
     }
 
     void fail(ErrorCode code) {
-      passed.completeExceptionally(failure(code));
+      passed.completeExceptionally(MetastoreException.of(code));
     }
   }
 
@@ -70,7 +70,7 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
   private final NodeMetrics metrics;
 
   @SuppressWarnings("UnnecessaryLambda") // One object serves all rounds.
-  private final Runnable rounds = () -> serve(next(/* afterRound= */ false));
+  private final Runnable rounds = () -> serve(next());
 
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, like the fields below: callers that came after the start of the last round.
@@ -123,10 +123,11 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
     lock.lock();
     try {
       if (closed) {
-        return CompletableFuture.failedFuture(failure(ErrorCode.STOPPED));
+        return CompletableFuture.failedFuture(MetastoreException.of(ErrorCode.STOPPED));
       }
       if (waiting.size() >= callersMax) {
-        return CompletableFuture.failedFuture(failure(ErrorCode.REQUEST_TOO_MANY_REQUESTS));
+        return CompletableFuture.failedFuture(
+            MetastoreException.of(ErrorCode.REQUEST_TOO_MANY_REQUESTS));
       }
       waiting.add(caller);
     } finally {
@@ -143,7 +144,7 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
       // An only voter needs no answer. Callers that come during these reads run their own rounds.
       boolean callersWait = release();
       pass(round);
-      round = callersWait ? next(/* afterRound= */ false) : null;
+      round = callersWait ? next() : null;
     }
     Round asked = round;
     if (asked != null) {
@@ -162,7 +163,7 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
   }
 
   private void end(Round round, @Nullable ErrorCode failure) {
-    serve(next(/* afterRound= */ true)); // before the callers go on with their reads
+    serve(release() ? next() : null); // before the callers go on with their reads
     if (failure == null) {
       pass(round);
     } else {
@@ -183,11 +184,11 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
   }
 
   /** Begins a round for the waiting callers; null if there are none, or another round runs. */
-  private @Nullable Round next(boolean afterRound) {
+  private @Nullable Round next() {
     List<Caller> callers;
     lock.lock();
     try {
-      if (!afterRound && !running.isEmpty()) {
+      if (!running.isEmpty()) {
         return null;
       }
       callers = waiting;
@@ -254,10 +255,6 @@ public final class ReadBarrier implements Consensus.Barrier, AutoCloseable {
       lock.unlock();
     }
     failed.forEach(caller -> caller.fail(code));
-  }
-
-  private static MetastoreException failure(ErrorCode code) {
-    return MetastoreException.of(code);
   }
 
   /** Accepts no more callers. The waiting ones get their answers, or fail after a moment. */

@@ -24,7 +24,8 @@ public final class Places {
     private Place(Flow flow, long bytes) {
       this.flow = flow;
       this.bytes = bytes;
-      this.waiter = queue.add(flow, this, bytes);
+      // A large call is charged at its grant. Otherwise small ones would take each freed place.
+      this.waiter = queue.add(flow, this, bytes > bytesMin ? 1 : bytes);
     }
 
     /** Completes when the call has the place. Fails if the place is closed first. */
@@ -109,7 +110,11 @@ public final class Places {
         if (next == null) {
           return !queue.isEmpty();
         }
-        next.item().hold(next.item().bytes);
+        Place place = next.item();
+        place.hold(place.bytes);
+        if (place.bytes > bytesMin) {
+          queue.charge(place.flow, place.bytes);
+        }
       } finally {
         lock.unlock();
       }
@@ -122,7 +127,7 @@ public final class Places {
     stopped = true;
   }
 
-  /** While a large call does not fit, the others go one at a time, so neither side starves. */
+  /** While a large call does not fit, connections without a place go one at a time. */
   private @Nullable Waiter<Place> next() {
     Waiter<Place> first = queue.peek(one -> one.fits() || one.holdsOthersBack());
     if (first == null || first.item().fits()) {
@@ -131,7 +136,7 @@ public final class Places {
     if ((early != null && early.heldBytes > 0) || !pool.hasRoom(bytesMin)) {
       return null;
     }
-    Waiter<Place> other = queue.peek(Place::fits);
+    Waiter<Place> other = queue.peek(one -> one.fits() && holdings.ofConnection(one.flow) == 0);
     early = other == null ? null : other.item();
     return other;
   }

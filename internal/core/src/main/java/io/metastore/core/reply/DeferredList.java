@@ -37,7 +37,7 @@ final class DeferredList {
   private final RangeRequest request;
   private final int field;
   private final LargeReplies replies;
-  private final LargeReplies.Claim claim;
+  private final ReplyCollector reply;
   // Null when it is no longer needed.
   private @Nullable PublishedView view;
   // In the order of the reply; none before the first step.
@@ -51,19 +51,19 @@ final class DeferredList {
    *
    * @param view closed with the list
    * @param field number of the repeated field
-   * @param claim gives the memory of kept pieces
+   * @param reply gives the memory of kept pieces
    */
   DeferredList(
       PublishedView view,
       RangeRequest request,
       int field,
       LargeReplies replies,
-      LargeReplies.Claim claim) {
+      ReplyCollector reply) {
     this.view = view;
     this.request = request;
     this.field = field;
     this.replies = replies;
-    this.claim = claim;
+    this.reply = reply;
   }
 
   /** Returns false if the rest of a measured list is in memory. */
@@ -75,19 +75,13 @@ final class DeferredList {
     return measured;
   }
 
-  /** Returns the encoded size of the records that were measured. */
-  long bytes() {
-    return parts.stream().mapToLong(ListPart::bytes).sum();
-  }
-
-  /** Returns the number of records that were measured. */
-  long records() {
-    return parts.stream().mapToLong(ListPart::records).sum();
+  ListPart.Totals totals() {
+    return parts.stream().map(ListPart::totals).reduce(ListPart.Totals.NONE, ListPart.Totals::plus);
   }
 
   ByteString lastKey() {
     return parts.reversed().stream()
-        .filter(part -> part.records() > 0)
+        .filter(part -> part.totals().records() > 0)
         .map(ListPart::lastKey)
         .findFirst()
         .orElse(ByteString.EMPTY);
@@ -97,23 +91,9 @@ final class DeferredList {
     parts.forEach(ListPart::forgetLastKey);
   }
 
-  int largestRecordBytes() {
-    return parts.stream().mapToInt(ListPart::largestRecordBytes).max().orElse(0);
-  }
-
   /** Closes the cursors until the next read. */
   void pause() {
     parts.forEach(ListPart::pause);
-  }
-
-  /** Returns the range's {@code count}. The list must be measured. */
-  long count() {
-    return parts.stream().mapToLong(ListPart::count).sum();
-  }
-
-  /** Returns the range's {@code more}. The list must be measured. */
-  boolean more() {
-    return parts.stream().anyMatch(ListPart::more);
   }
 
   /** Measures the next records. */
@@ -149,7 +129,7 @@ final class DeferredList {
         replies
             .threads()
             .run(
-                claim::flow,
+                reply::flow,
                 () -> {
                   if (!taken.getAndSet(true)) {
                     second.measure(keep);
@@ -166,15 +146,15 @@ final class DeferredList {
   }
 
   private void reserveKept() {
-    long bytes = bytes();
+    long bytes = totals().bytes();
     keeping =
         bytes <= KEPT_BYTES_MAX
-            && claim.reserve(bytes - keptBytes, LargeReplies.Use.PART_OF_LARGE_REPLY);
+            && reply.reserve(bytes - keptBytes, LargeReplies.Use.PART_OF_LARGE_REPLY);
     if (keeping) {
       keptBytes = bytes;
     } else {
       parts.forEach(ListPart::dropKept);
-      claim.release(keptBytes);
+      reply.release(keptBytes);
     }
   }
 
@@ -185,7 +165,7 @@ final class DeferredList {
       piece = parts.get(i).next();
     }
     if (keeping) {
-      claim.release(piece.length);
+      reply.release(piece.length);
     } else if (havePassesEnded()) {
       closeView();
     }
@@ -221,7 +201,9 @@ final class DeferredList {
     }
   }
 
-  /** Frees the view and the pieces. The owner closes the claim. Closing twice is harmless. */
+  /**
+   * Frees the view and the pieces. The reply gives their memory back. Closing twice is harmless.
+   */
   void close() {
     parts.forEach(ListPart::dropKept);
     parts.forEach(ListPart::closeScan);

@@ -5,18 +5,14 @@ import io.metastore.api.memory.MemoryPool;
 import io.metastore.api.memory.MemoryShare;
 import io.metastore.api.memory.Reservation;
 import io.metastore.core.fair.FairPool;
-import io.metastore.core.fair.Flow;
 import io.metastore.core.fair.Places;
 import io.metastore.core.fair.SlowReaders;
 import io.metastore.core.fair.Ticket;
 import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Memory, threads and time limits of a member's replies with records.
@@ -84,8 +80,8 @@ public final class LargeReplies implements AutoCloseable {
   private final Limits limits;
   private final Places places;
   private final SlowReaders slowReaders = new SlowReaders();
-  // Claims that have asked for a place, or whose replies are with their readers.
-  private final Set<Claim> open = ConcurrentHashMap.newKeySet();
+  // Replies that have asked for a place, or are with their readers.
+  private final Set<ReplyCollector> open = ConcurrentHashMap.newKeySet();
   // True if a reply has found no memory for its first records since the last tick.
   private final AtomicBoolean recordsLacked = new AtomicBoolean();
   private volatile boolean closed; // never reset
@@ -139,6 +135,36 @@ public final class LargeReplies implements AutoCloseable {
     return threads;
   }
 
+  /** Takes memory for records. Returns false if there is none for this purpose. */
+  boolean reserve(long bytes, Use use) {
+    MemoryPool records = limits.records();
+    boolean fits =
+        records.bytes() + bytes <= records.capacity() / 4 * use.quarters && records.tryAdd(bytes);
+    if (!fits && use != Use.PART_OF_LARGE_REPLY) {
+      recordsLacked.set(true);
+    }
+    return fits;
+  }
+
+  void release(long bytes) {
+    limits.records().add(-bytes);
+  }
+
+  Places places() {
+    return places;
+  }
+
+  void add(ReplyCollector reply) {
+    open.add(reply);
+    slowReaders.add(reply);
+  }
+
+  void remove(ReplyCollector reply) {
+    if (open.remove(reply)) {
+      slowReaders.remove(reply);
+    }
+  }
+
   /** Returns true while a reply is read from a held view. */
   public boolean holdsViews() {
     return limits.places().bytes() > 0;
@@ -148,7 +174,7 @@ public final class LargeReplies implements AutoCloseable {
   public void tick() {
     boolean placesLack = places.grant(); // other pools may have freed memory
     slowReaders.check(recordsLacked.getAndSet(false) || placesLack);
-    open.forEach(Claim::tick);
+    open.forEach(ReplyCollector::tick);
   }
 
   /** Drops all replies, and later ones. Their views are closed when their running reads end. */
@@ -156,127 +182,6 @@ public final class LargeReplies implements AutoCloseable {
   public void close() {
     closed = true;
     places.stop();
-    open.forEach(Claim::drop);
-  }
-
-  /** Memory and time of one reply. One thread at a time calls it, except where a method says so. */
-  final class Claim implements SlowReaders.Unread {
-    private final Flow flow;
-    private final ReplyReader reader;
-    private final ReplyCollector reply;
-    private final AtomicLong reserved = new AtomicLong();
-    private boolean registered;
-    // The tick reads the next three fields, and owns the last.
-    private volatile Places.@Nullable Place place;
-    // False while the member works on the reply.
-    private volatile boolean withReader;
-    private volatile boolean progressed;
-    private int ticks;
-
-    Claim(Flow flow, ReplyReader reader, ReplyCollector reply) {
-      this.flow = flow;
-      this.reader = reader;
-      this.reply = reply;
-    }
-
-    /** Takes memory for records. Returns false if there is none for this purpose. */
-    boolean reserve(long bytes, Use use) {
-      MemoryPool records = limits.records();
-      if (records.bytes() + bytes > records.capacity() / 4 * use.quarters
-          || !records.tryAdd(bytes)) {
-        if (use != Use.PART_OF_LARGE_REPLY) {
-          recordsLacked.set(true);
-        }
-        return false;
-      }
-      reserved.addAndGet(bytes);
-      return true;
-    }
-
-    void release(long bytes) {
-      if (bytes != 0) {
-        limits.records().add(-bytes);
-        reserved.addAndGet(-bytes);
-      }
-    }
-
-    /** Waits for a place, instead of the one that the claim may have. Fails at a close. */
-    CompletableFuture<Void> awaitPlace(long bytes) {
-      register();
-      leavePlace();
-      Places.Place wanted = places.request(flow, bytes);
-      place = wanted;
-      if (closed) {
-        drop();
-      }
-      return wanted.granted();
-    }
-
-    private void leavePlace() {
-      if (place != null) {
-        place.close();
-      }
-    }
-
-    private void register() {
-      registered = true;
-      open.add(this);
-      slowReaders.add(this);
-    }
-
-    /** Starts the reader's time, if the reply holds memory. */
-    void handOver() {
-      withReader(true);
-      if (reserved.get() > 0) {
-        register();
-      }
-    }
-
-    /** Notes whether the reply waits for its reader or for the member. Any thread may call it. */
-    void withReader(boolean waitsForReader) {
-      withReader = waitsForReader;
-      progressed = true;
-    }
-
-    private void tick() {
-      if (withReader && ++ticks > TICKS_MAX) {
-        drop();
-      } else {
-        reply.pause();
-      }
-    }
-
-    @Override
-    public Flow flow() {
-      return flow;
-    }
-
-    @Override
-    public long heldBytes() {
-      return reserved.get() + (place == null ? 0 : place.heldBytes());
-    }
-
-    @Override
-    public boolean isStalled() {
-      boolean idle = withReader && !progressed;
-      progressed = false;
-      return idle && reader.isStalled();
-    }
-
-    @Override
-    public void drop() {
-      reply.drop();
-    }
-
-    /** Gives everything back. Closing twice is harmless. */
-    void close() {
-      release(reserved.get());
-      if (registered) {
-        registered = false;
-        open.remove(this);
-        slowReaders.remove(this);
-        leavePlace();
-      }
-    }
+    open.forEach(ReplyCollector::drop);
   }
 }

@@ -22,18 +22,28 @@ final class ListPart {
   /** A step that keeps nothing needs no memory, so it is longer than a piece. */
   private static final int STEP_BYTES = 2 << 20;
 
+  /** What is known of the measured records. The last two components need a whole pass. */
+  record Totals(long bytes, long records, int largestRecordBytes, long count, boolean more) {
+    static final Totals NONE = new Totals(0, 0, 0, 0, false);
+
+    Totals plus(Totals next) {
+      return new Totals(
+          bytes + next.bytes,
+          records + next.records,
+          Math.max(largestRecordBytes, next.largestRecordBytes),
+          count + next.count,
+          more || next.more);
+    }
+  }
+
   private final Supplier<RangeScan> scans;
   private final int field;
   private final Queue<byte[]> kept = new ArrayDeque<>(1);
   // Scan of the running pass.
   private @Nullable RangeScan scan;
   private boolean passEnded;
-  private long bytes;
-  private long records;
-  private int largestRecordBytes;
+  private Totals totals = Totals.NONE;
   private ByteString lastKey = ByteString.EMPTY;
-  private long count;
-  private boolean more;
 
   /**
    * Creates a part.
@@ -50,12 +60,8 @@ final class ListPart {
     return passEnded;
   }
 
-  long bytes() {
-    return bytes;
-  }
-
-  long records() {
-    return records;
+  Totals totals() {
+    return totals;
   }
 
   ByteString lastKey() {
@@ -66,35 +72,21 @@ final class ListPart {
     lastKey = ByteString.EMPTY;
   }
 
-  int largestRecordBytes() {
-    return largestRecordBytes;
-  }
-
-  long count() {
-    return count;
-  }
-
-  boolean more() {
-    return more;
-  }
-
   /** Measures the next records, and keeps them as a piece if asked to. */
   void measure(boolean keep) {
     List<KeyValue> piece = new ArrayList<>();
-    int size =
+    Totals step =
         read(
             keep ? DeferredList.PIECE_BYTES : STEP_BYTES,
             kv -> {
-              records++;
-              largestRecordBytes = Math.max(largestRecordBytes, kv.getSerializedSize());
               lastKey = kv.getKey();
               if (keep) {
                 piece.add(kv);
               }
             });
-    bytes += size;
+    totals = totals.plus(step);
     if (!piece.isEmpty()) {
-      kept.add(encode(piece, size));
+      kept.add(encode(piece, step.bytes()));
     }
   }
 
@@ -114,31 +106,33 @@ final class ListPart {
       return first;
     }
     List<KeyValue> piece = new ArrayList<>();
-    return encode(piece, passEnded ? 0 : read(DeferredList.PIECE_BYTES, piece::add));
+    return encode(piece, passEnded ? 0 : read(DeferredList.PIECE_BYTES, piece::add).bytes());
   }
 
-  /** Reads records up to the one that reaches a size, and returns their encoded size. */
-  private int read(int bytesWanted, Consumer<KeyValue> consumer) {
+  /** Reads records up to the one that reaches a size. */
+  private Totals read(int bytesWanted, Consumer<KeyValue> consumer) {
     RangeScan running = scan == null ? scans.get() : scan;
     scan = running;
-    int size = 0;
-    while (size < bytesWanted) {
-      KeyValue kv = running.next();
-      if (kv == null) {
-        count = running.count();
-        more = running.more();
-        passEnded = true;
-        closeScan();
-        break;
-      }
+    long size = 0;
+    long records = 0;
+    int largest = 0;
+    for (KeyValue kv = running.next(); kv != null; kv = running.next()) {
       consumer.accept(kv);
+      records++;
+      largest = Math.max(largest, kv.getSerializedSize());
       size += CodedOutputStream.computeMessageSize(field, kv);
+      if (size >= bytesWanted) {
+        return new Totals(size, records, largest, 0, false);
+      }
     }
-    return size;
+    Totals last = new Totals(size, records, largest, running.count(), running.more());
+    passEnded = true;
+    closeScan();
+    return last;
   }
 
-  private byte[] encode(List<KeyValue> piece, int size) {
-    byte[] encoded = new byte[size];
+  private byte[] encode(List<KeyValue> piece, long size) {
+    byte[] encoded = new byte[Math.toIntExact(size)];
     CodedOutputStream out = CodedOutputStream.newInstance(encoded);
     try {
       for (KeyValue kv : piece) {

@@ -7,9 +7,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -78,7 +76,8 @@ public final class OpenResponse<R extends Message> implements AutoCloseable {
   }
 
   long size(ReplyLimit limit) {
-    return limit.size(encodedBytes(), lists.stream().mapToLong(DeferredList::records).sum());
+    return limit.size(
+        encodedBytes(), lists.stream().mapToLong(list -> list.totals().records()).sum());
   }
 
   /** Returns the size of the part of the outline whose memory the store does not limit. */
@@ -156,28 +155,18 @@ public final class OpenResponse<R extends Message> implements AutoCloseable {
 
   /** Reads the whole response into memory, whatever its size. Does not block. */
   public CompletableFuture<R> whole() {
-    Map<DeferredList, List<KeyValue>> read = new HashMap<>();
-    CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
-    for (DeferredList list : lists) {
-      List<KeyValue> records = new ArrayList<>();
-      read.put(list, records);
-      all = all.thenCompose(before -> readRest(list, records));
-    }
-    return all.thenApply(
-        done ->
-            isWhole()
-                ? outline
-                : Outlines.fill(
-                    outline, kv -> read.getOrDefault(Outlines.list(kv, lists), List.of())));
+    return owner == null || isWhole()
+        ? CompletableFuture.completedFuture(outline)
+        : owner.onOwnThread(() -> Outlines.fill(outline, this::readRest));
   }
 
-  private CompletableFuture<Void> readRest(DeferredList list, List<KeyValue> records) {
-    return next(list)
-        .thenCompose(
-            piece ->
-                records.addAll(DeferredList.decode(piece))
-                    ? readRest(list, records)
-                    : CompletableFuture.completedFuture(null));
+  private List<KeyValue> readRest(KeyValue placeholder) {
+    List<KeyValue> all = new ArrayList<>();
+    boolean more = true;
+    while (more) {
+      more = all.addAll(next(placeholder).join());
+    }
+    return all;
   }
 
   /** Sets an action for the case that the member ends the response. The action must not block. */

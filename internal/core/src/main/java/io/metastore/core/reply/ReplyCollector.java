@@ -3,6 +3,9 @@ package io.metastore.core.reply;
 import com.google.protobuf.Message;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
+import io.metastore.core.fair.Flow;
+import io.metastore.core.fair.Places;
+import io.metastore.core.fair.SlowReaders;
 import io.metastore.core.fair.Ticket;
 import io.metastore.core.message.KeyValue;
 import io.metastore.core.message.RangeRequest;
@@ -20,6 +23,7 @@ import io.metastore.core.task.ThreadPool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. {@link #close} never waits: if another thread is reading, that thread frees the
  * resources when its read ends.
  */
-public final class ReplyCollector implements RangeCollector, AutoCloseable {
+public final class ReplyCollector implements RangeCollector, SlowReaders.Unread, AutoCloseable {
   /** Memory of the records in a reply's message. It also bounds the time on a scan thread. */
   static final int INLINE_BYTES_MAX = 2 << 20;
 
@@ -51,9 +55,16 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
   private final CompletableFuture<Void> dropped = new CompletableFuture<>();
   private volatile boolean closed;
   private volatile boolean charging; // set before the first range
+  private final ReplyReader reader;
+  // Both are written under the lock.
+  private final AtomicLong reserved = new AtomicLong();
+  private volatile Places.@Nullable Place place;
+  // False while the member works on the reply.
+  private volatile boolean withReader;
+  private volatile boolean progressed; // reset by the tick
+  private int ticks; // belongs to the tick
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock, like the fields below.
-  private final LargeReplies.Claim claim;
   private final List<DeferredList> lists = new ArrayList<>();
   private long inlineBytes;
   // Number and size of the first lists, which are measured.
@@ -67,7 +78,7 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
   ReplyCollector(LargeReplies replies, Ticket ticket, ReplyReader reader) {
     this.replies = replies;
     this.ticket = ticket;
-    this.claim = replies.new Claim(ticket.flow(), reader, this);
+    this.reader = reader;
   }
 
   /** Charges the time of the ranges to the caller. The apply thread measures no work itself. */
@@ -97,7 +108,7 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
       if (rest != null) {
         response.addKvs(Outlines.placeholder(lists.size()));
         sorted |= sorts(rest);
-        lists.add(new DeferredList(state.hold(), rest, field, replies, claim));
+        lists.add(new DeferredList(state.hold(), rest, field, replies, this));
       }
       return response;
     } finally {
@@ -130,13 +141,13 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
     int read = response.getKvsCount();
     if (read > 0
         && canContinue(request)
-        && claim.reserve(next.getKey().size(), Use.PART_OF_LARGE_REPLY)) {
+        && reserve(next.getKey().size(), Use.PART_OF_LARGE_REPLY)) {
       response.setCount(read);
       long limit = request.getLimit() > 0 ? request.getLimit() - read : 0;
       return request.toBuilder().setKey(next.getKey()).setLimit(limit).build();
     }
     response.clearKvs();
-    claim.release(counted(inlineBytes) - counted(before));
+    release(counted(inlineBytes) - counted(before));
     inlineBytes = before;
     return request;
   }
@@ -147,11 +158,24 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
         inlineBytes + kv.getKey().size() + kv.getValue().size() + ReplyLimit.OBJECT_OVERHEAD_BYTES;
     Use use = after <= SMALL_BYTES_MAX ? Use.SMALL_REPLY : Use.WHOLE_REPLY;
     if (after > INLINE_BYTES_MAX
-        || (after > FREE_BYTES && !claim.reserve(counted(after) - counted(inlineBytes), use))) {
+        || (after > FREE_BYTES && !reserve(counted(after) - counted(inlineBytes), use))) {
       return false;
     }
     inlineBytes = after;
     return true;
+  }
+
+  boolean reserve(long bytes, Use use) {
+    boolean fits = replies.reserve(bytes, use);
+    reserved.addAndGet(fits ? bytes : 0);
+    return fits;
+  }
+
+  void release(long bytes) {
+    if (bytes != 0) {
+      replies.release(bytes);
+      reserved.addAndGet(-bytes);
+    }
   }
 
   private static long counted(long inline) {
@@ -192,18 +216,30 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
    * @param outline the response with the ranges that this collector has returned
    * @return the response, which owns this collector. Fails with {@code REPLY_TOO_LARGE} as soon as
    *     the limit is passed; the caller then closes this collector
-   * @throws MetastoreException if this collector is closed
    */
   public <R extends Message> CompletableFuture<OpenResponse<R>> finish(
       R outline, ReplyLimit limit) {
-    if (whileOpen(lists::isEmpty)) {
-      return CompletableFuture.completedFuture(whileOpen(() -> handOver(outline, limit)));
-    }
-    long expected = whileOpen(this::placeBytes);
-    return awaitPlace(expected)
-        .thenRunAsync(() -> measure(limit), replies.tasks())
-        .thenCompose(measured -> enlargePlace(expected))
-        .thenApply(placed -> whileOpen(() -> handOver(outline, limit)));
+    return now(() -> lists.isEmpty() ? 0 : placeBytes())
+        .thenCompose(bytes -> bytes == 0 ? CompletableFuture.allOf() : measure(bytes, limit))
+        .thenApply(measured -> whileOpen(() -> handOver(outline, limit)));
+  }
+
+  /** The reply has a thread only while it has a place, so the places bound the threads. */
+  private CompletableFuture<Void> measure(long placeBytes, ReplyLimit limit) {
+    return awaitPlace(placeBytes)
+        .thenComposeAsync(
+            granted -> {
+              boolean done = false;
+              while (!done) {
+                done = onThread(() -> measurePiece(limit)).join();
+              }
+              // A later record may be much larger than the first ones.
+              long needed = whileOpen(this::placeBytes);
+              return needed > placeBytes + PLACE_BYTES
+                  ? awaitPlace(needed)
+                  : CompletableFuture.allOf();
+            },
+            replies.tasks());
   }
 
   private long placeBytes() {
@@ -211,31 +247,28 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
         + (sorted ? replies.sortBytesMax() : 0);
   }
 
-  private CompletableFuture<?> awaitPlace(long bytes) {
+  private CompletableFuture<Void> awaitPlace(long bytes) {
     long began = System.nanoTime();
-    // The wait fails only if this collector is closed, and whileOpen then gives the reason.
-    return whileOpen(() -> claim.awaitPlace(bytes))
-        .handle(
-            (granted, failure) -> {
-              ticket.waited(System.nanoTime() - began);
-              return whileOpen(() -> bytes);
-            });
+    return whileOpen(() -> requestPlace(bytes))
+        .whenComplete((granted, failure) -> ticket.waited(System.nanoTime() - began))
+        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(closure()));
   }
 
-  /**
-   * Blocks the reply's own thread. Each piece is a job, so all replies share the reading threads.
-   */
-  private void measure(ReplyLimit limit) {
-    boolean done = false;
-    while (!done) {
-      done = onThread(() -> measurePiece(limit)).join();
+  private CompletableFuture<Void> requestPlace(long bytes) {
+    replies.add(this);
+    leavePlace();
+    Places.Place wanted = replies.places().request(flow(), bytes);
+    place = wanted;
+    if (replies.isClosed()) {
+      drop();
     }
+    return wanted.granted();
   }
 
-  /** Waits again if a later record is much larger than the first ones. */
-  private CompletableFuture<?> enlargePlace(long bytes) {
-    long needed = whileOpen(this::placeBytes);
-    return needed > bytes + PLACE_BYTES ? awaitPlace(needed) : CompletableFuture.allOf();
+  private void leavePlace() {
+    if (place != null) {
+      place.close();
+    }
   }
 
   /** Returns true if all lists are measured. */
@@ -244,7 +277,7 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
       DeferredList list = lists.get(measuredLists);
       reading = list;
       list.measure();
-      long size = limit.size(list.bytes(), list.records());
+      long size = limit.size(list.totals().bytes(), list.totals().records());
       limit.check(measuredSize + size);
       if (!list.isMeasured()) {
         return false;
@@ -252,7 +285,7 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
       if (lists.size() > 1) {
         list.forgetLastKey();
       }
-      largestRecordBytes = Math.max(largestRecordBytes, list.largestRecordBytes());
+      largestRecordBytes = Math.max(largestRecordBytes, list.totals().largestRecordBytes());
       measuredLists++;
       measuredSize += size;
       work += Math.max(size, FREE_BYTES);
@@ -265,29 +298,35 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
     if (!lists.isEmpty()) {
       limit.check(response.size(limit));
     }
-    claim.handOver();
+    withReader(true);
+    if (reserved.get() > 0) {
+      replies.add(this);
+    }
     return response;
   }
 
   /** Reads the next piece of a list; empty after the last one. */
   CompletableFuture<byte[]> next(DeferredList list) {
-    claim.withReader(false);
+    withReader(false);
     Supplier<byte[]> read =
         () -> {
           reading = list;
           return list.next();
         };
-    return (list.needsStore()
-            ? onThread(read)
-            : ThreadPool.supply(() -> whileOpen(read), Runnable::run))
-        .whenComplete((piece, failure) -> claim.withReader(true));
+    return (list.needsStore() ? onThread(read) : now(read))
+        .whenComplete((piece, failure) -> withReader(true));
   }
 
-  /**
-   * Closes the cursors, unless they are in use. A cursor keeps files that the engine has replaced.
-   */
-  void pause() {
-    if (lock.tryLock()) {
+  private void withReader(boolean waitsForReader) {
+    withReader = waitsForReader;
+    progressed = true;
+  }
+
+  /** Counts a second, and closes idle cursors: they keep files that the engine has replaced. */
+  void tick() {
+    if (withReader && ++ticks > LargeReplies.TICKS_MAX) {
+      drop();
+    } else if (lock.tryLock()) {
       try {
         if (reading != null) {
           reading.pause();
@@ -302,19 +341,31 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
     return replies.threads().run(ticket, () -> whileOpen(work));
   }
 
+  private <T> CompletableFuture<T> now(Supplier<T> work) {
+    return ThreadPool.supply(() -> whileOpen(work), Runnable::run);
+  }
+
+  /** Runs work that blocks, while the reply has its place. */
+  <T> CompletableFuture<T> onOwnThread(Supplier<T> work) {
+    return CompletableFuture.allOf().thenApplyAsync(forked -> work.get(), replies.tasks());
+  }
+
   private <T> T whileOpen(Supplier<T> work) {
     lock.lock();
     try {
       if (closed) {
-        throw replies.isClosed()
-            ? MetastoreException.of(ErrorCode.STOPPED)
-            : MetastoreException.of(
-                ErrorCode.CANCELED, "the reply was not read in time, or closed");
+        throw closure();
       }
       return work.get();
     } finally {
       unlock();
     }
+  }
+
+  private MetastoreException closure() {
+    return replies.isClosed()
+        ? MetastoreException.of(ErrorCode.STOPPED)
+        : MetastoreException.of(ErrorCode.CANCELED, "the reply was not read in time, or closed");
   }
 
   private void unlock() {
@@ -329,7 +380,25 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
     return dropped;
   }
 
-  void drop() {
+  @Override
+  public Flow flow() {
+    return ticket.flow();
+  }
+
+  @Override
+  public long heldBytes() {
+    return reserved.get() + (place == null ? 0 : place.heldBytes());
+  }
+
+  @Override
+  public boolean isStalled() {
+    boolean idle = withReader && !progressed;
+    progressed = false;
+    return idle && reader.isStalled();
+  }
+
+  @Override
+  public void drop() {
     close();
     dropped.complete(null);
   }
@@ -341,7 +410,9 @@ public final class ReplyCollector implements RangeCollector, AutoCloseable {
     if (!lock.isHeldByCurrentThread() && lock.tryLock()) {
       try {
         lists.forEach(DeferredList::close);
-        claim.close();
+        release(reserved.get());
+        replies.remove(this);
+        leavePlace();
       } finally {
         lock.unlock();
       }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.metastore.api.memory.MemoryPool;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The order in which calls of different sizes get their places. */
@@ -54,5 +55,14 @@ final class PlacesTest {
     large.close();
     assertTrue(next.granted().isCompletedExceptionally());
     assertEquals(0, pool.bytes());
+  }
+
+  @Test
+  void aLargeCallGetsThePlacesThatAGreedyConnectionLoses() {
+    var greedy =
+        Stream.generate(() -> places.request(new Flow("greedy", ""), 4)).limit(20).toList();
+    var large = request(20);
+    greedy.subList(0, 4).forEach(Places.Place::close);
+    assertEquals(20, large.heldBytes());
   }
 }

@@ -13,9 +13,7 @@ import io.metastore.app.port.GrpcConnections;
 import io.metastore.core.fair.Ticket;
 import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -40,39 +38,15 @@ final class BidiMethod<Q extends MessageLite, R extends MessageLite>
 
   private final ServedMethod method;
   private final Function<Ticket, UnaryMethod.Action<Q, R>> action;
-  private final LeaderMonitor leaders;
-  private final Set<Call> open = ConcurrentHashMap.newKeySet();
+  private final OpenStreams streams;
   private final AtomicInteger allPending = new AtomicInteger();
-  private volatile boolean stopping;
 
-  /**
-   * Creates a method.
-   *
-   * @param leaders ends the streams of clients that demand a leader when there is none
-   */
+  /** Creates a method. */
   BidiMethod(
-      ServedMethod method,
-      Function<Ticket, UnaryMethod.Action<Q, R>> action,
-      LeaderMonitor leaders) {
+      ServedMethod method, Function<Ticket, UnaryMethod.Action<Q, R>> action, OpenStreams streams) {
     this.method = method;
     this.action = action;
-    this.leaders = leaders;
-  }
-
-  /** Ends all streams, including those that start later, with the status of a stopped server. */
-  void stop() {
-    stopping = true;
-    open.forEach(call -> call.end(ErrorCode.STOPPED));
-  }
-
-  /** Ends the streams that their clients will resume on new connections, after the responses. */
-  void handOver() {
-    for (Call stream : open) {
-      if (GrpcConnections.isLeaving(stream.call.getAttributes())
-          && RequestHeaders.resumesStreams(stream.headers)) {
-        stream.endAfterPending(Statuses.of(ErrorCode.STOPPED));
-      }
-    }
+    this.streams = streams;
   }
 
   @Override
@@ -83,22 +57,14 @@ final class BidiMethod<Q extends MessageLite, R extends MessageLite>
         () -> active.end(ErrorCode.REQUEST_TOO_MANY_REQUESTS), active.meter.flow());
     if (refusal != null) {
       active.end(refusal);
-      return active;
-    }
-    open.add(active);
-    if (RequestHeaders.demandsLeader(headers)) {
-      leaders.add(active);
-    }
-    if (stopping) {
-      active.end(ErrorCode.STOPPED);
-    } else {
+    } else if (streams.add(active, RequestHeaders.demandsLeader(headers))) {
       call.request(1);
     }
     return active;
   }
 
   /** Open stream. gRPC calls the listener's methods one at a time; responses come on any thread. */
-  private final class Call extends ServerCall.Listener<Q> implements LeaderMonitor.Stream {
+  private final class Call extends ServerCall.Listener<Q> implements OpenStreams.Stream {
     private final ServerCall<Q, R> call;
     private final CallMeter meter;
     private final Metadata headers;
@@ -235,10 +201,17 @@ final class BidiMethod<Q extends MessageLite, R extends MessageLite>
       end(method.streamEnd(reason, headers));
     }
 
+    @Override
+    public void handOver() {
+      if (GrpcConnections.isLeaving(call.getAttributes())
+          && RequestHeaders.resumesStreams(headers)) {
+        endAfterPending(Statuses.of(ErrorCode.STOPPED));
+      }
+    }
+
     private void forget() {
       ended = true;
-      open.remove(this);
-      leaders.remove(this);
+      streams.remove(this);
     }
 
     private void end(Status status) {

@@ -7,8 +7,6 @@ import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.memory.Reservation;
 import io.metastore.app.port.WriteQueueFlush;
-import io.metastore.core.fair.Flow;
-import io.metastore.core.fair.SlowReaders;
 import io.metastore.core.reply.OpenResponse;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -22,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * thread. An open response stays open until the client has all of it, because it stands for the
  * memory of the unsent bytes too. Thread-safe.
  */
-final class Delivery<R extends Message> implements SlowReaders.Unread {
+final class Delivery<R extends Message> {
   private final ServedMethod method;
   private final ServerCall<?, R> call;
   private final Deliveries all;
@@ -88,8 +86,9 @@ final class Delivery<R extends Message> implements SlowReaders.Unread {
       method.close(call, Statuses.of(ErrorCode.REQUEST_TOO_MANY_REQUESTS));
       return false;
     }
-    if (heldBytes() > 0) {
-      all.unread().add(this);
+    if (unsent.bytes() > 0) {
+      recipient.hold(unsent.bytes());
+      all.unread().add(recipient);
       if (ended) {
         ended();
       }
@@ -157,32 +156,16 @@ final class Delivery<R extends Message> implements SlowReaders.Unread {
     ended = true;
     signals.release();
     unsent.close();
-    all.unread().remove(this);
+    all.unread().remove(recipient);
     CompletableFuture<? extends OpenResponse<?>> response = pending;
     if (response != null && (response.isDone() || !response.cancel(false))) {
       var unused = response.thenAccept(OpenResponse::close);
     }
   }
 
-  @Override
-  public Flow flow() {
-    return recipient.flow();
-  }
-
-  @Override
-  public long heldBytes() {
-    return unsent.bytes();
-  }
-
-  @Override
-  public boolean isStalled() {
-    return recipient.isStalled();
-  }
-
-  @Override
-  public void drop() {
+  private void drop() {
     if (!ended) {
-      recipient.shed();
+      recipient.drop();
     }
   }
 }

@@ -53,10 +53,9 @@ import java.util.function.BooleanSupplier;
 public final class EtcdServices implements AutoCloseable {
   private final Stores stores;
   private final Methods methods;
-  private final LeaderMonitor leaders;
+  private final OpenStreams streams;
   private final WatchMethod watch;
   private final BidiMethod<LeaseKeepAliveRequest, LeaseKeepAliveResponse> keepAlive;
-  private final ServerStreamMethod<SnapshotRequest, SnapshotResponse> snapshot;
   private final LockServices locks;
   private final AuthService auth;
   private final HealthStatusManager health = new HealthStatusManager();
@@ -119,20 +118,14 @@ public final class EtcdServices implements AutoCloseable {
             new Deliveries(memory.pool(MemoryShare.UNSENT_REPLIES), later),
             limits.requestTimeout(),
             metrics);
-    leaders = new LeaderMonitor(leaderKnown, limits.electionTimeout());
-    watch = new WatchMethod(methods.served(WatchGrpc.getWatchMethod()), stores.store(), leaders);
+    streams = new OpenStreams(leaderKnown, limits.electionTimeout());
+    watch = new WatchMethod(methods.served(WatchGrpc.getWatchMethod()), stores.store(), streams);
     keepAlive =
         new BidiMethod<>(
             methods.served(LeaseGrpc.getLeaseKeepAliveMethod()),
             methods.stored(MetadataStore::leaseKeepAlive),
-            leaders);
-    snapshot =
-        new ServerStreamMethod<>(
-            methods.served(MaintenanceGrpc.getSnapshotMethod()),
-            (caller, ticket, request) -> snapshot(caller, request),
-            SnapshotStream::isLast,
-            leaders);
-    locks = new LockServices(methods, leaders, timer);
+            streams);
+    locks = new LockServices(methods, streams, timer);
     auth = new AuthService(stores.logins());
   }
 
@@ -181,22 +174,18 @@ public final class EtcdServices implements AutoCloseable {
   public void stopServing() {
     health.enterTerminalState();
     auth.stop();
-    watch.stop();
-    keepAlive.stop();
-    snapshot.stop();
-    locks.stop();
+    streams.stop();
   }
 
   /** Tries to end the watches and renewals of clients that were asked to reconnect. */
   public void handOverStreams() {
-    watch.handOver();
-    keepAlive.handOver();
+    streams.handOver();
   }
 
   /** Ends the background tasks of the services. */
   @Override
   public void close() {
-    leaders.close();
+    streams.close();
     methods.deliveries().close();
   }
 
@@ -209,7 +198,7 @@ public final class EtcdServices implements AutoCloseable {
     methods.addStored(service, KVGrpc.getCompactMethod(), MetadataStore::compact);
     service.addMethod(
         RequestMarshaller.reading(KVGrpc.getRangeStreamMethod()),
-        KeyStreamSource.handler(methods.served(KVGrpc.getRangeStreamMethod()), leaders));
+        KeyStreamSource.handler(methods.served(KVGrpc.getRangeStreamMethod()), streams));
     return service.build();
   }
 
@@ -291,31 +280,13 @@ public final class EtcdServices implements AutoCloseable {
               }
               return callers.store(caller, ticket).alarm(request, timeout);
             });
-    methods.addQueued(
-        service,
-        MaintenanceGrpc.getHashMethod(),
-        ticket ->
-            admin(
-                (caller, request, timeout) ->
-                    callers.store(caller, ticket).hash(request, timeout)));
-    methods.addQueued(
+    methods.addForAdmins(service, MaintenanceGrpc.getHashMethod(), MetadataStore::hash);
+    methods.addForAdmins(
         service,
         MaintenanceGrpc.getHashKVMethod(),
-        ticket ->
-            admin(
-                (caller, request, timeout) ->
-                    callers
-                        .store(caller, ticket)
-                        .hashKv(request, timeout)
-                        .thenApply(EtcdHash::forClients)));
+        (own, request, timeout) -> own.hashKv(request, timeout).thenApply(EtcdHash::forClients));
     methods.add(service, MaintenanceGrpc.getMoveLeaderMethod(), moveLeader());
-    methods.addQueued(
-        service,
-        MaintenanceGrpc.getDowngradeMethod(),
-        ticket ->
-            admin(
-                (caller, request, timeout) ->
-                    callers.store(caller, ticket).downgrade(request, timeout)));
+    methods.addForAdmins(service, MaintenanceGrpc.getDowngradeMethod(), MetadataStore::downgrade);
     // etcd's response has no header either.
     methods.add(
         service,
@@ -325,20 +296,24 @@ public final class EtcdServices implements AutoCloseable {
                 store
                     .defragment(timeout)
                     .thenApply(done -> DefragmentResponse.getDefaultInstance())));
-    service.addMethod(RequestMarshaller.reading(MaintenanceGrpc.getSnapshotMethod()), snapshot);
+    ServedMethod served = methods.served(MaintenanceGrpc.getSnapshotMethod());
+    service.addMethod(
+        RequestMarshaller.reading(MaintenanceGrpc.getSnapshotMethod()),
+        (call, headers) ->
+            new ServerStreamMethod<>(
+                    served,
+                    call,
+                    headers,
+                    (caller, ticket, request) -> snapshot(caller, request),
+                    SnapshotStream::isLast,
+                    streams)
+                .start());
     return service.build();
   }
 
   private ServerServiceDefinition mirror() {
     var service = ServerServiceDefinition.builder(MirrorGrpc.SERVICE_NAME);
-    Callers callers = methods.callers();
-    methods.addQueued(
-        service,
-        MirrorGrpc.getChangeMethod(),
-        ticket ->
-            admin(
-                (caller, request, timeout) ->
-                    callers.store(caller, ticket).mirror(request, timeout)));
+    methods.addForAdmins(service, MirrorGrpc.getChangeMethod(), MetadataStore::mirror);
     return service.build();
   }
 
@@ -362,12 +337,12 @@ public final class EtcdServices implements AutoCloseable {
     try {
       methods.callers().permissions(caller).requireAdmin();
     } catch (MetastoreException e) {
-      return () -> CompletableFuture.failedFuture(e);
+      return room -> CompletableFuture.failedFuture(e);
     }
     SnapshotStream opened = stores.store().snapshot(request);
     return new ServerStreamMethod.Source<>() {
       @Override
-      public CompletableFuture<SnapshotResponse> next() {
+      public CompletableFuture<SnapshotResponse> next(BooleanSupplier hasRoom) {
         // The snapshot may be newer than the users and roles of the first check.
         return opened
             .next()

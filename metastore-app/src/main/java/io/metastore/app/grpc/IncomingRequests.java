@@ -19,11 +19,6 @@ import org.jspecify.annotations.Nullable;
  * connection.
  */
 final class IncomingRequests extends ServerStreamTracer.Factory {
-  /** Call that waits for its request. */
-  interface Receiver {
-    /** Ends the call because too many large requests are arriving. */
-    void refuse();
-  }
 
   private static final Context.Key<Incoming> INCOMING = Context.key("metastore-incoming");
 
@@ -34,11 +29,11 @@ final class IncomingRequests extends ServerStreamTracer.Factory {
     this.pool = pool;
   }
 
-  /** Sets the receiver of the call that is being started on the current thread. */
-  static void receivedBy(Receiver receiver, Flow flow) {
+  /** Sets the action that ends the call that is being started on the current thread. */
+  static void receivedBy(Runnable refusal, Flow flow) {
     Incoming incoming = INCOMING.get();
     if (incoming != null) {
-      incoming.receiver = receiver;
+      incoming.refusal = refusal;
       incoming.chargeTo(flow);
     }
   }
@@ -61,7 +56,7 @@ final class IncomingRequests extends ServerStreamTracer.Factory {
     // All fields belong to the event loop.
     private long bytes;
     private RequestMemory memory = new RequestMemory(pool, holdings, Ticket.MEMBER.flow());
-    private @Nullable Receiver receiver;
+    private @Nullable Runnable refusal;
 
     void chargeTo(Flow flow) {
       memory = new RequestMemory(pool, holdings, flow);
@@ -75,10 +70,10 @@ final class IncomingRequests extends ServerStreamTracer.Factory {
     @Override
     public void inboundWireSize(long more) {
       bytes += more;
-      if (receiver == null) {
+      if (refusal == null) {
         memory.resize(bytes);
       } else if (!memory.tryChange(pool.reservationBytesMax(), held -> held.tryResize(bytes))) {
-        receiver.refuse();
+        refusal.run();
         // gRPC would go on collecting the request until the refusal has left through the socket.
         throw new DiscardedRequest();
       }

@@ -14,23 +14,20 @@ import java.util.function.BooleanSupplier;
 record KeyStreamSource(KeyStream keys) implements ServerStreamMethod.Source<RangeStreamResponse> {
   /** Returns the handler of RangeStream. Its calls must come from {@link UntakenResponses}. */
   static ServerCallHandler<RangeRequest, RangeStreamResponse> handler(
-      ServedMethod method, LeaderMonitor leaders) {
+      ServedMethod method, OpenStreams streams) {
     return (call, headers) -> {
       ReplyReader reader = UntakenResponses.readerOf(call);
       return new ServerStreamMethod<RangeRequest, RangeStreamResponse>(
               method,
+              call,
+              headers,
               (caller, ticket, request) ->
                   new KeyStreamSource(
                       method.callers().store(caller, ticket).rangeStream(request, reader)),
               message -> message.getRangeResponse().hasHeader(),
-              leaders)
-          .startCall(call, headers);
+              streams)
+          .start();
     };
-  }
-
-  @Override
-  public CompletableFuture<RangeStreamResponse> next() {
-    return keys.next();
   }
 
   @Override

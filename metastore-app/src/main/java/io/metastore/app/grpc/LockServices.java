@@ -14,10 +14,9 @@ import io.metastore.core.lock.Observation;
 import io.metastore.core.message.LeaderResponse;
 import io.metastore.core.task.Failures;
 import io.metastore.core.task.ScopeTimer;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 
 /**
  * Lock and Election services. Calls may wait for other clients, and give up their place when their
@@ -29,18 +28,13 @@ import java.util.function.BiFunction;
 final class LockServices {
   private final Methods methods;
   private final ScopeTimer timer;
-  private final LeaderMonitor leaders;
-  private final List<ServerStreamMethod<?, ?>> waiting = new ArrayList<>();
+  private final OpenStreams streams;
 
-  /**
-   * Creates the services.
-   *
-   * @param leaders ends the calls of clients that demand a leader when there is none
-   */
-  LockServices(Methods methods, LeaderMonitor leaders, ScopeTimer timer) {
+  /** Creates the services. */
+  LockServices(Methods methods, OpenStreams streams, ScopeTimer timer) {
     this.methods = methods;
     this.timer = timer;
-    this.leaders = leaders;
+    this.streams = streams;
   }
 
   /** Returns the Lock service. To be called once. */
@@ -88,11 +82,6 @@ final class LockServices {
     return service.build();
   }
 
-  /** Ends all calls that wait, including those that start later. */
-  void stop() {
-    waiting.forEach(ServerStreamMethod::stop);
-  }
-
   private Locks locks(MetadataStore store) {
     return new Locks(store, timer, methods.requestTimeout());
   }
@@ -106,15 +95,14 @@ final class LockServices {
       MethodDescriptor<Q, R> method,
       BiFunction<MetadataStore, Q, ServerStreamMethod.Source<R>> opener) {
     boolean single = method.getType().serverSendsOneMessage();
-    ServerStreamMethod<Q, R> served =
-        new ServerStreamMethod<>(
-            methods.served(method),
-            (caller, ticket, request) ->
-                opener.apply(methods.callers().store(caller, ticket), request),
-            response -> single,
-            leaders);
-    waiting.add(served);
-    service.addMethod(RequestMarshaller.reading(method), served);
+    ServedMethod served = methods.served(method);
+    ServerStreamMethod.Opener<Q, R> source =
+        (caller, ticket, request) -> opener.apply(methods.callers().store(caller, ticket), request);
+    service.addMethod(
+        RequestMarshaller.reading(method),
+        (call, headers) ->
+            new ServerStreamMethod<>(served, call, headers, source, any -> single, streams)
+                .start());
   }
 
   private static <R> CompletableFuture<R> textOnly(CompletableFuture<R> response) {
@@ -132,7 +120,7 @@ final class LockServices {
   private record OneResponse<R>(CompletableFuture<R> response)
       implements ServerStreamMethod.Source<R> {
     @Override
-    public CompletableFuture<R> next() {
+    public CompletableFuture<R> next(BooleanSupplier hasRoom) {
       return textOnly(response);
     }
 
@@ -146,7 +134,7 @@ final class LockServices {
   private record Observed(Observation observation)
       implements ServerStreamMethod.Source<LeaderResponse> {
     @Override
-    public CompletableFuture<LeaderResponse> next() {
+    public CompletableFuture<LeaderResponse> next(BooleanSupplier hasRoom) {
       return textOnly(observation.next());
     }
 

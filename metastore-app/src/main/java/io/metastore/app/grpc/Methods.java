@@ -6,6 +6,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.metastore.app.metrics.CallMetrics;
 import io.metastore.core.MetadataStore;
+import io.metastore.core.auth.Permissions;
 import io.metastore.core.fair.Ticket;
 import io.metastore.core.reply.OpenResponse;
 import io.metastore.core.reply.ReplyReader;
@@ -108,6 +109,17 @@ record Methods(
         (ticket, reader) ->
             (caller, request, timeout) ->
                 action.start(callers.store(caller, ticket), request, timeout, reader));
+  }
+
+  /** Adds a unary method that the store executes for administrators. */
+  <Q extends MessageLite, R extends Message> void addForAdmins(
+      ServerServiceDefinition.Builder service,
+      MethodDescriptor<Q, R> method,
+      StoreAction<Q, R> action) {
+    addQueued(
+        service,
+        method,
+        stored(action).andThen(own -> callers.requiring(Permissions::requireAdmin, own)));
   }
 
   /** Adds a unary method. */

@@ -5,6 +5,7 @@ import io.grpc.ServerCall;
 import io.metastore.app.account.Account;
 import io.metastore.app.http.Outlet;
 import io.metastore.core.fair.Flow;
+import io.metastore.core.fair.SlowReaders;
 import io.metastore.core.message.AlarmRequest;
 import io.metastore.core.message.MemberAddRequest;
 import io.metastore.core.message.MemberPromoteRequest;
@@ -16,13 +17,14 @@ import io.metastore.core.reply.ReplyReader;
 import io.metastore.core.txn.Txns;
 import io.metastore.protocol.logging.LogLine;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Client of one call, as the taker of its responses. Thread-safe. */
-final class Recipient implements ReplyReader {
+final class Recipient implements ReplyReader, SlowReaders.Unread {
   private static final Logger LOG = LoggerFactory.getLogger(Recipient.class);
 
   /** The changes whose responses can be large enough to need memory of their own. */
@@ -38,6 +40,7 @@ final class Recipient implements ReplyReader {
   private final String method;
   private final Supplier<Account> account;
   private final @Nullable Outlet outlet;
+  private final AtomicLong heldBytes = new AtomicLong();
   // Both are set before the work starts.
   private volatile boolean onlyReads;
   private volatile boolean changes;
@@ -63,7 +66,18 @@ final class Recipient implements ReplyReader {
     return changes;
   }
 
-  Flow flow() {
+  /** Counts the memory of responses that the client has not read; negative when it has. */
+  void hold(long moreBytes) {
+    heldBytes.addAndGet(moreBytes);
+  }
+
+  @Override
+  public long heldBytes() {
+    return heldBytes.get();
+  }
+
+  @Override
+  public Flow flow() {
     return account.get().flow();
   }
 
@@ -78,7 +92,8 @@ final class Recipient implements ReplyReader {
   }
 
   /** Ends the call without a status, which would wait behind the unsent responses. */
-  void shed() {
+  @Override
+  public void drop() {
     if (outlet != null) {
       LogLine.warn(LOG)
           .addKeyValue("client", account.get())

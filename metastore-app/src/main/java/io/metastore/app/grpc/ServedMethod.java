@@ -43,15 +43,6 @@ record ServedMethod(
     ReceiveLimit limit,
     Duration requestTimeout,
     CallMetrics.Method counters) {
-  /** Refusal of a second request in a call that takes one. */
-  static final Status SECOND_REQUEST = Status.INTERNAL.withDescription("Too many requests");
-
-  /** Refusal of a call that ends without a request. */
-  static final Status NO_REQUEST = Status.INTERNAL.withDescription("Half-closed without a request");
-
-  /** One request, and one more so that a client that sends two is noticed. */
-  static final int SINGLE_REQUEST = 2;
-
   /** Methods that a learner serves (behaviour 81 of the contract), Range only if serializable. */
   private static final Set<String> OF_LEARNERS =
       Set.of(
@@ -124,7 +115,7 @@ record ServedMethod(
   /** Checks the only request of a call in the same way, and adds it to the call's memory. */
   @Nullable Status receive(MessageLite request, RequestMemory memory) {
     Status invalid = receive(request);
-    ErrorCode refusal = invalid == null ? MessageMemory.admit(memory, request) : null;
+    ErrorCode refusal = invalid == null ? memory.admit(request) : null;
     return refusal == null ? invalid : Statuses.of(refusal);
   }
 

@@ -4,43 +4,35 @@ import com.google.protobuf.MessageLite;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.memory.Reservation;
-import io.metastore.app.account.CallMeter;
+import io.metastore.app.grpc.stub.KVGrpc;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.fair.Ticket;
-import io.metastore.core.message.RangeRequest;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Method that answers one request with a stream of responses, or with one response after a long
- * wait. It reads the next response from the source only after the client has received the last one,
- * so that a slow client costs the memory of one response and no thread.
+ * Call that answers one request with a stream of responses, or with one response after a long wait.
+ * It reads the next response from the source only after the client has received the last one, so
+ * that a slow client costs the memory of one response and no thread. The threads that complete the
+ * source's futures send the responses, one at a time.
  */
 final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
-    implements ServerCallHandler<Q, R> {
+    extends SingleRequestCall<Q, R> implements OpenStreams.Stream {
   /** Source of the responses of one call, read one at a time. */
   @FunctionalInterface
   interface Source<R> {
-    /** Starts to read the next response; must not block. */
-    CompletableFuture<R> next();
-
     /**
-     * Reads like {@link #next()}, but may ask for room after its wait, and return an empty message
-     * if there is none. An empty message is not sent.
+     * Starts to read the next response; must not block. It may ask for room after its wait, and
+     * return an empty message if there is none. An empty message is not sent.
      */
-    default CompletableFuture<R> next(BooleanSupplier hasRoom) {
-      return next();
-    }
+    CompletableFuture<R> next(BooleanSupplier hasRoom);
 
     /** Returns the memory that the source holds between a response and the next read. */
     default int heldBytes(R response) {
@@ -57,301 +49,242 @@ final class ServerStreamMethod<Q extends MessageLite, R extends MessageLite>
     Source<R> open(Identity caller, Ticket ticket, Q request);
   }
 
-  private final ServedMethod method;
   private final Opener<Q, R> opener;
   private final Predicate<R> last;
-  private final LeaderMonitor leaders;
-  private final Set<Call> open = ConcurrentHashMap.newKeySet();
-  private volatile boolean stopping;
+  private final OpenStreams streams;
+  private final Reservation responseMemory = method.messageMemory();
+  // Only a list is timed, and finished at a stop. The other calls take long on purpose.
+  private final boolean list =
+      method.name().equals(KVGrpc.getRangeStreamMethod().getFullMethodName());
+  private volatile @Nullable CallAudit audit; // set once, when the request is complete
+  private volatile boolean timed; // set like audit
+  // The latest admission or read. It keeps the request until it is done, also after a cancel.
+  private volatile CompletableFuture<?> work = CompletableFuture.allOf();
+  private final ReentrantLock lock = new ReentrantLock();
+  // Guarded by lock, as are the fields below. Set when the request is complete.
+  private @Nullable Source<R> source;
+  // Response whose room was taken by other streams while it was read.
+  private @Nullable R unsent;
+  private boolean reading;
+  private boolean headersSent;
+  private boolean ended;
 
   /**
-   * Creates a method.
+   * Creates a call.
    *
-   * @param opener opens the source of a call; must not block
-   * @param last true for the last response of a call
-   * @param leaders ends the calls of clients that demand a leader when there is none
+   * @param opener opens its source; must not block
+   * @param last true for its last response
    */
   ServerStreamMethod(
-      ServedMethod method, Opener<Q, R> opener, Predicate<R> last, LeaderMonitor leaders) {
-    this.method = method;
+      ServedMethod method,
+      ServerCall<Q, R> call,
+      Metadata headers,
+      Opener<Q, R> opener,
+      Predicate<R> last,
+      OpenStreams streams) {
+    super(method, call, headers);
     this.opener = opener;
     this.last = last;
-    this.leaders = leaders;
-  }
-
-  /** Ends all calls, including those that start later, with the status of a stopped server. */
-  void stop() {
-    stopping = true;
-    open.forEach(call -> call.end(ErrorCode.STOPPED));
+    this.streams = streams;
   }
 
   @Override
-  public ServerCall.Listener<Q> startCall(ServerCall<Q, R> call, Metadata headers) {
-    ErrorCode refusal = method.start(headers);
-    Call active = new Call(call, headers);
-    IncomingRequests.receivedBy(active, active.meter.flow());
-    if (refusal != null) {
-      active.end(refusal);
-      return active;
+  void accept() {
+    if (streams.add(this, RequestHeaders.demandsLeader(headers))) {
+      super.accept();
     }
-    open.add(active);
-    if (RequestHeaders.demandsLeader(headers)) {
-      leaders.add(active);
-    }
-    if (stopping) {
-      active.end(ErrorCode.STOPPED);
-    } else {
-      call.request(ServedMethod.SINGLE_REQUEST);
-    }
-    return active;
   }
 
-  /**
-   * Running call. gRPC calls the listener's methods one at a time. The threads that complete the
-   * source's futures send the responses, also one at a time.
-   */
-  private final class Call extends ServerCall.Listener<Q>
-      implements LeaderMonitor.Stream, IncomingRequests.Receiver {
-    private final RequestMemory requestMemory;
-    private final Reservation responseMemory = method.messageMemory();
-    private final ServerCall<Q, R> call;
-    private final CallMeter meter;
-    private final Metadata headers;
-    private @Nullable Q request;
-    private volatile @Nullable CallAudit audit; // set once, when the request is complete
-    private volatile boolean timed; // set like audit
-    // The latest admission or read. It keeps the request until it is done, also after a cancel.
-    private volatile CompletableFuture<?> work = CompletableFuture.allOf();
-    private final ReentrantLock lock = new ReentrantLock();
-    // Guarded by lock, as are the fields below. Set when the request is complete.
-    private @Nullable Source<R> source;
-    // Response whose room was taken by other streams while it was read.
-    private @Nullable R unsent;
-    private boolean reading;
-    private boolean headersSent;
-    private boolean ended;
+  @Override
+  public boolean endsAtStop() {
+    return !list;
+  }
 
-    Call(ServerCall<Q, R> call, Metadata headers) {
-      this.call = call;
-      this.meter = method.callers().meter(call, headers);
-      this.headers = headers;
-      this.requestMemory = method.requestMemory(meter.flow());
+  @Override
+  void execute(Q message) {
+    if (list) {
+      meter.started(message);
+      timed = true;
+    } else {
+      meter.received(message);
     }
+    audit = method.audit(call, headers, message);
+    CompletableFuture<Identity> identified =
+        method
+            .admit(Context.current().getDeadline())
+            .thenCompose(
+                admitted ->
+                    method.callers().identifyForStream(call.getAttributes(), headers, meter));
+    work = identified;
+    var unused =
+        identified
+            .thenAccept(caller -> open(caller, message))
+            .whenComplete(
+                (opened, failure) -> {
+                  if (failure != null) {
+                    end(Statuses.of(failure, method.name()));
+                  }
+                });
+  }
 
-    @Override
-    public void refuse() {
-      end(ErrorCode.REQUEST_TOO_MANY_REQUESTS);
+  private void open(Identity caller, Q message) {
+    if (audit != null) {
+      audit.identified(caller);
     }
-
-    @Override
-    public void onMessage(Q message) {
-      Status refusal =
-          request == null ? method.receive(message, requestMemory) : ServedMethod.SECOND_REQUEST;
-      if (refusal == null) {
-        request = message;
-      } else {
-        end(refusal);
-      }
+    if (call.isCancelled()) {
+      return; // the client left while the call waited
     }
-
-    @Override
-    public void onHalfClose() {
-      Q message = request;
-      if (message == null) {
-        end(ServedMethod.NO_REQUEST);
-        return;
-      }
-      measure(message);
-      audit = method.audit(call, headers, message);
-      CompletableFuture<Identity> identified =
-          method
-              .admit(Context.current().getDeadline())
-              .thenCompose(
-                  admitted ->
-                      method.callers().identifyForStream(call.getAttributes(), headers, meter));
-      work = identified;
-      var unused =
-          identified
-              .thenAccept(caller -> open(caller, message))
-              .whenComplete(
-                  (opened, failure) -> {
-                    if (failure != null) {
-                      end(Statuses.of(failure, method.name()));
-                    }
-                  });
+    Source<R> opened = opener.open(caller, meter, message);
+    boolean late;
+    lock.lock();
+    try {
+      late = ended;
+      source = opened;
+    } finally {
+      lock.unlock();
     }
-
-    /** Only a list is timed. The other calls take long on purpose. */
-    private void measure(Q message) {
-      if (message instanceof RangeRequest) {
-        meter.started(message);
-        timed = true;
-      } else {
-        meter.received(message);
-      }
-    }
-
-    private void open(Identity caller, Q message) {
-      if (audit != null) {
-        audit.identified(caller);
-      }
-      if (call.isCancelled()) {
-        return; // the client left while the call waited
-      }
-      Source<R> opened = opener.open(caller, meter, message);
-      boolean late;
-      lock.lock();
-      try {
-        late = ended;
-        source = opened;
-      } finally {
-        lock.unlock();
-      }
-      if (late) {
-        opened.close();
-      } else {
-        pump();
-      }
-    }
-
-    @Override
-    public void onReady() {
+    if (late) {
+      opened.close();
+    } else {
       pump();
     }
+  }
 
-    @Override
-    public void onCancel() {
-      if (markEnded(Statuses.of(ErrorCode.CANCELED))) {
-        method.cancelled();
-      }
+  @Override
+  public void onReady() {
+    pump();
+  }
+
+  @Override
+  public void onCancel() {
+    if (markEnded(Statuses.of(ErrorCode.CANCELED))) {
+      method.cancelled();
     }
+  }
 
-    /** Reads and sends responses while the client is ready to receive them. */
-    private void pump() {
-      while (true) {
-        Source<R> from = beginRead();
-        if (from == null) {
-          return;
-        }
-        CompletableFuture<R> next = from.next(call::isReady);
-        work = next.thenRun(() -> {}); // does not keep the response
-        if (!next.isDone()) {
-          var unused =
-              next.whenComplete(
-                  (message, failure) -> {
-                    send(message, failure);
-                    pump();
-                  });
-          return;
-        }
-        // Completed already. This is a loop because a chain of callbacks would grow the stack.
-        var unused = next.whenComplete(this::send);
-      }
-    }
-
-    private @Nullable Source<R> beginRead() {
-      lock.lock();
-      try {
-        if (source == null || ended || reading || !call.isReady()) {
-          return null;
-        }
-        reading = true;
-        R waiting = unsent;
-        unsent = null;
-        return waiting == null ? source : () -> CompletableFuture.completedFuture(waiting);
-      } finally {
-        lock.unlock();
-      }
-    }
-
-    private void send(@Nullable R message, @Nullable Throwable failure) {
-      if (message == null) {
-        end(Statuses.of(failure, method.name()));
+  /** Reads and sends responses while the client is ready to receive them. */
+  private void pump() {
+    while (true) {
+      Source<R> from = beginRead();
+      if (from == null) {
         return;
       }
-      Status outcome;
-      lock.lock();
-      try {
-        outcome = ended || message.getSerializedSize() == 0 ? null : sendOrKeep(message);
-        // Another thread may pump before the call has ended, and must not read past the end.
-        reading = outcome != null;
-      } finally {
-        lock.unlock();
+      CompletableFuture<R> next = from.next(call::isReady);
+      work = next.thenRun(() -> {}); // does not keep the response
+      if (!next.isDone()) {
+        var unused =
+            next.whenComplete(
+                (message, failure) -> {
+                  send(message, failure);
+                  pump();
+                });
+        return;
       }
-      if (outcome != null) {
-        end(outcome);
-      }
+      // Completed already. This is a loop because a chain of callbacks would grow the stack.
+      var unused = next.whenComplete(this::send);
     }
+  }
 
-    /** Returns the status that ends the call; null if it goes on. The caller holds the lock. */
-    private @Nullable Status sendOrKeep(R message) {
-      if (!call.isReady()) {
-        unsent = message;
-        return hold(message.getSerializedSize());
+  private @Nullable Source<R> beginRead() {
+    lock.lock();
+    try {
+      if (source == null || ended || reading || !call.isReady()) {
+        return null;
       }
-      if (!headersSent) {
-        call.sendHeaders(new Metadata());
-        headersSent = true;
-      }
-      method.counters().sent(message.getSerializedSize());
-      if (timed) {
-        meter.answeredInPart(message.getSerializedSize());
-      } else {
-        meter.sent(message);
-      }
-      call.sendMessage(message);
-      return last.test(message)
-          ? Status.OK
-          : hold(Objects.requireNonNull(source).heldBytes(message));
+      reading = true;
+      R waiting = unsent;
+      unsent = null;
+      return waiting == null ? source : room -> CompletableFuture.completedFuture(waiting);
+    } finally {
+      lock.unlock();
     }
+  }
 
-    private @Nullable Status hold(int bytes) {
-      return MessageMemory.hold(responseMemory, bytes)
-          ? null
-          : Statuses.of(ErrorCode.REQUEST_TOO_MANY_REQUESTS);
+  private void send(@Nullable R message, @Nullable Throwable failure) {
+    if (message == null) {
+      end(Statuses.of(failure, method.name()));
+      return;
     }
+    Status outcome;
+    lock.lock();
+    try {
+      outcome = ended || message.getSerializedSize() == 0 ? null : sendOrKeep(message);
+      // Another thread may pump before the call has ended, and must not read past the end.
+      reading = outcome != null;
+    } finally {
+      lock.unlock();
+    }
+    if (outcome != null) {
+      end(outcome);
+    }
+  }
 
-    @Override
-    public void end(ErrorCode reason) {
-      end(Statuses.of(reason));
+  /** Returns the status that ends the call; null if it goes on. The caller holds the lock. */
+  private @Nullable Status sendOrKeep(R message) {
+    if (!call.isReady()) {
+      unsent = message;
+      return hold(message.getSerializedSize());
     }
+    if (!headersSent) {
+      call.sendHeaders(new Metadata());
+      headersSent = true;
+    }
+    method.counters().sent(message.getSerializedSize());
+    if (timed) {
+      meter.answeredInPart(message.getSerializedSize());
+    } else {
+      meter.sent(message);
+    }
+    call.sendMessage(message);
+    return last.test(message) ? Status.OK : hold(Objects.requireNonNull(source).heldBytes(message));
+  }
 
-    private void end(Status status) {
-      if (markEnded(status)) {
-        method.close(call, status);
-      }
-    }
+  private @Nullable Status hold(int bytes) {
+    return RequestMemory.hold(responseMemory, bytes)
+        ? null
+        : Statuses.of(ErrorCode.REQUEST_TOO_MANY_REQUESTS);
+  }
 
-    /** Returns false if the call has ended before. */
-    private boolean markEnded(Status status) {
-      Source<R> from;
-      lock.lock();
-      try {
-        if (ended) {
-          return false;
-        }
-        ended = true;
-        unsent = null;
-        from = source;
-      } finally {
-        lock.unlock();
-      }
-      var unused = work.whenComplete((done, failure) -> requestMemory.close());
-      responseMemory.close();
-      meter.left();
-      if (timed) {
-        meter.answered(0);
-        meter.ended();
-      }
-      open.remove(this);
-      leaders.remove(this);
-      if (from != null) {
-        from.close();
-      }
-      if (audit != null) {
-        audit.ended(status);
-      }
-      return true;
+  @Override
+  public void end(ErrorCode reason) {
+    end(Statuses.of(reason));
+  }
+
+  @Override
+  void end(Status status) {
+    if (markEnded(status)) {
+      method.close(call, status);
     }
+  }
+
+  /** Returns false if the call has ended before. */
+  private boolean markEnded(Status status) {
+    Source<R> from;
+    lock.lock();
+    try {
+      if (ended) {
+        return false;
+      }
+      ended = true;
+      unsent = null;
+      from = source;
+    } finally {
+      lock.unlock();
+    }
+    var unused = work.whenComplete((done, failure) -> memory.close());
+    responseMemory.close();
+    meter.left();
+    if (timed) {
+      meter.answered(0);
+      meter.ended();
+    }
+    streams.remove(this);
+    if (from != null) {
+      from.close();
+    }
+    if (audit != null) {
+      audit.ended(status);
+    }
+    return true;
   }
 }

@@ -7,7 +7,6 @@ import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.metastore.api.error.ErrorCode;
 import io.metastore.app.account.CallMeter;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.fair.Ticket;
@@ -26,8 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>gRPC calls the listener's methods one at a time. The thread that completes the store's future
  * sends the reply, after the last of these calls unless the client cancels.
  */
-final class UnaryMethod<Q extends MessageLite, R extends Message> extends ServerCall.Listener<Q>
-    implements IncomingRequests.Receiver {
+final class UnaryMethod<Q extends MessageLite, R extends Message> extends SingleRequestCall<Q, R> {
   /** Work of a method on one request. */
   @FunctionalInterface
   interface Action<Q, R> {
@@ -70,17 +68,11 @@ final class UnaryMethod<Q extends MessageLite, R extends Message> extends Server
     }
   }
 
-  private final ServedMethod method;
   private final Action<Q, OpenResponse<R>> action;
-  private final ServerCall<Q, R> call;
-  private final Metadata headers;
-  private @Nullable Q request;
   private @Nullable CompletableFuture<Void> admission;
   private @Nullable CompletableFuture<?> work;
   private boolean ended;
   private final Delivery<R> delivery;
-  private final CallMeter meter;
-  private final RequestMemory memory;
 
   UnaryMethod(
       ServedMethod method,
@@ -88,54 +80,16 @@ final class UnaryMethod<Q extends MessageLite, R extends Message> extends Server
       Metadata headers,
       Deliveries deliveries,
       BiFunction<Ticket, Recipient, Action<Q, OpenResponse<R>>> actions) {
-    this.method = method;
-    this.call = call;
-    this.headers = headers;
-    this.meter = method.callers().meter(call, headers);
-    this.memory = method.requestMemory(meter.flow());
+    super(method, call, headers);
     this.delivery = new Delivery<>(method, call, deliveries, new Recipient(call, meter::account));
     this.action = actions.apply(meter, delivery.recipient());
   }
 
-  /** Starts the call, and returns its listener. */
-  ServerCall.Listener<Q> start() {
-    ErrorCode refusal = method.start(headers);
-    IncomingRequests.receivedBy(this, meter.flow());
-    if (refusal == null) {
-      call.request(ServedMethod.SINGLE_REQUEST);
-    } else {
-      end(Statuses.of(refusal));
-    }
-    return this;
-  }
-
   @Override
-  public void refuse() {
-    end(Statuses.of(ErrorCode.REQUEST_TOO_MANY_REQUESTS));
-  }
-
-  @Override
-  public void onMessage(Q message) {
-    Status refusal =
-        request == null ? method.receive(message, memory) : ServedMethod.SECOND_REQUEST;
-    if (refusal == null) {
-      request = message;
-    } else {
-      end(refusal);
-    }
-  }
-
-  @Override
-  public void onHalfClose() {
-    Q message = request;
+  void execute(Q message) {
     if (ended) {
       return;
     }
-    if (message == null) {
-      end(ServedMethod.NO_REQUEST);
-      return;
-    }
-    request = null; // the store may keep the call longer than the message
     ended = true;
     meter.started(message);
     delivery.recipient().requested(message);
@@ -194,7 +148,8 @@ final class UnaryMethod<Q extends MessageLite, R extends Message> extends Server
     }
   }
 
-  private void end(Status status) {
+  @Override
+  void end(Status status) {
     if (!ended) {
       ended = true;
       method.close(call, method.callEnd(status, headers));

@@ -19,7 +19,6 @@ import io.metastore.core.reply.ReplyReader;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -123,18 +122,11 @@ final class UntakenResponses implements ServerInterceptor {
     Call<?, ?> counted = (Call<?, ?>) call;
     // Not the call's own recipient: each question about a stall begins a new period of observation.
     Recipient observed = new Recipient(call, () -> counted.account);
-    return new ReplyReader() {
-
-      @Override
-      public boolean isStalled() {
-        return counted.waitsForClient() && observed.isStalled();
-      }
-    };
+    return () -> counted.waitsForClient() && observed.isStalled();
   }
 
   /** Call of a stream. */
-  private final class Call<Q, R> extends SimpleForwardingServerCall<Q, R>
-      implements SlowReaders.Unread {
+  private final class Call<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final Account account;
     private final Flow flow;
     private final Recipient client;
@@ -146,7 +138,6 @@ final class UntakenResponses implements ServerInterceptor {
     private final AtomicBoolean paused = new AtomicBoolean(true);
     // Set before the first request arrives, and therefore before the first response.
     private Runnable ready = () -> {};
-    private final AtomicLong heldBytes = new AtomicLong(); // changed under the lock
     private FairQueue.@Nullable Waiter<Call<?, ?>> waiter; // guarded by lock
 
     Call(ServerCall<Q, R> call, Account account) {
@@ -179,7 +170,7 @@ final class UntakenResponses implements ServerInterceptor {
     }
 
     private boolean canQueue() {
-      long queued = heldBytes();
+      long queued = client.heldBytes();
       return (hasWindow && queued > 0 && queued < WINDOW_BYTES) || super.isReady();
     }
 
@@ -204,7 +195,7 @@ final class UntakenResponses implements ServerInterceptor {
     }
 
     void hold(long moreBytes) {
-      heldBytes.addAndGet(moreBytes);
+      client.hold(moreBytes);
       holdings.add(flow, moreBytes);
       pool.add(moreBytes);
     }
@@ -214,26 +205,6 @@ final class UntakenResponses implements ServerInterceptor {
         held.take(waiter);
         waiter = null;
       }
-    }
-
-    @Override
-    public Flow flow() {
-      return flow;
-    }
-
-    @Override
-    public long heldBytes() {
-      return heldBytes.get();
-    }
-
-    @Override
-    public boolean isStalled() {
-      return client.isStalled();
-    }
-
-    @Override
-    public void drop() {
-      client.shed();
     }
   }
 
@@ -259,7 +230,7 @@ final class UntakenResponses implements ServerInterceptor {
   private void sent(Call<?, ?> call, long size) {
     lock.lock();
     try {
-      untaken.add(call);
+      untaken.add(call.client);
       call.hold(size);
       held.charge(call.flow, size);
     } finally {
@@ -283,8 +254,8 @@ final class UntakenResponses implements ServerInterceptor {
   private void taken(Call<?, ?> call) {
     lock.lock();
     try {
-      untaken.remove(call);
-      call.hold(-call.heldBytes());
+      untaken.remove(call.client);
+      call.hold(-call.client.heldBytes());
     } finally {
       lock.unlock();
     }

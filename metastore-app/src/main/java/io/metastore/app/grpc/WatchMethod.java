@@ -20,9 +20,7 @@ import io.metastore.core.message.WatchResponse;
 import io.metastore.core.task.Failures;
 import io.metastore.core.watch.ServedWatchStream;
 import io.metastore.core.watch.WatchReceiver;
-import java.util.Set;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -38,40 +36,13 @@ import org.jspecify.annotations.Nullable;
 final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse> {
   private final ServedMethod method;
   private final MetadataStore store;
-  private final LeaderMonitor leaders;
-  private final Set<Call> open = ConcurrentHashMap.newKeySet();
-  private volatile boolean stopping;
+  private final OpenStreams streams;
 
-  /**
-   * Creates the method.
-   *
-   * @param leaders ends the streams of clients that demand a leader when there is none
-   */
-  WatchMethod(ServedMethod method, MetadataStore store, LeaderMonitor leaders) {
+  /** Creates the method. */
+  WatchMethod(ServedMethod method, MetadataStore store, OpenStreams streams) {
     this.method = method;
     this.store = store;
-    this.leaders = leaders;
-  }
-
-  /** Ends all streams, including those that start later, with the status of a stopped server. */
-  void stop() {
-    stopping = true;
-    open.forEach(call -> call.end(ErrorCode.STOPPED));
-  }
-
-  /** Tries to end the streams that their clients will resume on new connections. */
-  void handOver() {
-    for (Call call : open) {
-      if (!GrpcConnections.isLeaving(call.connection)) {
-        continue;
-      }
-      if (RequestHeaders.isOurClient(call.headers)) {
-        call.stream.handOver();
-      } else if (RequestHeaders.isGoClient(call.headers)) {
-        // It passes each notice to its program, which may expect an event in every response.
-        call.stream.handOverSilently();
-      }
-    }
+    this.streams = streams;
   }
 
   @Override
@@ -87,14 +58,8 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
     // Not through the store: the status must precede the reset that discards the request.
     IncomingRequests.receivedBy(
         () -> receiver.end(ErrorCode.REQUEST_TOO_MANY_REQUESTS), receiver.meter.flow());
-    open.add(active);
     method.callers().accounts().watching().add(active);
-    if (RequestHeaders.demandsLeader(headers)) {
-      leaders.add(active);
-    }
-    if (stopping) {
-      active.stream.end(ErrorCode.STOPPED);
-    } else {
+    if (streams.add(active, RequestHeaders.demandsLeader(headers))) {
       call.request(1);
     }
     return active;
@@ -102,7 +67,7 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
 
   /** Receiver of the client's requests and of the end of the call. */
   private final class Call extends ServerCall.Listener<WatchRequest>
-      implements LeaderMonitor.Stream, TrafficReports.WatchingCall {
+      implements OpenStreams.Stream, TrafficReports.WatchingCall {
     private final ServedWatchStream stream;
     private final Receiver receiver;
     private final Attributes connection;
@@ -226,10 +191,20 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
       stream.forEachWatch(action);
     }
 
+    @Override
+    public void handOver() {
+      boolean leaving = GrpcConnections.isLeaving(connection);
+      if (leaving && RequestHeaders.isOurClient(headers)) {
+        stream.handOver();
+      } else if (leaving && RequestHeaders.isGoClient(headers)) {
+        // It passes each notice to its program, which may expect an event in every response.
+        stream.handOverSilently();
+      }
+    }
+
     private void forget() {
-      open.remove(this);
       method.callers().accounts().watching().remove(this);
-      leaders.remove(this);
+      streams.remove(this);
     }
   }
 

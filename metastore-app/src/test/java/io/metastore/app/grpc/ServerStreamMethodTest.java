@@ -42,11 +42,11 @@ final class ServerStreamMethodTest {
           Currency.ALWAYS,
           false,
           AuditLog.OFF);
-  private final LeaderMonitor leaders = new LeaderMonitor(() -> true, Duration.ofMinutes(1));
+  private final OpenStreams streams = new OpenStreams(() -> true, Duration.ofMinutes(1));
 
   @AfterEach
   void close() {
-    leaders.close();
+    streams.close();
   }
 
   private final class Stream extends ServerCall<SnapshotRequest, SnapshotResponse> {
@@ -67,8 +67,13 @@ final class ServerStreamMethodTest {
               new CallMetrics(new PrometheusRegistry()).method(getMethodDescriptor()));
       listener =
           new ServerStreamMethod<SnapshotRequest, SnapshotResponse>(
-                  method, (caller, ticket, request) -> this::read, response -> isLast(), leaders)
-              .startCall(this, new Metadata());
+                  method,
+                  this,
+                  new Metadata(),
+                  (caller, ticket, request) -> room -> read(),
+                  response -> isLast(),
+                  streams)
+              .start();
       listener.onMessage(SnapshotRequest.getDefaultInstance());
       listener.onHalfClose();
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Tests of when the streams of clients that demand a leader end. The test answers each check. */
-final class LeaderMonitorTest {
+final class OpenStreamsTest {
   private static final Duration ELECTION = Duration.ofMillis(2);
   private static final long DEADLINE_SECONDS = 60;
 
@@ -51,7 +51,7 @@ final class LeaderMonitorTest {
     }
   }
 
-  private static final class Stream implements LeaderMonitor.Stream {
+  private static final class Stream implements OpenStreams.Stream {
     private final CompletableFuture<ErrorCode> ended = new CompletableFuture<>();
 
     @Override
@@ -73,8 +73,8 @@ final class LeaderMonitorTest {
   void threeTimeoutsInARowEndAStream() throws Exception {
     Looks looks = new Looks();
     Stream stream = new Stream();
-    try (LeaderMonitor monitor = new LeaderMonitor(looks, ELECTION)) {
-      monitor.add(stream);
+    try (OpenStreams monitor = new OpenStreams(looks, ELECTION)) {
+      monitor.add(stream, true);
       for (boolean known : new boolean[] {true, false, false, true, false, false}) {
         looks.answer(known);
       }
@@ -92,13 +92,13 @@ final class LeaderMonitorTest {
     Looks looks = new Looks();
     Stream early = new Stream();
     Stream late = new Stream();
-    try (LeaderMonitor monitor = new LeaderMonitor(looks, ELECTION)) {
-      monitor.add(early);
+    try (OpenStreams monitor = new OpenStreams(looks, ELECTION)) {
+      monitor.add(early, true);
       looks.answer(false);
       looks.settle();
       // Between the second and the third check.
       monitor.remove(early);
-      monitor.add(late);
+      monitor.add(late, true);
       looks.answer(false);
       looks.answer(false);
       looks.answer(false);

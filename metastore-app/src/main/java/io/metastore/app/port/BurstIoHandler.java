@@ -4,8 +4,8 @@ import io.metastore.core.task.Burst;
 import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandler;
 import io.netty.channel.IoHandlerContext;
-import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.IoRegistration;
+import io.netty.channel.nio.NioIoHandle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,20 +18,23 @@ final class BurstIoHandler implements IoHandler {
 
   private final IoHandler sockets;
   private final Runnable wakeup;
+  private final BusySockets busy;
 
-  private BurstIoHandler(IoHandler sockets) {
+  BurstIoHandler(IoHandler sockets, BusySockets busy) {
+    this.busy = busy;
     this.sockets = sockets;
     this.wakeup = sockets::wakeup;
-  }
-
-  static IoHandlerFactory over(IoHandlerFactory sockets) {
-    return loop -> new BurstIoHandler(sockets.newHandler(loop));
   }
 
   @Override
   public int run(IoHandlerContext context) {
     try {
-      return Burst.call(() -> sockets.run(context));
+      return Burst.call(
+          () -> {
+            int ready = sockets.run(context);
+            busy.serve();
+            return ready;
+          });
     } catch (RuntimeException | OutOfMemoryError e) {
       // Netty would end the loop, and leave its connections open.
       LOG.error("requests not handed on, the event loop continues", e);
@@ -51,7 +54,7 @@ final class BurstIoHandler implements IoHandler {
 
   @Override
   public IoRegistration register(IoHandle handle) throws Exception {
-    return sockets.register(handle);
+    return sockets.register(busy.new Socket((NioIoHandle) handle));
   }
 
   @Override

@@ -79,8 +79,7 @@ public final class ClientPort {
     // One processor is left to the log and the store. A loop that competes for it only splits
     // batches.
     int loops = Math.max(1, Runtime.getRuntime().availableProcessors() - 1);
-    EventLoopGroup workers =
-        new MultiThreadIoEventLoopGroup(loops, BurstIoHandler.over(NioIoHandler.newFactory()));
+    EventLoopGroup workers = ClientLoop.group(loops);
     boolean secure = addresses.security().isPresent() || http.alone().security().isPresent();
     PortSockets sockets =
         new PortSockets(acceptor, workers, gate(connections, room, secure), clients, connections);

@@ -4,8 +4,6 @@ import io.metastore.app.config.ConnectionLimits;
 import io.metastore.app.http.HttpConnections;
 import io.metastore.raft.options.StartException;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import java.time.Duration;
 
 /** Port for health and metrics. Thread-safe. */
@@ -29,7 +27,7 @@ public final class HttpPort {
    */
   public static HttpPort open(PortAddresses addresses, HttpConnections http) throws StartException {
     // One thread is enough: probes and scrapers send a request every few seconds.
-    EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    EventLoopGroup loop = ClientLoop.group(1);
     ConnectionGate gate =
         new ConnectionGate(
             CONNECTIONS_MAX,

@@ -114,6 +114,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
+      ctx.pipeline().addBefore(ctx.name(), null, ((ClientLoop) ctx.executor()).newWrites());
       if (security != null) {
         ctx.pipeline().addBefore(ctx.name(), null, new FirstRecord(security));
       }

@@ -5,7 +5,6 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.RecvByteBufAllocator;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
@@ -30,9 +29,13 @@ final class ReadTurns implements RecvByteBufAllocator {
 
   private static final int READS_MAX = 16;
 
-  // Of each event loop: the number of turns of all its connections.
-  private static final ThreadLocal<AtomicLong> LOOP_TURNS =
-      ThreadLocal.withInitial(AtomicLong::new);
+  /** Counters for all connections of one event loop. */
+  private static final class Loop {
+    private long turns;
+    private long bytes;
+  }
+
+  private static final ThreadLocal<Loop> LOOP = ThreadLocal.withInitial(Loop::new);
 
   private final RecvByteBufAllocator sizes =
       new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(READS_MAX);
@@ -40,6 +43,11 @@ final class ReadTurns implements RecvByteBufAllocator {
 
   ReadTurns(LongSupplier clockNanos) {
     this.clockNanos = clockNanos;
+  }
+
+  /** Returns the number of bytes that this thread has read. */
+  static long bytesRead() {
+    return LOOP.get().bytes;
   }
 
   @Override
@@ -56,7 +64,7 @@ final class ReadTurns implements RecvByteBufAllocator {
         super.reset(config);
         beganNanos = clockNanos.getAsLong();
         reads = 0;
-        long turn = LOOP_TURNS.get().incrementAndGet();
+        long turn = ++LOOP.get().turns;
         if (turn != lastTurn + 1) {
           sharedAtNanos = beganNanos;
         }
@@ -68,6 +76,12 @@ final class ReadTurns implements RecvByteBufAllocator {
       public ByteBuf allocate(ByteBufAllocator allocator) {
         return allocator.ioBuffer(
             shared ? Math.min(guess(), FIRST_READ_BYTES << reads++) : guess());
+      }
+
+      @Override
+      public void lastBytesRead(int bytes) {
+        super.lastBytesRead(bytes);
+        LOOP.get().bytes += bytes;
       }
 
       @Override

@@ -7,7 +7,6 @@ import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandler;
 import io.netty.channel.IoHandlerContext;
 import io.netty.channel.IoRegistration;
-import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,7 +14,7 @@ import org.junit.jupiter.api.Test;
 final class BurstIoHandlerTest {
   private final List<String> events = new ArrayList<>();
   private final IoHandler handler =
-      BurstIoHandler.over(loop -> new Sockets()).newHandler(ImmediateEventExecutor.INSTANCE);
+      new BurstIoHandler(new Sockets(), new BusySockets(() -> 0, () -> 0));
 
   @Test
   void theRepliesOfABurstWakeTheLoopOnce() {

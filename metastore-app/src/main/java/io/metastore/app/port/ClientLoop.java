@@ -1,0 +1,54 @@
+package io.metastore.app.port;
+
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoEventLoop;
+import io.netty.channel.IoEventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SingleThreadIoEventLoop;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.RejectedExecutionHandlers;
+import java.util.concurrent.Executor;
+
+/** Event loop for clients, whose rounds stay short under any load. Thread-safe. */
+final class ClientLoop extends SingleThreadIoEventLoop {
+  /** Time for tasks in a round. By default Netty reads no socket for up to a second. */
+  private static final long TASKS_MILLIS = 10;
+
+  private final BusySockets busy;
+
+  private ClientLoop(
+      IoEventLoopGroup group, Executor thread, IoHandlerFactory io, BusySockets busy) {
+    super(
+        group,
+        thread,
+        loop -> new BurstIoHandler(io.newHandler(loop), busy),
+        Integer.MAX_VALUE,
+        RejectedExecutionHandlers.reject(),
+        TASKS_MILLIS);
+    this.busy = busy;
+  }
+
+  static EventLoopGroup group(int loops) {
+    var threads = new DefaultThreadFactory(MultiThreadIoEventLoopGroup.class, Thread.MAX_PRIORITY);
+    return new MultiThreadIoEventLoopGroup(loops, threads, NioIoHandler.newFactory()) {
+      @Override
+      protected IoEventLoop newChild(Executor thread, IoHandlerFactory io, Object... unused) {
+        return new ClientLoop(
+            this, thread, io, new BusySockets(System::nanoTime, ReadTurns::bytesRead));
+      }
+    };
+  }
+
+  /** Returns the handler that belongs next to the socket of a new connection. */
+  ChannelHandler newWrites() {
+    return busy.new Writes();
+  }
+
+  @Override
+  protected boolean hasTasks() {
+    return super.hasTasks() || !busy.isEmpty();
+  }
+}

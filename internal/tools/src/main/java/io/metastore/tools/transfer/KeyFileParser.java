@@ -9,6 +9,7 @@ import io.metastore.tools.transfer.FileTokens.Token;
 import java.io.IOException;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.HashMap;
@@ -36,6 +37,7 @@ final class KeyFileParser {
       "keys and values are text, not lists or mappings: put this one in quotes";
   private static final String PART_OF_ETCD =
       "the keys look like etcd's Base64: import the output of `etcdctl get -w json` unchanged";
+  private static final String LIMITED = "etcd has more keys: export them without --limit";
   private static final String NO_VALUE = "has no value, so the key gets an empty one.";
   private static final String EXPORTS =
       "Export with `etcdctl get --prefix -w json` or `consul kv export`";
@@ -73,11 +75,19 @@ final class KeyFileParser {
 
   private void mapping() throws IOException {
     String before = "";
+    // These may turn out to be fields of etcd's response.
+    List<KeyFile.Entry> leading = new ArrayList<>();
     for (Token key = tokens.next(); key.kind() != Kind.CLOSE; key = tokens.next()) {
-      Bytes name = bytes(key, false);
       Token value = tokens.next();
       boolean nested = value.kind() == Kind.MAPPING || value.kind() == Kind.LIST;
+      if (!nested && before.isEmpty() && leading.size() < 2 && key.text().matches("count|more")) {
+        leading.add(pair(key, value));
+        continue;
+      }
       if (nested && before.isEmpty() && key.text().matches("header|kvs")) {
+        if (leading.stream().anyMatch(field -> field.value().equals(Bytes.of("true")))) {
+          throw text.mistake(key.line(), LIMITED);
+        }
         responseOfEtcd(key, value);
         return;
       }
@@ -87,7 +97,6 @@ final class KeyFileParser {
             case "key value" -> "entries with the fields key and value belong in a list";
             case "key create_revision" -> "is a single entry of an export. " + EXPORTS;
             case "Revision RaftTerm" -> "is the output of `etcdctl -w fields`. " + EXPORTS;
-            case "count header" -> nested ? PART_OF_ETCD : "";
             case "action node" -> nested ? "is from etcd's v2 API. " + EXPORTS : "";
             default -> "";
           };
@@ -95,10 +104,19 @@ final class KeyFileParser {
         throw text.mistake(key.line(), refusal);
       }
       before = key.text();
-      entries.accept(
-          new KeyFile.Entry(
-              name, bytes(value, false), key.line(), value.kind() == Kind.MISSING ? NO_VALUE : ""));
+      leading.forEach(entries);
+      leading.clear();
+      entries.accept(pair(key, value));
     }
+    leading.forEach(entries);
+  }
+
+  private KeyFile.Entry pair(Token key, Token value) {
+    return new KeyFile.Entry(
+        bytes(key, false),
+        bytes(value, false),
+        key.line(),
+        value.kind() == Kind.MISSING ? NO_VALUE : "");
   }
 
   /**
@@ -125,7 +143,7 @@ final class KeyFileParser {
     } else if (!name.text().matches("count|more") || value.kind() != Kind.TEXT) {
       throw text.mistake(name.line(), "is not the output of `etcdctl get`. " + EXPORTS);
     } else if (value.text().equals("true")) {
-      throw text.mistake(name.line(), "etcd has more keys: export them without --limit");
+      throw text.mistake(name.line(), LIMITED);
     }
   }
 

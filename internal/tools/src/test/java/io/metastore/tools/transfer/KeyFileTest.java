@@ -126,6 +126,9 @@ final class KeyFileTest {
         "{\"key\":\"L2E=\",\"create_revision\":2}|f:1: is a single entry",
         "\"Revision\" : 2;\"RaftTerm\" : 2|f:2: is the output of",
         "{\"action\":\"get\",\"node\":{}}|f:1: is from etcd",
+        "more: true;kvs: []|f:2: etcd has more keys",
+        "count: 1;count: 2|f:2: the key count is in line 1 too",
+        "count: 1;a: 1;count: 2|f:3: the key count is in line 1 too",
         "a=1|f:1: expected a list",
         "# nothing|f:1: the file is empty",
         "- key: a;  value: 1;- key: b|f:3: the entry has no value",
@@ -156,6 +159,7 @@ final class KeyFileTest {
   @ValueSource(
       strings = {
         "{'header':{'revision':3},'kvs':[{'key':'L2FwcA==','lease':7,'value':'dHJ1ZQ=='},{'key':'L2Rldg=='}],'count':2}",
+        "{'count':2,'kvs':[{'value':'dHJ1ZQ==','key':'L2FwcA=='},{'key':'L2Rldg=='}],'header':{}}",
         "[{'key':'/app','flags':0,'value':'dHJ1ZQ=='},{'key':'/dev','value':'','flags':1}]",
         "[{'LockIndex':0,'Key':'/app','Flags':0,'Value':'dHJ1ZQ=='},{'Key':'/dev','Flags':0,'Value':null}]",
         "[{'key':'/app','mod_revision':2,'value':'true'},{'key':'/dev','mod_revision':3,'value':''}]"

@@ -5,7 +5,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.storage.StorageEngine;
 import io.metastore.core.apply.PublishedViews;
-import io.metastore.core.hash.StoreHash;
+import io.metastore.core.compact.StoreHash;
 import io.metastore.core.message.HashKVResponse;
 import io.metastore.core.mvcc.DiskReaders;
 import io.metastore.core.mvcc.PublishedView;

@@ -2,8 +2,8 @@ package io.metastore.raft.divergence;
 
 import io.metastore.api.storage.Keyspace;
 import io.metastore.core.apply.PublishedViews;
+import io.metastore.core.compact.StoreHash;
 import io.metastore.core.digest.ChangeDigests;
-import io.metastore.core.hash.StoreHash;
 import io.metastore.core.message.TableHash;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.task.Pace;

@@ -1,4 +1,4 @@
-package io.metastore.core.hash;
+package io.metastore.core.compact;
 
 import io.metastore.core.message.HashKVResponse;
 import io.metastore.core.message.ResponseHeader;

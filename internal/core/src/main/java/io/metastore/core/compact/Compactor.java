@@ -3,7 +3,6 @@ package io.metastore.core.compact;
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
 import io.metastore.api.storage.WriteBatch;
-import io.metastore.core.hash.CompactionHashes;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.ReadState;
 import io.metastore.core.mvcc.StoreState;

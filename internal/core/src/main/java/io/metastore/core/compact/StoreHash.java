@@ -1,4 +1,4 @@
-package io.metastore.core.hash;
+package io.metastore.core.compact;
 
 import io.metastore.api.error.ErrorCode;
 import io.metastore.api.error.MetastoreException;
@@ -6,7 +6,6 @@ import io.metastore.api.storage.Cursor;
 import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.ScanDirection;
-import io.metastore.core.compact.RetainedScan;
 import io.metastore.core.message.HashKVResponse;
 import io.metastore.core.message.HashResponse;
 import io.metastore.core.message.ResponseHeader;

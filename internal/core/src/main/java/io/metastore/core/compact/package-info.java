@@ -17,6 +17,9 @@
  * </pre>
  *
  * <p>No class here reads a clock: the time, or a clock, is passed in.
+ *
+ * <p>{@code StoreHash} hashes what a compaction retains, for comparing members. It runs on any
+ * thread.
  */
 @NullMarked
 package io.metastore.core.compact;

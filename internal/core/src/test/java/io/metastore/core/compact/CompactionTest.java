@@ -17,7 +17,6 @@ import io.metastore.api.storage.KeyRange;
 import io.metastore.api.storage.Keyspace;
 import io.metastore.api.storage.ScanDirection;
 import io.metastore.core.StoreUnderTest;
-import io.metastore.core.hash.StoreHash;
 import io.metastore.core.message.CompactionResponse;
 import io.metastore.core.message.DeleteRangeRequest;
 import io.metastore.core.message.HashKVResponse;

@@ -14,7 +14,7 @@ import io.metastore.core.Engines;
 import io.metastore.core.backup.store.ArchivedStore;
 import io.metastore.core.backup.store.StoreSource;
 import io.metastore.core.compact.RetainedScan;
-import io.metastore.core.hash.StoreHash;
+import io.metastore.core.compact.StoreHash;
 import io.metastore.core.message.LogPosition;
 import io.metastore.core.mvcc.KeyRecord;
 import io.metastore.core.mvcc.PublishedView;

@@ -9,7 +9,7 @@ import io.metastore.backup.etcd.EtcdFileBuilder;
 import io.metastore.backup.file.BackupFile;
 import io.metastore.core.backup.store.StoreSource;
 import io.metastore.core.backup.store.StoreWriter;
-import io.metastore.core.hash.StoreHash;
+import io.metastore.core.compact.StoreHash;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.StoreMeta;
 import io.metastore.testkit.model.ModelCheck;

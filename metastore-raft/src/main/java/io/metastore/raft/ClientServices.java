@@ -9,10 +9,10 @@ import io.metastore.core.apply.PublicationListener;
 import io.metastore.core.apply.PublishedStore;
 import io.metastore.core.auth.token.TokenTable;
 import io.metastore.core.consensus.Consensus;
+import io.metastore.core.fair.SlowReaders;
 import io.metastore.core.lease.DecisionReview;
 import io.metastore.core.lease.LeaseExpirer;
 import io.metastore.core.lease.LeaseRenewer;
-import io.metastore.core.reply.LargeReplies;
 import io.metastore.core.task.ScopeTimer;
 import io.metastore.core.task.TaskScope;
 import io.metastore.core.task.Ticks;
@@ -101,7 +101,7 @@ final class ClientServices {
 
   /** Forks the tasks. The log must be running. */
   void start(TaskScope scope) {
-    scope.forkRetrying("replies", Ticks.every(LargeReplies.TICK, readers.replies::tick));
+    scope.forkRetrying("replies", Ticks.every(SlowReaders.CHECK_INTERVAL, readers.replies::tick));
     watches.start(scope);
     // A platform thread: at the start of a leadership it reads all leases from the engine.
     scope.forkPlatformRetrying("lease-expirer", leaseExpirer::run);

@@ -127,12 +127,14 @@ record KeyFacade(
 
   /** Returns the limit for a reply that has a collector. */
   ReplyLimit limit() {
-    long whole = Math.min(2 * writes.settings().replyBytesMax(), replies.replyBytesMax());
-    return inPieces ? ReplyLimit.ofEncoding(replies.replyBytesMax()) : ReplyLimit.ofMemory(whole);
+    long whole = Math.min(2 * writes.settings().replyBytesMax(), replies.limits().replyBytesMax());
+    return inPieces
+        ? ReplyLimit.ofEncoding(replies.limits().replyBytesMax())
+        : ReplyLimit.ofMemory(whole);
   }
 
   ReplyCollector collector() {
-    return replies.collector(reads.caller().ticket(), reader);
+    return new ReplyCollector(replies, reads.caller().ticket(), reader);
   }
 
   /** No failure of the reply to a write may suggest that the write was not executed. */

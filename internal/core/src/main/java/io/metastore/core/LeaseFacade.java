@@ -199,7 +199,7 @@ final class LeaseFacade {
   private LeaseTimeToLiveResponse describe(LeaseTimeToLiveRequest request, long secondsLeft) {
     LeaseTimeToLiveResponse.Builder response = unknown(request);
     try (PublishedView view = caller.views().acquire();
-        Reservation memory = replies.messageMemory()) {
+        Reservation memory = replies.limits().messages().reservation()) {
       Optional<LeaseRecord> lease = LeaseTable.find(view.view(), request.getID());
       if (lease.isEmpty()) {
         // The lease was revoked after the leader answered.

@@ -16,8 +16,6 @@ import io.metastore.core.message.AlarmType;
 import io.metastore.core.message.DowngradeInfo;
 import io.metastore.core.message.HashKVResponse;
 import io.metastore.core.message.HashResponse;
-import io.metastore.core.message.KeySizesRequest;
-import io.metastore.core.message.KeySizesResponse;
 import io.metastore.core.message.RangeRequest;
 import io.metastore.core.message.RangeResponse;
 import io.metastore.core.message.RangeStreamResponse;
@@ -27,7 +25,6 @@ import io.metastore.core.message.StatusResponse;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
 import io.metastore.core.mvcc.DiskReaders;
-import io.metastore.core.mvcc.KeySizes;
 import io.metastore.core.mvcc.Prefetch;
 import io.metastore.core.mvcc.PublishedView;
 import io.metastore.core.mvcc.ReplyRoom;
@@ -208,11 +205,6 @@ record ReadPath(
         };
     return awaitIndex(/* serializable= */ false, timeout)
         .thenCompose(passed -> runOnScanThread(checked));
-  }
-
-  /** Reads a page of the sizes of keys. */
-  CompletableFuture<KeySizesResponse> keySizes(KeySizesRequest request, Duration timeout) {
-    return origins(may -> may.check(request), timeout, view -> KeySizes.read(view, request));
   }
 
   /** Hashes the history up to a revision. */

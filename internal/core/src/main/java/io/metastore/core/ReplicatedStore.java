@@ -52,6 +52,7 @@ import io.metastore.core.message.SnapshotRequest;
 import io.metastore.core.message.StatusResponse;
 import io.metastore.core.message.TxnRequest;
 import io.metastore.core.message.TxnResponse;
+import io.metastore.core.mvcc.KeySizes;
 import io.metastore.core.origin.OriginQueries;
 import io.metastore.core.quota.Quota;
 import io.metastore.core.reply.LargeReplies;
@@ -331,7 +332,7 @@ public final class ReplicatedStore implements MetadataStore {
 
   @Override
   public CompletableFuture<KeySizesResponse> keySizes(KeySizesRequest request, Duration timeout) {
-    return reads.keySizes(request, timeout);
+    return reads.origins(may -> may.check(request), timeout, view -> KeySizes.read(view, request));
   }
 
   @Override

@@ -14,7 +14,6 @@ import io.metastore.core.auth.Identity;
 import io.metastore.core.auth.Permissions;
 import io.metastore.core.auth.Tokens;
 import io.metastore.core.fair.Ticket;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * and the store with the permissions of each caller. While authentication is disabled, this costs a
  * few volatile reads per call, and tokens are ignored.
  *
- * <p>A request is identified and authorised only after {@link #admit}: a store that is not current
- * may show that authentication is disabled, or a permission that was revoked.
+ * <p>A request is identified and authorised only after {@link Currency#await}: a store that is not
+ * current may show that authentication is disabled, or a permission that was revoked.
  *
  * <p>Thread-safe.
  */
@@ -67,21 +66,6 @@ record Callers(
   /** Returns callers that do not wait for a current store, for a method that reveals none of it. */
   Callers admittedAtOnce() {
     return new Callers(auth, tokens, store, accounts, Currency.ALWAYS, authenticating, audit);
-  }
-
-  /** Waits until a request may be authorised. The future is usually complete already. */
-  CompletableFuture<Void> admit(Duration timeout) {
-    return currency.await(timeout);
-  }
-
-  /** See {@link Currency#isStarting}. */
-  boolean memberIsStarting() {
-    return currency.isStarting();
-  }
-
-  /** See {@link Currency#lags}. */
-  boolean storeLags() {
-    return currency.lags();
   }
 
   boolean isUser(String name) {

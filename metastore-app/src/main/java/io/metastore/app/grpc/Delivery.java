@@ -39,10 +39,6 @@ final class Delivery<R extends Message> {
     this.unsent = all.reservation();
   }
 
-  Recipient recipient() {
-    return recipient;
-  }
-
   /** Returns an action whose response is cancelled or closed when the call ends. */
   <Q, T extends OpenResponse<?>> UnaryMethod.Action<Q, T> owning(UnaryMethod.Action<Q, T> action) {
     return (caller, request, timeout) -> {

@@ -119,7 +119,7 @@ public final class EtcdServices implements AutoCloseable {
             limits.requestTimeout(),
             metrics);
     streams = new OpenStreams(leaderKnown, limits.electionTimeout());
-    watch = new WatchMethod(methods.served(WatchGrpc.getWatchMethod()), stores.store(), streams);
+    watch = new WatchMethod(methods.served(WatchGrpc.getWatchMethod()), streams);
     keepAlive =
         new BidiMethod<>(
             methods.served(LeaseGrpc.getLeaseKeepAliveMethod()),

@@ -93,8 +93,8 @@ record ServedMethod(
 
   private boolean isNoLeaderFinal(Metadata headers) {
     return RequestHeaders.demandsLeader(headers)
-        && !callers.storeLags()
-        && !callers.memberIsStarting();
+        && !callers.currency().lags()
+        && !callers.currency().isStarting();
   }
 
   /** Counts a request and checks it. Returns the status to refuse it with, or null. */
@@ -126,7 +126,7 @@ record ServedMethod(
   }
 
   private Duration shortIfLagging(Duration time) {
-    return callers.storeLags()
+    return callers.currency().lags()
             && ClientRetries.repeats(name)
             && time.compareTo(ClientRetries.WAIT_MAX) > 0
         ? ClientRetries.WAIT_MAX
@@ -141,9 +141,9 @@ record ServedMethod(
     return left < requestTimeout.toNanos() ? Duration.ofNanos(left) : requestTimeout;
   }
 
-  /** Waits until a request may be authorised; see {@link Callers#admit}. */
+  /** Waits until a request may be authorised; see {@link Callers}. */
   CompletableFuture<Void> admit(@Nullable Deadline deadline) {
-    CompletableFuture<Void> current = callers.admit(shortIfLagging(timeLeft(deadline)));
+    CompletableFuture<Void> current = callers.currency().await(shortIfLagging(timeLeft(deadline)));
     if (current.isDone()) {
       return current;
     }

@@ -72,6 +72,7 @@ final class UnaryMethod<Q extends MessageLite, R extends Message> extends Single
   private @Nullable CompletableFuture<Void> admission;
   private @Nullable CompletableFuture<?> work;
   private boolean ended;
+  private final Recipient recipient;
   private final Delivery<R> delivery;
 
   UnaryMethod(
@@ -81,8 +82,9 @@ final class UnaryMethod<Q extends MessageLite, R extends Message> extends Single
       Deliveries deliveries,
       BiFunction<Ticket, Recipient, Action<Q, OpenResponse<R>>> actions) {
     super(method, call, headers);
-    this.delivery = new Delivery<>(method, call, deliveries, new Recipient(call, meter::account));
-    this.action = actions.apply(meter, delivery.recipient());
+    this.recipient = new Recipient(call, meter::account);
+    this.delivery = new Delivery<>(method, call, deliveries, recipient);
+    this.action = actions.apply(meter, recipient);
   }
 
   @Override
@@ -92,7 +94,7 @@ final class UnaryMethod<Q extends MessageLite, R extends Message> extends Single
     }
     ended = true;
     meter.started(message);
-    delivery.recipient().requested(message);
+    recipient.requested(message);
     Deadline deadline = Context.current().getDeadline();
     admission = method.admit(deadline);
     CallAudit audit = method.audit(call, headers, message);

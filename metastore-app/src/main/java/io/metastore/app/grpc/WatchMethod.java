@@ -12,7 +12,6 @@ import io.metastore.app.account.CallMeter;
 import io.metastore.app.account.TrafficReports;
 import io.metastore.app.metrics.GoCodes;
 import io.metastore.app.port.GrpcConnections;
-import io.metastore.core.MetadataStore;
 import io.metastore.core.auth.Identity;
 import io.metastore.core.message.WatchCreateRequest;
 import io.metastore.core.message.WatchRequest;
@@ -35,13 +34,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse> {
   private final ServedMethod method;
-  private final MetadataStore store;
   private final OpenStreams streams;
 
   /** Creates the method. */
-  WatchMethod(ServedMethod method, MetadataStore store, OpenStreams streams) {
+  WatchMethod(ServedMethod method, OpenStreams streams) {
     this.method = method;
-    this.store = store;
     this.streams = streams;
   }
 
@@ -54,7 +51,8 @@ final class WatchMethod implements ServerCallHandler<WatchRequest, WatchResponse
       receiver.end(refusal);
       return new ServerCall.Listener<>() {};
     }
-    Call active = new Call(store.watch(receiver), receiver, call.getAttributes(), headers);
+    Call active =
+        new Call(method.callers().store().watch(receiver), receiver, call.getAttributes(), headers);
     // Not through the store: the status must precede the reset that discards the request.
     IncomingRequests.receivedBy(
         () -> receiver.end(ErrorCode.REQUEST_TOO_MANY_REQUESTS), receiver.meter.flow());

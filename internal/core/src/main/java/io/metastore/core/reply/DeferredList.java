@@ -119,7 +119,7 @@ final class DeferredList {
   }
 
   private ListPart part(RangeRequest part) {
-    return new ListPart(() -> RangeScan.open(view(), part, replies.sortBytesMax()), field);
+    return new ListPart(() -> RangeScan.open(view(), part, replies.limits().sortBytesMax()), field);
   }
 
   /** Measures the second part only if a thread is free, so this one never waits for a queue. */

@@ -3,12 +3,9 @@ package io.metastore.core.reply;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryPool;
 import io.metastore.api.memory.MemoryShare;
-import io.metastore.api.memory.Reservation;
 import io.metastore.core.fair.FairPool;
 import io.metastore.core.fair.Places;
 import io.metastore.core.fair.SlowReaders;
-import io.metastore.core.fair.Ticket;
-import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -24,9 +21,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p>Thread-safe; no method blocks.
  */
 public final class LargeReplies implements AutoCloseable {
-  /** Interval at which the owner calls {@link #tick}. */
-  public static final Duration TICK = SlowReaders.CHECK_INTERVAL;
-
   /** Size of the largest reply. A gRPC message and its prefix must be shorter than 2 GiB. */
   static final int REPLY_BYTES_MAX = Integer.MAX_VALUE - (64 << 10);
 
@@ -104,23 +98,9 @@ public final class LargeReplies implements AutoCloseable {
     this.limits = limits;
   }
 
-  /** Returns the collector for a new reply. The caller must close it, or its response. */
-  public ReplyCollector collector(Ticket ticket, ReplyReader reader) {
-    return new ReplyCollector(this, ticket, reader);
-  }
-
-  /** Returns the memory for a reply that is built as one message. The caller must close it. */
-  public Reservation messageMemory() {
-    return limits.messages().reservation();
-  }
-
-  /** Returns the size of the largest reply. */
-  public int replyBytesMax() {
-    return limits.replyBytesMax();
-  }
-
-  long sortBytesMax() {
-    return limits.sortBytesMax();
+  /** Returns the memory and the sizes of the replies. */
+  public Limits limits() {
+    return limits;
   }
 
   boolean isClosed() {
@@ -144,10 +124,6 @@ public final class LargeReplies implements AutoCloseable {
       recordsLacked.set(true);
     }
     return fits;
-  }
-
-  void release(long bytes) {
-    limits.records().add(-bytes);
   }
 
   Places places() {

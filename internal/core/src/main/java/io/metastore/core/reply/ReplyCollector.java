@@ -75,7 +75,8 @@ public final class ReplyCollector implements RangeCollector, SlowReaders.Unread,
   // The list that was read last.
   private @Nullable DeferredList reading;
 
-  ReplyCollector(LargeReplies replies, Ticket ticket, ReplyReader reader) {
+  /** Creates the collector for a new reply. The caller must close it, or its response. */
+  public ReplyCollector(LargeReplies replies, Ticket ticket, ReplyReader reader) {
     this.replies = replies;
     this.ticket = ticket;
     this.reader = reader;
@@ -127,7 +128,7 @@ public final class ReplyCollector implements RangeCollector, SlowReaders.Unread,
     }
     long before = inlineBytes;
     KeyValue next;
-    long sortBytesMax = replies.sortBytesMax() / LargeReplies.SORT_FACTOR;
+    long sortBytesMax = replies.limits().sortBytesMax() / LargeReplies.SORT_FACTOR;
     try (RangeScan scan = RangeScan.open(state, request, sortBytesMax)) {
       for (next = scan.next(); next != null && take(next); next = scan.next()) {
         response.addKvs(next);
@@ -173,7 +174,7 @@ public final class ReplyCollector implements RangeCollector, SlowReaders.Unread,
 
   void release(long bytes) {
     if (bytes != 0) {
-      replies.release(bytes);
+      replies.limits().records().add(-bytes);
       reserved.addAndGet(-bytes);
     }
   }
@@ -244,7 +245,7 @@ public final class ReplyCollector implements RangeCollector, SlowReaders.Unread,
 
   private long placeBytes() {
     return Math.max(PLACE_BYTES, (long) RECORD_COPIES * largestRecordBytes)
-        + (sorted ? replies.sortBytesMax() : 0);
+        + (sorted ? replies.limits().sortBytesMax() : 0);
   }
 
   private CompletableFuture<Void> awaitPlace(long bytes) {

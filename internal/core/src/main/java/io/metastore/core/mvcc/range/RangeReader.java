@@ -32,28 +32,9 @@ public final class RangeReader {
     return KeyRanges.isSingle(request.getRangeEnd());
   }
 
-  /**
-   * Reads a range without a limit for the reply; see {@link #range(ReadState, RangeRequest, long)}.
-   */
+  /** Reads a range without a limit for the reply. */
   public static RangeResponse.Builder range(ReadState state, RangeRequest request) {
-    return range(state, request, Long.MAX_VALUE);
-  }
-
-  /**
-   * Reads a range.
-   *
-   * @param state held by the caller during the call
-   * @param replyBytesMax size of the largest reply
-   * @return the response, whose header has only the revision
-   * @throws MetastoreException if the revision is compacted or does not exist yet, or the reply is
-   *     too large
-   */
-  public static RangeResponse.Builder range(
-      ReadState state, RangeRequest request, long replyBytesMax) {
-    ReplyRoom room = new ReplyRoom(replyBytesMax);
-    RangeResponse.Builder response = range(state, request, room);
-    room.check();
-    return response;
+    return range(state, request, new ReplyRoom(Long.MAX_VALUE));
   }
 
   /**

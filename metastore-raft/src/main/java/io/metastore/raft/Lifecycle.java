@@ -7,6 +7,7 @@ import io.metastore.raft.apply.ApplyLoop;
 import io.metastore.raft.autopilot.Autopilot;
 import io.metastore.raft.lifecycle.CloseSequence;
 import io.metastore.raft.lifecycle.EndReason;
+import io.metastore.raft.maintenance.DamageMark;
 import io.metastore.raft.options.RemovedException;
 import io.metastore.raft.options.StartException;
 import java.io.IOException;
@@ -144,6 +145,7 @@ final class Lifecycle {
       restarts = !(cause instanceof RemovedException || cause instanceof StartException);
     }
     try {
+      DamageMark.stoppedBy(cause, directory);
       EndReason reason = EndReason.of(cause, directory);
       if (!(cause instanceof RemovedException)) {
         replication.proposer().abandon(reason.forClients());

@@ -54,11 +54,14 @@ record NodeStart(
       RaftNode node = new RaftNode(start);
       node.run(new ClusterProbe(start.stranger), start.closing);
       return node;
-    } catch (IOException | RuntimeException | StartException | Error e) {
+    } catch (IOException | RuntimeException | StartException | InterruptedException | Error e) {
       start.directory.abandon();
       start.closing.abandon(e);
       if (e instanceof Error error) {
         throw error;
+      }
+      if (e instanceof InterruptedException interrupted) {
+        throw interrupted;
       }
       throw NodeStorage.refusal(options.member().dataDirectory(), (Exception) e);
     }

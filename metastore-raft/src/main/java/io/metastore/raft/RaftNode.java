@@ -4,6 +4,7 @@ import io.metastore.api.AutoCluster;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryPool;
 import io.metastore.api.storage.StorageEngine;
+import io.metastore.api.storage.StorageException;
 import io.metastore.api.storage.StorageSizes;
 import io.metastore.core.MetadataStore;
 import io.metastore.core.apply.ApplyListeners;
@@ -35,6 +36,7 @@ import io.metastore.raft.join.ClusterProbe;
 import io.metastore.raft.lifecycle.CloseSequence;
 import io.metastore.raft.lifecycle.ReplayReport;
 import io.metastore.raft.maintenance.AutoFinalization;
+import io.metastore.raft.maintenance.DamageMark;
 import io.metastore.raft.maintenance.VersionGuard;
 import io.metastore.raft.options.NodeOptions;
 import io.metastore.raft.options.StartException;
@@ -87,7 +89,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
   final Lifecycle lifecycle;
 
   /** Opens the store. The sequence gets a step for each part that is open, also if this fails. */
-  RaftNode(NodeStart start) throws IOException, StartException {
+  RaftNode(NodeStart start) throws IOException, StartException, InterruptedException {
     options = start.options();
     directory = start.directory();
     backups = start.backups();
@@ -98,8 +100,12 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
     StorageEngine opened = NodeStorage.open(options.engine(), directory, memory.bytes());
     engine = new ReplaceableEngine(opened, options.metrics(), disks.store());
     closing.add("engine", engine::close);
+    StorageException damage = DamageMark.verify(name, directory.path(), engine).orElse(null);
     Readers readers = new Readers(options, memory, engine);
-    views = PublishedStore.open(engine, readers.disk);
+    views =
+        damage == null
+            ? PublishedStore.open(engine, readers.disk)
+            : PublishedStore.openDamaged(engine, readers.disk);
     closing.add("state machine", views::close);
 
     // The timer has a scope of its own: the close after a failed task needs timeouts.
@@ -108,7 +114,7 @@ final class RaftNode implements Node, TestHooks, MemoryBudget.Owner {
     closing.add("timer", timerScope);
     timer = ScopeTimer.start(timerScope);
 
-    replication = new Replication(start, memory, disks, views, timer);
+    replication = new Replication(start, memory, disks, views, timer, damage);
     upkeep =
         new StoreUpkeep(
             options, directory, memory, engine, views, readers.replies, replication.clock());

@@ -5,6 +5,7 @@ import io.metastore.api.error.MetastoreException;
 import io.metastore.api.memory.MemoryBudget;
 import io.metastore.api.memory.MemoryShare;
 import io.metastore.api.storage.StorageEngine;
+import io.metastore.api.storage.StorageException;
 import io.metastore.core.apply.PublishedStore;
 import io.metastore.core.consensus.Backlog;
 import io.metastore.core.consensus.Consensus;
@@ -32,6 +33,7 @@ import io.metastore.raft.lifecycle.Startup;
 import io.metastore.raft.log.ProposeStage;
 import io.metastore.raft.log.Proposer;
 import io.metastore.raft.log.ReadBarrier;
+import io.metastore.raft.maintenance.DamageMark;
 import io.metastore.raft.maintenance.LogDemand;
 import io.metastore.raft.membership.ClusterLog;
 import io.metastore.raft.membership.Membership;
@@ -101,14 +103,21 @@ final class Replication {
   private final LocalStore localStore;
   private final Membership membership;
   private final @Nullable Archiver archiver;
+  private final @Nullable StorageException damageAtStart;
 
-  /** Creates the parts without starting them. */
+  /**
+   * Creates the parts without starting them.
+   *
+   * @param damageAtStart null unless the store must be rebuilt before it gets a command
+   */
   Replication(
       NodeStart start,
       MemoryBudget memory,
       MemberDisks disks,
       PublishedStore views,
-      ScopeTimer timer) {
+      ScopeTimer timer,
+      @Nullable StorageException damageAtStart) {
+    this.damageAtStart = damageAtStart;
     this.options = start.options();
     this.directory = start.directory();
     this.localPeer = start.localPeer();
@@ -191,12 +200,29 @@ final class Replication {
   /** Starts Ratis. Commits begin to arrive before this returns. */
   void startLog(ApplyLoop applyLoop, Flusher flusher, NodeLogListener listener)
       throws IOException, StartException {
+    StorageException damage = damageAtStart;
+    if (damage != null && !options.maintenance().divergence().rebuild()) {
+      throw DamageMark.refusal(directory.path(), "--on-corruption=stop forbids a rebuild", damage);
+    }
     ratis.start(
         PeerUrls.address(options.member().advertisePeerUrls()),
-        new RatisStateMachine(applyLoop, views.state(), flusher::flushed, listener, log),
+        new RatisStateMachine(
+            applyLoop, views.state(), flusher::flushed, listener, log, damage != null),
         stage::append,
         listener::answer,
         timer);
+    // The log has the newest configuration, and the store may not.
+    if (damage != null && isOnlyVoter()) {
+      throw DamageMark.refusal(directory.path(), "no other voter can send a copy", damage);
+    }
+  }
+
+  private boolean isOnlyVoter() {
+    return new RatisMembership(ratis)
+        .voters().stream()
+            .map(Member::getID)
+            .toList()
+            .equals(List.of(directory.identity().memberId()));
   }
 
   /** Forks the tasks that are not on the way of a write. The log must be running. */

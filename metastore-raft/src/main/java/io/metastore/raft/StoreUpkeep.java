@@ -36,6 +36,7 @@ import io.metastore.raft.snapshot.SnapshotInstaller;
 import io.metastore.raft.snapshot.StoreReplacement;
 import io.metastore.raft.snapshot.StoreSnapshots;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -48,6 +49,7 @@ import org.slf4j.LoggerFactory;
  */
 final class StoreUpkeep {
   private static final Logger LOG = LoggerFactory.getLogger(StoreUpkeep.class);
+  private static final Duration LOOK_INTERVAL = Duration.ofMillis(100);
 
   private final NodeOptions options;
   private final StoreFolders folders;
@@ -170,13 +172,29 @@ final class StoreUpkeep {
       RatisRaftLog log,
       boolean instance) {
     peerSnapshots.start(scope);
+    if (views.isDistrusted()) {
+      // A damaged engine may fail each write, which would end its rebuild.
+      scope.fork(
+          "upkeep",
+          () -> {
+            while (views.isDistrusted()) {
+              TaskScope.pause(LOOK_INTERVAL.toNanos());
+            }
+            startWriters(scope, applyLoop, retention);
+          });
+    } else {
+      startWriters(scope, applyLoop, retention);
+    }
+    new StoreMaintenance(store, log::status, views, quota, options.metrics())
+        .start(options.maintenance(), contents, log::leadsReplicas, instance, scope);
+  }
+
+  private void startWriters(TaskScope scope, ApplyLoop applyLoop, LogRetention retention) {
     flusher.start(scope, retention::flushed);
     compactor.start(scope, applyLoop::applyMaintenance, this::purged);
     countIndexer.start(scope, applyLoop::applyMaintenance);
     new KeyIndexer(views::acquire, views.operations(), System::nanoTime)
         .start(scope, applyLoop::applyMaintenance);
-    new StoreMaintenance(store, log::status, views, quota, options.metrics())
-        .start(options.maintenance(), contents, log::leadsReplicas, instance, scope);
   }
 
   private void purged(boolean awaited) {

@@ -4,13 +4,21 @@ import static io.metastore.raft.Nodes.TIMEOUT;
 import static io.metastore.raft.Nodes.get;
 import static io.metastore.raft.Nodes.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.metastore.api.file.FileTrees;
 import io.metastore.api.storage.StorageException;
+import io.metastore.core.keyindex.KeyIndexPass;
+import io.metastore.core.message.DeleteRangeRequest;
+import io.metastore.core.message.MemberReport;
+import io.metastore.core.mvcc.PublishedView;
+import io.metastore.core.task.Failures;
 import io.metastore.core.task.TaskScope;
 import io.metastore.raft.maintenance.FileVerifier;
+import io.metastore.raft.options.StartException;
 import io.metastore.raft.snapshot.StoreReplacement;
 import java.io.File;
 import java.io.IOException;
@@ -23,13 +31,15 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Running members with a flipped bit in a file that no write needs. */
+/** Running members with a flipped bit in a file of their store. */
 final class DamagedFileIT {
   @TempDir private Path temp;
 
@@ -38,17 +48,38 @@ final class DamagedFileIT {
     TestCluster cluster = TestCluster.startWithLastingLeader(temp, "rocksdb", members);
     cluster.awaitPublished();
     byte[] value = new byte[700_000];
+    long revision = 0;
     for (int n = 0; n < 20; n++) {
       new Random(n).nextBytes(value);
-      put(cluster.node(cluster.leader()), "key-" + n, Base64.getEncoder().encodeToString(value));
+      revision =
+          put(
+              cluster.node(cluster.leader()),
+              "key-" + n,
+              Base64.getEncoder().encodeToString(value));
     }
     for (Node node : cluster.nodes()) {
-      assertTrue(node.awaitReady(TIMEOUT));
-      Nodes.flushAndPurge(node);
-      // A later merge would meet the damage, and stop the member.
-      get(((RaftNode) node).engine.reclaimSpace());
+      settle((RaftNode) node, revision);
     }
     return cluster;
+  }
+
+  /** Leaves all keys in a file that is not cached, and that no task is going to read or merge. */
+  private static void settle(RaftNode node, long revision) throws Exception {
+    TestCluster.until(
+        "the keys are applied and indexed",
+        () -> {
+          try (PublishedView view = node.views.acquire()) {
+            return view.state().revision() >= revision
+                && KeyIndexPass.next(view, 1, 0, KeyIndexPass.Limits.DEFAULT).isEmpty();
+          }
+        });
+    Nodes.flushAndPurge(node);
+    get(node.engine.reclaimSpace());
+    TestCluster.until(
+        "the end of all merges",
+        () ->
+            Stream.of("pending_compactions", "running_compactions")
+                .allMatch(figure -> node.storageStatistics().getOrDefault(figure, 1L) == 0));
   }
 
   private static Path flipBit(TestCluster cluster, String name, String kind) throws IOException {
@@ -64,14 +95,18 @@ final class DamagedFileIT {
             .filter(file -> !kind.equals(".sst") || file.length() > 500_000)
             .max(Comparator.comparing(File::getName))
             .orElseThrow();
-    try (RandomAccessFile content = new RandomAccessFile(newest, "rw")) {
-      long at = kind.equals(".sst") ? content.length() / 2 : 8;
+    flipBit(newest);
+    return newest.toPath();
+  }
+
+  private static void flipBit(File file) throws IOException {
+    try (RandomAccessFile content = new RandomAccessFile(file, "rw")) {
+      long at = file.getName().endsWith(".sst") ? content.length() / 2 : 8;
       content.seek(at);
       int old = content.read();
       content.seek(at);
       content.write(old ^ 1);
     }
-    return newest.toPath();
   }
 
   private static void awaitRebuilt(TestCluster cluster, String name) throws Exception {
@@ -87,7 +122,13 @@ final class DamagedFileIT {
     try (TestCluster cluster = filled(3)) {
       String name = cluster.follower();
       Path unused = flipBit(cluster, name, ".sst");
-      ((RaftNode) cluster.node(cluster.leader())).guards.hashes().request();
+      // Only a request to the leader counts, and the leader may change.
+      TestCluster.until(
+          "the report",
+          () -> {
+            cluster.nodes().forEach(node -> ((RaftNode) node).guards.hashes().request());
+            return cluster.figures(name).differences() > 0;
+          });
       awaitRebuilt(cluster, name);
     }
   }
@@ -100,12 +141,13 @@ final class DamagedFileIT {
       cluster.stopOnCorruption();
       RaftNode node = (RaftNode) cluster.start(name);
       assertTrue(node.awaitReady(TIMEOUT));
+      settle(node, 0);
       Path file = flipBit(cluster, name, ".sst");
       node.engine.damage().suspect();
       Exception end = assertThrows(Exception.class, () -> get(node.terminated()));
       assertTrue(end.toString().contains(String.valueOf(file.getFileName())), end::toString);
       cluster.stop(name);
-      assertTrue(Files.exists(file));
+      assertRefused(cluster, name, file, "--on-corruption=stop");
     }
   }
 
@@ -113,12 +155,18 @@ final class DamagedFileIT {
   @ValueSource(strings = {".sst", "MANIFEST"})
   void anIntactMemberSendsWhatADamagedLeaderCannot(String kind) throws Exception {
     try (TestCluster cluster = filled(3)) {
+      long term = cluster.node(cluster.leader()).consensus().term();
       String leader = cluster.leader();
-      String empty = cluster.follower();
+      String empty = cluster.other(leader);
       cluster.stop(empty);
       FileTrees.delete(cluster.data(empty));
       Path unused = flipBit(cluster, leader, kind);
       assertTrue(cluster.start(empty).awaitReady(TIMEOUT));
+      if (cluster.figures(leader).differences() == 0) {
+        // An election that nobody has asked for came first, so the damaged member has sent nothing.
+        assertTrue(cluster.node(empty).consensus().term() > term);
+        ((RaftNode) cluster.node(leader)).engine.damage().suspect();
+      }
       awaitRebuilt(cluster, leader);
     }
   }
@@ -158,5 +206,89 @@ final class DamagedFileIT {
           StorageException.class, ((RaftNode) cluster.node("n1")).upkeep.checkpoints()::take);
       TestCluster.until("the report", () -> cluster.figures("n1").differences() > 0);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMemberThatAWriteOrAMergeHasStoppedRebuildsAtItsNextStart(boolean merge) throws Exception {
+    try (TestCluster cluster = filled(3)) {
+      String name = cluster.follower();
+      RaftNode node = (RaftNode) cluster.node(name);
+      Node other = cluster.node(cluster.other(name));
+      // Or a read in the background could start the rebuild first.
+      claimDamage(cluster, true);
+      Path unused = flipBit(cluster, name, ".sst");
+      put(other, "a", "before");
+      long revision = put(other, "z", "before");
+      if (merge) {
+        TestCluster.until("the puts", () -> node.views.state().revision() == revision);
+        assertThrows(ExecutionException.class, () -> get(node.engine.reclaimSpace()));
+        put(other, "a", "again");
+      } else {
+        get(deleteKeys(other));
+      }
+      awaitStop(cluster, name);
+      claimDamage(cluster, false);
+      put(other, "b", "after");
+
+      get(cluster.start(name).ready());
+
+      Path kept = cluster.data(name).resolve(StoreReplacement.WRONG_STORE);
+      TestCluster.until("the store is kept", () -> Files.exists(kept));
+      RaftClusterIT.assertEqualHashes(cluster);
+      assertEquals(merge ? 23 : 3, Nodes.keys(cluster.node(name)).size());
+      assertFalse(Files.exists(cluster.data(name).resolve("damaged-store")));
+      // The background tasks work on the new store.
+      settle((RaftNode) cluster.node(name), put(other, "c", "indexed"));
+    }
+  }
+
+  @Test
+  void aSoleMemberThatAWriteHasStoppedStartsOnlyWithIntactFiles() throws Exception {
+    try (TestCluster cluster = filled(1)) {
+      Path file = flipBit(cluster, "n1", ".sst");
+      put(cluster.node("n1"), "acknowledged", "value");
+      assertThrows(ExecutionException.class, () -> get(deleteKeys(cluster.node("n1"))));
+      awaitStop(cluster, "n1");
+
+      assertRefused(cluster, "n1", file, "no other voter");
+
+      flipBit(file.toFile());
+      get(cluster.start("n1").ready());
+      assertEquals(List.of("acknowledged"), Nodes.keys(cluster.node("n1")));
+      assertFalse(Files.exists(cluster.data("n1").resolve("damaged-store")));
+    }
+  }
+
+  private static void claimDamage(TestCluster cluster, boolean damaged) {
+    MemberReport claim = MemberReport.newBuilder().setDamaged(damaged).build();
+    cluster.nodes().forEach(node -> node.report().addDetails(() -> claim));
+  }
+
+  private static CompletableFuture<?> deleteKeys(Node node) {
+    DeleteRangeRequest request =
+        DeleteRangeRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8("k"))
+            .setRangeEnd(ByteString.copyFromUtf8("l"))
+            .build();
+    return node.store().deleteRange(request, TIMEOUT);
+  }
+
+  private static void awaitStop(TestCluster cluster, String name) {
+    Exception end = assertThrows(Exception.class, () -> get(cluster.node(name).terminated()));
+    assertTrue(Failures.isDamage(end), end::toString);
+    try {
+      cluster.stop(name);
+    } catch (IllegalStateException lastFlush) {
+      assertTrue(Failures.isDamage(lastFlush), lastFlush::toString);
+    }
+  }
+
+  private static void assertRefused(TestCluster cluster, String name, Path file, String reason) {
+    StartException refusal = assertThrows(StartException.class, () -> cluster.start(name));
+    assertEquals(StartException.Kind.DATA, refusal.kind());
+    assertTrue(refusal.reason().contains(reason), refusal::reason);
+    assertTrue(refusal.reason().contains(String.valueOf(file.getFileName())), refusal::reason);
+    assertTrue(Files.exists(file));
   }
 }

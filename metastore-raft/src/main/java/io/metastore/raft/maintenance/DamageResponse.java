@@ -72,6 +72,11 @@ public final class DamageResponse {
     return replaceable ? engine.damage().known() : Optional.empty();
   }
 
+  /** Reports the damage, if there is any. */
+  void reportKnown() {
+    engine.damage().known().ifPresent(this::report);
+  }
+
   private void report(StorageException damage) {
     long now = System.nanoTime();
     if (damage.equals(reported) && now - reportedNanos < REPORT_INTERVAL.toNanos()) {

@@ -62,7 +62,7 @@ public final class FileVerifier {
   }
 
   /** Runs one round. Returns true if all files are intact. */
-  private boolean verify(boolean urgent) throws InterruptedException {
+  boolean verify(boolean urgent) throws InterruptedException {
     Pace pace = new Pace(PAUSE_FACTOR, Duration.ZERO);
     for (Runnable step : engine.verifications()) {
       long began = System.nanoTime();

@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * member's store to be wrong, clients no longer see it, and the member replaces it by a snapshot of
  * the leader's, or ends. A file in the data directory remembers this, also for the next start.
  *
- * <p>A store with damaged files is replaced in the same way, but without that file: the next start
- * must serve if no other member can send a copy any more.
+ * <p>A store with damaged files is replaced in the same way, but without that file. If the damage
+ * stops the member first, the next start gives the store up, see {@link DamageMark}.
  *
  * <p>Runs as one task.
  */
@@ -98,7 +98,13 @@ public final class StoreGuard {
   }
 
   private void run() throws InterruptedException {
-    boolean goesOn = !Files.exists(mark) || handle(null);
+    boolean goesOn = true;
+    if (Files.exists(mark)) {
+      goesOn = handle(null);
+    } else if (parts.views().isDistrusted()) { // The start has found damage.
+      damage.reportKnown();
+      goesOn = rebuild();
+    }
     while (goesOn) {
       StorageException found = damage.await(options.interval()).orElse(null);
       if (found != null || check()) {
@@ -157,6 +163,16 @@ public final class StoreGuard {
                 "the store differs from that of the majority; start with --on-corruption=rebuild to"
                     + " replace it by a snapshot of the leader's");
       }
+    } catch (IOException | RuntimeException | Error e) {
+      failed.accept(e);
+      return false;
+    }
+    return rebuild();
+  }
+
+  /** Replaces a store that clients no longer see. Returns false if the member ends instead. */
+  private boolean rebuild() throws InterruptedException {
+    try {
       while (parts.log().status().isLeader()) {
         parts.membership().transferLeadership(HANDOVER_MAX);
         TaskScope.pause(STEP_INTERVAL.toNanos());
@@ -169,6 +185,7 @@ public final class StoreGuard {
       hashes.forget();
       tables.forget();
       Files.deleteIfExists(mark);
+      Files.deleteIfExists(mark.resolveSibling(DamageMark.FILE));
       parts.views().distrust(false);
       LogLine.info(LOG)
           .addKeyValue("name", name)

@@ -26,6 +26,7 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.PrivateAccess;
 import org.apache.ratis.server.impl.StateMachineUpdater;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -57,19 +58,23 @@ public final class RatisStateMachine extends BaseStateMachine {
   private final LogListener listener;
   private final Observer observer;
   private final AppliedIndex applied;
+  private final boolean held;
 
   /**
    * Creates the adapter.
    *
    * @param applied present state of the engine
    * @param flushed returns the durable state of the engine
+   * @param held true if the store must get no command until a snapshot has replaced it
    */
   public RatisStateMachine(
       ApplyLoop applyLoop,
       StoreState applied,
       Supplier<StoreState> flushed,
       LogListener listener,
-      Observer observer) {
+      Observer observer,
+      boolean held) {
+    this.held = held;
     this.applyLoop = applyLoop;
     this.flushed = flushed;
     this.listener = listener;
@@ -92,6 +97,9 @@ public final class RatisStateMachine extends BaseStateMachine {
   /** Lets the commit stage take the entries of a started server. */
   void follow(RaftServer.Division division) {
     StateMachineUpdater updater = StateMachineUpdater.of(division);
+    if (held) {
+      PrivateAccess.installations(division).holdStateMachine();
+    }
     updater.attach(applyLoop::wake);
     applyLoop.follow(new Commits(updater));
   }

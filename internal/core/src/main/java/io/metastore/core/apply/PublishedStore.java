@@ -48,6 +48,16 @@ public final class PublishedStore implements PublishedViews, AutoCloseable {
     return new PublishedStore(StoreMeta.publish(engine), diskReaders);
   }
 
+  /**
+   * Publishes a damaged engine without writing to it. It may contain a part of a drain, so it is
+   * {@linkplain #distrust distrusted}, and must be replaced.
+   */
+  public static PublishedStore openDamaged(StorageEngine engine, DiskReaders diskReaders) {
+    PublishedStore store = new PublishedStore(StoreMeta.publish(engine), diskReaders);
+    store.distrust(true);
+    return store;
+  }
+
   @Override
   public PublishedView acquire() {
     PublishedView view = published;

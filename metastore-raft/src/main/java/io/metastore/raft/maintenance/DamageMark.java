@@ -1,0 +1,64 @@
+package io.metastore.raft.maintenance;
+
+import io.metastore.api.storage.StorageException;
+import io.metastore.core.task.Failures;
+import io.metastore.protocol.logging.LogLine;
+import io.metastore.raft.apply.ReplaceableEngine;
+import io.metastore.raft.options.StartException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Empty file which says that damage has stopped the member, so that the next start verifies the
+ * store before it writes to it (ADR 89). Stateless.
+ */
+public final class DamageMark {
+  static final String FILE = "damaged-store";
+
+  private static final Logger LOG = LoggerFactory.getLogger(DamageMark.class);
+
+  private DamageMark() {}
+
+  /** Leaves the mark if the failure that stops a member is damage. */
+  public static void stoppedBy(Throwable failure, Path dataDirectory) {
+    if (Failures.isDamage(failure)) {
+      try {
+        // Not synced: without the file, the member only stops once more.
+        boolean unused = dataDirectory.resolve(FILE).toFile().createNewFile();
+      } catch (IOException e) {
+        LOG.warn("cannot record that the store is damaged", e);
+      }
+    }
+  }
+
+  /** Verifies a marked store, and returns its damage. Removes the mark if there is none. */
+  public static Optional<StorageException> verify(
+      String name, Path dataDirectory, ReplaceableEngine engine)
+      throws IOException, InterruptedException {
+    Path mark = dataDirectory.resolve(FILE);
+    if (!Files.exists(mark)) {
+      return Optional.empty();
+    }
+    LogLine.info(LOG)
+        .addKeyValue("name", name)
+        .log("damage has stopped the last run, verifying the store");
+    if (new FileVerifier(name, engine, FileVerifier.SOON).verify(true)) {
+      Files.delete(mark);
+    }
+    return engine.damage().known();
+  }
+
+  /** Returns the refusal to start with a store that cannot be rebuilt for this reason. */
+  public static StartException refusal(Path dataDirectory, String reason, StorageException damage) {
+    return new StartException(
+        StartException.Kind.DATA,
+        "data-dir",
+        dataDirectory.toString(),
+        "the store is damaged, and " + reason + ": " + damage.getMessage(),
+        damage);
+  }
+}
